@@ -106,6 +106,12 @@
                     <artifactId>maven-deploy-plugin</artifactId>
                     <version>3.2.0</version>
                 </plugin>
+                <!-- There are no sources here, but "mvn spotless:apply" stops at a module that does not know it. -->
+                <plugin>
+                    <groupId>com.diffplug.spotless</groupId>
+                    <artifactId>spotless-maven-plugin</artifactId>
+                    <version>3.11.0</version>
+                </plugin>
             </plugins>
         </pluginManagement>
     </build>
