@@ -1,7 +1,7 @@
 package dev.synod.operator;
 
 import dev.synod.crd.CoordinationCluster;
-import dev.synod.operator.health.Leadership;
+import dev.synod.operator.health.OperatorLease;
 import dev.synod.operator.health.PassThreads;
 import dev.synod.operator.health.ProbeServer;
 import dev.synod.operator.members.MemberAdmin;
@@ -63,7 +63,7 @@ final class Running {
     private final Operator operator;
     private final ProbeServer probes;
     private final PrometheusMeterRegistry registry;
-    private final @Nullable Leadership leadership;
+    private final @Nullable OperatorLease leadership;
     private final CoordinationClusterReconciler reconciler;
     private final Phase phase;
 
@@ -77,7 +77,7 @@ final class Running {
     }
 
     private Running(KubernetesClient client, MemberAdmin members, Operator operator, ProbeServer probes,
-            PrometheusMeterRegistry registry, @Nullable Leadership leadership,
+            PrometheusMeterRegistry registry, @Nullable OperatorLease leadership,
             CoordinationClusterReconciler reconciler, Phase phase) {
         this.client = client;
         this.members = members;
@@ -112,9 +112,9 @@ final class Running {
                 .build();
         MemberAdmin members = new MemberAdmin();
         Phase phase = new Phase();
-        Leadership leadership = config.lease().isEmpty()
+        OperatorLease leadership = config.lease().isEmpty()
                 ? null
-                : new Leadership(client, config.namespace(), config.lease(), config.pod(), () -> {
+                : new OperatorLease(client, config.namespace(), config.lease(), config.pod(), () -> {
                     if (!phase.stopping) {
                         end.run();
                     }
@@ -206,7 +206,7 @@ final class Running {
      * themselves, and a watch that ended permanently ends the process ({@link #ended}). A restart does not
      * help if the API server is not available.
      */
-    private static String notLive(PassThreads passes, @Nullable Leadership leadership) {
+    private static String notLive(PassThreads passes, @Nullable OperatorLease leadership) {
         String stuck = passes.problem();
         return leadership == null || !stuck.isEmpty() ? stuck : leadership.problem();
     }

@@ -53,7 +53,7 @@ public final class ClusterUnderTest implements AutoCloseable {
     private final String name;
     private final History history = new History();
     private final PodLogs logs;
-    private final Watchfulness watch;
+    private final ClusterMonitor watch;
     private final List<SharedIndexInformer<Pod>> others = new ArrayList<>();
 
     /** Prepares a cluster with this name; {@link #create} creates it. */
@@ -61,7 +61,7 @@ public final class ClusterUnderTest implements AutoCloseable {
         this.stage = stage;
         this.name = name;
         logs = new PodLogs(client(), stage.doors(), stage.namespace(), APP, history);
-        watch = new Watchfulness(client(), stage.namespace(), name, voters, logs::follow);
+        watch = new ClusterMonitor(client(), stage.namespace(), name, voters, logs::follow);
     }
 
     private KubernetesClient client() {

@@ -79,16 +79,16 @@ public final class HelmRelease implements AutoCloseable {
      * @param verb {@code install} or {@code upgrade}
      * @param more more values, in the form of {@code --set}
      */
-    public Ran apply(String verb, Path chart, String... more) {
+    public ProgramResult apply(String verb, Path chart, String... more) {
         return apply(verb, chart, List.of(), more);
     }
 
     /** Installs or upgrades with more options of helm. */
-    public Ran apply(String verb, Path chart, List<String> options, String... more) {
+    public ProgramResult apply(String verb, Path chart, List<String> options, String... more) {
         List<String> arguments =
                 new ArrayList<>(List.of(verb, NAME, chart.toString(), "--wait", "--timeout=5m"));
         arguments.addAll(options);
-        Ran ran = run(withValues(arguments, more));
+        ProgramResult ran = run(withValues(arguments, more));
         if (ran.status() != 0) {
             throw new AssertionError(
                     "helm " + verb + " exited with status " + ran.status() + ": " + ran.err());
@@ -97,7 +97,7 @@ public final class HelmRelease implements AutoCloseable {
     }
 
     /** Runs an installation with these values as a dry run. */
-    public Ran tryInstall(List<String> options, String... more) {
+    public ProgramResult tryInstall(List<String> options, String... more) {
         List<String> arguments = new ArrayList<>(
                 List.of("install", "tried", CHART.toString(), "--dry-run=server"));
         arguments.addAll(options);
@@ -113,7 +113,7 @@ public final class HelmRelease implements AutoCloseable {
 
     /** Uninstalls the release, and waits until its pods are deleted. */
     public void uninstall() {
-        Ran ran = run(List.of("uninstall", NAME, "--wait", "--timeout=5m"));
+        ProgramResult ran = run(List.of("uninstall", NAME, "--wait", "--timeout=5m"));
         if (ran.status() != 0) {
             throw new AssertionError("helm uninstall exited with status " + ran.status() + ": " + ran.err());
         }
@@ -121,7 +121,7 @@ public final class HelmRelease implements AutoCloseable {
                 () -> pods().size() + " left");
     }
 
-    private Ran run(List<String> arguments) {
+    private ProgramResult run(List<String> arguments) {
         List<String> line = new ArrayList<>(List.of(System.getProperty("synod.e2e.helm", "helm")));
         line.addAll(arguments);
         line.addAll(List.of("--namespace", namespace.name()));
@@ -129,7 +129,7 @@ public final class HelmRelease implements AutoCloseable {
         for (String kind : List.of("CACHE", "CONFIG", "DATA")) {
             builder.environment().put("HELM_" + kind + "_HOME", home.toString());
         }
-        return Ran.of(builder, home);
+        return ProgramResult.of(builder, home);
     }
 
     /** The pods of the operator. */

@@ -39,16 +39,16 @@ public final class Terminal implements AutoCloseable {
      * @throws AssertionError if its exit status is not 0
      */
     public String type(String line) {
-        Ran ran = run(line);
+        ProgramResult ran = run(line);
         if (ran.status() != 0) {
-            Ran there = run("kubectl get coordinationclusters,pods --all-namespaces --output=wide");
+            ProgramResult there = run("kubectl get coordinationclusters,pods --all-namespaces --output=wide");
             throw new AssertionError("'" + line + "' exited with status " + ran.status() + ": " + ran.out()
                     + ran.err() + "\nExisting objects:\n" + there.out() + there.err());
         }
         return ran.out();
     }
 
-    private Ran run(String line) {
+    private ProgramResult run(String line) {
         ProcessBuilder shell = new ProcessBuilder("bash", "-c", line).directory(TREE.toFile());
         Map<String, String> environment = shell.environment();
         environment.put("KUBECONFIG", home.resolve("kubeconfig").toString());
@@ -60,7 +60,7 @@ public final class Terminal implements AutoCloseable {
         if (helm != null) {
             environment.merge("PATH", helm.toString(), (path, first) -> first + File.pathSeparator + path);
         }
-        return Ran.of(shell, home);
+        return ProgramResult.of(shell, home);
     }
 
     @Override

@@ -9,7 +9,7 @@ import dev.synod.e2e.kubernetes.ClusterUnderTest;
 import dev.synod.e2e.kubernetes.Definition;
 import dev.synod.e2e.kubernetes.HelmRelease;
 import dev.synod.e2e.kubernetes.PodView;
-import dev.synod.e2e.kubernetes.Ran;
+import dev.synod.e2e.kubernetes.ProgramResult;
 import dev.synod.e2e.kubernetes.Scenario;
 import dev.synod.e2e.kubernetes.Stage;
 import dev.synod.e2e.kubernetes.Waiting;
@@ -37,7 +37,7 @@ final class HelmScenario extends Scenario {
 
     private Definition definition;
     private HelmRelease release;
-    private Ran installed;
+    private ProgramResult installed;
     private ClusterUnderTest cluster;
     private Duration toReady;
 
@@ -77,10 +77,10 @@ final class HelmScenario extends Scenario {
     @Order(2)
     void aManuallyAppliedDefinitionIsReportedAndCanBeAdopted() {
         assumeThat(definition.release()).as("the release that owns the definition").isEmpty();
-        Ran refused = release.tryInstall(List.of(), "crds.create=true");
+        ProgramResult refused = release.tryInstall(List.of(), "crds.create=true");
         assertThat(refused.status()).isNotZero();
         assertThat(refused.err()).contains(Definition.NAME, "invalid ownership metadata");
-        Ran taken = release.tryInstall(List.of("--take-ownership"), "crds.create=true");
+        ProgramResult taken = release.tryInstall(List.of("--take-ownership"), "crds.create=true");
         assertThat(taken.status()).as(taken.err()).isZero();
         assertThat(taken.out()).contains("helm.sh/resource-policy: keep");
     }
@@ -91,7 +91,7 @@ final class HelmScenario extends Scenario {
         Map<String, String> before = lives();
         String pinned = cluster.status().image();
         String worked = release.holder();
-        Ran upgraded = release.apply("upgrade", release.chartOfVersion("99.0.0"),
+        ProgramResult upgraded = release.apply("upgrade", release.chartOfVersion("99.0.0"),
                 "sidecar.image.tag=" + HelmRelease.tag(Stage.sidecarImageAgain()));
         assertThat(upgraded.warnings()).isEmpty();
         figure("to another operator, by a roll", release.awaitHolderOtherThan(worked));

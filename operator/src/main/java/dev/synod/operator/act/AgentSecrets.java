@@ -6,7 +6,7 @@ import dev.synod.operator.model.DesiredObjects;
 import dev.synod.operator.model.Names;
 import dev.synod.operator.tls.Certificates;
 import dev.synod.operator.tls.Credentials;
-import dev.synod.operator.tls.Held;
+import dev.synod.operator.tls.StoredCertificates;
 import dev.synod.operator.tls.Subject;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -48,7 +48,7 @@ final class AgentSecrets {
      *
      * @param held the stored certificates of the cluster
      */
-    Kept keep(DesiredObjects desired, Certificates certificates, Held held, Instant now) {
+    Kept keep(DesiredObjects desired, Certificates certificates, StoredCertificates held, Instant now) {
         Names names = desired.names();
         List<String> asked = AccessObjects.agents(desired.spec());
         Map<String, Secret> stored = new TreeMap<>();

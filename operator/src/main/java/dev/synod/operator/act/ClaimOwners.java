@@ -30,7 +30,7 @@ final class ClaimOwners {
         for (PersistentVolumeClaim claim : objects.claims()) {
             ObjectMeta meta = claim.getMetadata();
             Slot slot = desired.names().slotOfClaim(meta.getName());
-            // Without its StatefulSet, the cluster does not use the claim, which may be that of an earlier one.
+            // Without its StatefulSet, the claim may belong to an earlier cluster.
             if (slot == null || objects.set(slot.set()) == null || meta.getDeletionTimestamp() != null) {
                 continue;
             }

@@ -8,8 +8,8 @@ import dev.synod.operator.model.DesiredObjects;
 import dev.synod.operator.model.Names;
 import dev.synod.operator.tls.Authorities;
 import dev.synod.operator.tls.Certificates;
-import dev.synod.operator.tls.Held;
 import dev.synod.operator.tls.KeyMaterial;
+import dev.synod.operator.tls.StoredCertificates;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -172,9 +172,9 @@ public final class SecretKeeper {
                 new Certificates(names.cluster(), ClusterSecrets.subjects(names), random);
         for (int round = 0; round < ROUNDS_MAX; round++) {
             Map<String, Secret> stored = stored(desired);
-            Held read = CertificateSecrets.read(names, stored);
+            StoredCertificates read = CertificateSecrets.read(names, stored);
             AgentSecrets.Kept ofAgents = agents.keep(desired, certificates, read, clock.instant());
-            Held held = read.agentsWritten(ofAgents.last());
+            StoredCertificates held = read.agentsWritten(ofAgents.last());
             Certificates.Step step = certificates.next(held, clock.instant(), request, prober);
             List<Secret> changes = CertificateSecrets.changes(desired, held, step.wanted());
             if (changes.isEmpty()) {

@@ -104,7 +104,7 @@ public final class MemberAdmin implements AutoCloseable {
      */
     public ObservedMembers look(Target target) {
         channels.keepOnly(target);
-        return new Look(channels, target).observation();
+        return new MemberReader(channels, target).observation();
     }
 
     /**
@@ -114,7 +114,7 @@ public final class MemberAdmin implements AutoCloseable {
      */
     public SortedSet<Slot> answering(Target target) {
         try (Channels own = new Channels(interceptors)) {
-            return new TreeSet<>(new Look(own, target).observationOfEach().members().keySet());
+            return new TreeSet<>(new MemberReader(own, target).observationOfEach().members().keySet());
         }
     }
 
@@ -131,13 +131,13 @@ public final class MemberAdmin implements AutoCloseable {
                     .setAddress(target.names().address(Slot.voter(ordinal), target.peerPort())));
         }
         FormatRequest built = request.build();
-        new Command(channels, target, "format the volume").at(slot, stub -> stub.format(built));
+        new MemberCommand(channels, target, "format the volume").at(slot, stub -> stub.format(built));
     }
 
     /** Allows a first voter to vote. Returns when this is durable. */
     public void activate(Target target, Slot slot, UUID cluster) {
         ActivateRequest request = ActivateRequest.newBuilder().setClusterId(cluster.toString()).build();
-        new Command(channels, target, "activate the member").at(slot,
+        new MemberCommand(channels, target, "activate the member").at(slot,
                 stub -> stub.activate(request));
     }
 
@@ -145,7 +145,7 @@ public final class MemberAdmin implements AutoCloseable {
     public void installCertificate(Target target, Slot slot, String certificate) {
         InstallCertificateRequest request =
                 InstallCertificateRequest.newBuilder().setCertificate(certificate).build();
-        new Command(channels, target, "install the certificate of the member").at(slot,
+        new MemberCommand(channels, target, "install the certificate of the member").at(slot,
                 stub -> stub.installCertificate(request));
     }
 
@@ -156,7 +156,7 @@ public final class MemberAdmin implements AutoCloseable {
     public String requestCertificate(Target target, Slot slot, Subject subject) {
         RequestCertificateRequest request = RequestCertificateRequest.newBuilder()
                 .addAllDnsNames(subject.dnsNames()).addAllUris(subject.allUris()).build();
-        return new Command(channels, target, "get a certificate request from the member").at(slot,
+        return new MemberCommand(channels, target, "get a certificate request from the member").at(slot,
                 stub -> stub.requestCertificate(request)).getCertificateRequest();
     }
 
@@ -164,14 +164,15 @@ public final class MemberAdmin implements AutoCloseable {
     public void addObserver(Target target, UUID member, Slot slot) {
         AddObserverRequest request = AddObserverRequest.newBuilder().setMemberId(member.toString())
                 .setAddress(target.names().address(slot, target.peerPort())).build();
-        new Command(channels, target, "add observer " + member).atLeader(stub -> stub.addObserver(request));
+        new MemberCommand(channels, target, "add observer " + member)
+                .atLeader(stub -> stub.addObserver(request));
     }
 
     /** Removes an observer. Returns when this is decided. */
     public void removeObserver(Target target, UUID member) {
         RemoveObserverRequest request =
                 RemoveObserverRequest.newBuilder().setMemberId(member.toString()).build();
-        new Command(channels, target, "remove observer " + member)
+        new MemberCommand(channels, target, "remove observer " + member)
                 .atLeader(stub -> stub.removeObserver(request));
     }
 
@@ -181,7 +182,7 @@ public final class MemberAdmin implements AutoCloseable {
     public void reconfigure(Target target, int expectedEpoch, List<UUID> voters) {
         ReconfigureRequest request = ReconfigureRequest.newBuilder().setExpectedEpoch(expectedEpoch)
                 .addAllVoters(voters.stream().map(UUID::toString).toList()).build();
-        new Command(channels, target, "change the voters of epoch " + expectedEpoch + " to " + voters)
+        new MemberCommand(channels, target, "change the voters of epoch " + expectedEpoch + " to " + voters)
                 .atLeader(stub -> stub.reconfigure(request));
     }
 
@@ -189,14 +190,14 @@ public final class MemberAdmin implements AutoCloseable {
     public void transferLeadership(Target target, UUID to) {
         TransferLeadershipRequest request =
                 TransferLeadershipRequest.newBuilder().setTarget(to.toString()).build();
-        new Command(channels, target, "transfer the leadership to " + to).atLeaderUnlessItIs(to,
+        new MemberCommand(channels, target, "transfer the leadership to " + to).atLeaderUnlessItIs(to,
                 stub -> stub.transferLeadership(request));
     }
 
     /** Raises the level of the data formats to at least this one. Returns when this is decided. */
     public void raiseLevel(Target target, int level) {
         RaiseLevelRequest request = RaiseLevelRequest.newBuilder().setLevel(level).build();
-        new Command(channels, target, "raise the level of the data formats to " + level)
+        new MemberCommand(channels, target, "raise the level of the data formats to " + level)
                 .atLeader(stub -> stub.raiseLevel(request));
     }
 

@@ -3,9 +3,9 @@ package dev.synod.operator.model;
 import dev.synod.operator.tls.Authorities;
 import dev.synod.operator.tls.Authorities.Stage;
 import dev.synod.operator.tls.Credentials;
-import dev.synod.operator.tls.Held;
 import dev.synod.operator.tls.Holder;
 import dev.synod.operator.tls.KeyMaterial;
+import dev.synod.operator.tls.StoredCertificates;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import java.nio.charset.StandardCharsets;
@@ -51,7 +51,7 @@ public final class CertificateSecrets {
      * @throws IllegalArgumentException if the authority's Secret is incomplete, with what to do, because it
      *     is not recreated automatically
      */
-    public static Held read(Names names, Map<String, Secret> stored) {
+    public static StoredCertificates read(Names names, Map<String, Secret> stored) {
         Map<Holder, Credentials> credentials = new EnumMap<>(Holder.class);
         for (Holder holder : Holder.values()) {
             Secret secret = stored.get(name(names, holder));
@@ -61,7 +61,7 @@ public final class CertificateSecrets {
             }
         }
         Secret authority = stored.get(names.authority());
-        return new Held(authority == null ? null : authorities(authority), credentials);
+        return new StoredCertificates(authority == null ? null : authorities(authority), credentials);
     }
 
     /** Reads the Secret of agents; null if they cannot use it. */
@@ -92,7 +92,8 @@ public final class CertificateSecrets {
      * The Secrets that differ from the desired ones, in the order in which they have to be written, one after
      * the other. Each replaces the whole content.
      */
-    public static List<Secret> changes(DesiredObjects desired, Held stored, Held wanted) {
+    public static List<Secret> changes(DesiredObjects desired, StoredCertificates stored,
+            StoredCertificates wanted) {
         List<Secret> changes = new ArrayList<>();
         Authorities authorities = wanted.authorities();
         if (authorities != null && !authorities.equals(stored.authorities())) {

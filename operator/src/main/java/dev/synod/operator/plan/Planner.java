@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Claims grow while a member's volume is full, because that member accepts no commands and all other
  *   steps would wait for it.
  *   <li>Members whose volume is lost, damaged or to be replaced: {@link Replacement}.
- *   <li>Voters in places behind free ones, as after a recovery: {@link Places}.
+ *   <li>Voters in places behind free ones, as after a recovery: {@link VoterPacking}.
  *   <li>Voters: {@link VoterScaling}. The membership changes before the pods, and new members catch up before
  *   they vote.
  *   <li>Observers: {@link ObserverScaling}.
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Planner {
     private static final List<Rule> RULES =
-            List.of(new Replacement(), new Places(), new VoterScaling(), new ObserverScaling(),
+            List.of(new Replacement(), new VoterPacking(), new VoterScaling(), new ObserverScaling(),
                     new VolumeGrowth(), new StateMemory(), new Roll());
 
     private Planner() {}

@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>Then the cluster with one voter gets its pods, and grows like any other ({@link Bootstrap},
- * {@link Places}, {@link VoterScaling}). The operator observes which steps are done, so after a crash it
- * continues with the next one.
+ * {@link VoterPacking}, {@link VoterScaling}). The operator observes which steps are done, so after a crash
+ * it continues with the next one.
  */
 final class Recoveries {
     /**

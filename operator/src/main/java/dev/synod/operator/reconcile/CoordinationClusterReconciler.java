@@ -18,7 +18,7 @@ import dev.synod.operator.model.OperatorSettings;
 import dev.synod.operator.observe.DesiredReader;
 import dev.synod.operator.observe.SpecCheck;
 import dev.synod.operator.plan.Decision;
-import dev.synod.operator.status.Outcome;
+import dev.synod.operator.status.PassResult;
 import dev.synod.operator.status.StatusBuilder;
 import dev.synod.operator.tls.MemberCertificates;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -112,7 +112,7 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
         ApiReader reader = new ApiReader(client, clock);
         CertificateProblems problems = new CertificateProblems(clock);
         CertificateRequests requests = new CertificateRequests(client, problems, clock);
-        this.tools = new Pass.Tools(reader, new SecondLook(reader),
+        this.tools = new Pass.Tools(reader, new Recheck(reader),
                 new SecretKeeper(client, requests, problems, clock, random), problems,
                 new MemberIssuer(members, new MemberCertificates(random), problems, clock),
                 new MemberRequests(members, requests, problems, clock),
@@ -256,10 +256,10 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
             return ErrorStatusUpdateControl.noStatusUpdate(); // the next pass writes a status that fits
         }
         if (e instanceof KubernetesClientException answer && mayPass(answer, context)) {
-            LOG.atLevel(Trouble.isConflict(answer) ? Level.INFO : Level.WARN).log(
+            LOG.atLevel(ExpectedFailures.isConflict(answer) ? Level.INFO : Level.WARN).log(
                     "{}/{}: the status could not be written, and the operator tries again: {}",
                     names.namespace(),
-                    names.cluster(), Trouble.message(answer));
+                    names.cluster(), ExpectedFailures.message(answer));
             return ErrorStatusUpdateControl.noStatusUpdate();
         }
         LOG.error("{}/{}: a pass failed unexpectedly, and the operator tries again", names.namespace(),
@@ -271,7 +271,7 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
                 DesiredObjects.of(cluster, before(cluster).map(CoordinationClusterStatus::image),
                         tools.settings());
         CoordinationClusterStatus status = status(cluster, new Pass.Result(desired, Optional.empty(),
-                new Outcome.Failed(e.getClass().getSimpleName(),
+                new PassResult.Failed(e.getClass().getSimpleName(),
                         "an error in the operator, which tries again: " + e + "; its log has the details"),
                 new TreeMap<>()));
         return status.equals(cluster.getStatus())
@@ -287,7 +287,7 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
     private static boolean mayPass(KubernetesClientException answer, Context<CoordinationCluster> context) {
         int code = answer.getCode();
         return code <= 0 || AWAY.contains(code) || code == HttpURLConnection.HTTP_NOT_FOUND
-                || code == HttpURLConnection.HTTP_CONFLICT || Trouble.isMissingRight(answer)
+                || code == HttpURLConnection.HTTP_CONFLICT || ExpectedFailures.isMissingRight(answer)
                 || context.getRetryInfo().map(RetryInfo::getAttemptCount).orElse(0) < REFUSED_FOR_GOOD;
     }
 
@@ -318,10 +318,10 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
         return fresh;
     }
 
-    private void report(CoordinationCluster cluster, Outcome outcome, CoordinationClusterStatus status) {
+    private void report(CoordinationCluster cluster, PassResult outcome, CoordinationClusterStatus status) {
         String said = degraded(cluster.getStatus());
         switch (outcome) {
-            case Outcome.Failed failed -> {
+            case PassResult.Failed failed -> {
                 if (!failed.message().equals(said)) {
                     Names names = Names.of(cluster);
                     LOG.warn("{}/{}: {}: {}", names.namespace(), names.cluster(), failed.reason(),
@@ -329,13 +329,13 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
                 }
                 events.warning(cluster, failed.reason(), "Reconcile", failed.message());
             }
-            case Outcome.Decided(Decision.Act act) -> events.normal(cluster, act.reason().name(),
+            case PassResult.Decided(Decision.Act act) -> events.normal(cluster, act.reason().name(),
                     act.action().getClass().getSimpleName(), act.message());
-            case Outcome.Decided(Decision.Blocked blocked) -> events.warning(cluster,
+            case PassResult.Decided(Decision.Blocked blocked) -> events.warning(cluster,
                     blocked.reason().name(), "Wait", blocked.message());
-            case Outcome.Paused paused -> {}
-            case Outcome.Decided(Decision.Await await) -> {}
-            case Outcome.Decided(Decision.Settled settled) -> {}
+            case PassResult.Paused paused -> {}
+            case PassResult.Decided(Decision.Await await) -> {}
+            case PassResult.Decided(Decision.Settled settled) -> {}
         }
         SpecCheck.warnings(cluster)
                 .forEach(warning -> events.warning(cluster, "TooLittleMemory", "Check", warning));

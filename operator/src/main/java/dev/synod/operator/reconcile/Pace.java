@@ -2,7 +2,7 @@ package dev.synod.operator.reconcile;
 
 import dev.synod.operator.plan.Decision;
 import dev.synod.operator.plan.Reason;
-import dev.synod.operator.status.Outcome;
+import dev.synod.operator.status.PassResult;
 import java.time.Duration;
 
 /**
@@ -21,11 +21,11 @@ final class Pace {
 
     private Pace() {}
 
-    static Duration after(Outcome outcome) {
+    static Duration after(PassResult outcome) {
         return switch (outcome) {
-            case Outcome.Failed failed -> WAITING;
-            case Outcome.Paused paused -> SETTLED;
-            case Outcome.Decided(Decision decision) -> switch (decision) {
+            case PassResult.Failed failed -> WAITING;
+            case PassResult.Paused paused -> SETTLED;
+            case PassResult.Decided(Decision decision) -> switch (decision) {
                 case Decision.Act act -> AT_ONCE;
                 case Decision.Await await -> after(await.reason());
                 case Decision.Blocked blocked -> SETTLED;

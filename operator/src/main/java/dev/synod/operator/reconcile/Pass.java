@@ -31,7 +31,7 @@ import dev.synod.operator.plan.Planner;
 import dev.synod.operator.plan.Reason;
 import dev.synod.operator.plan.Slot;
 import dev.synod.operator.plan.Upgrade;
-import dev.synod.operator.status.Outcome;
+import dev.synod.operator.status.PassResult;
 import dev.synod.operator.tls.Authorities;
 import dev.synod.operator.tls.KeyMaterial;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -101,7 +101,7 @@ final class Pass {
      * @param leads whether this operator may act now
      */
     record Tools(
-            ApiReader reader, SecondLook secondLook, SecretKeeper secrets, CertificateProblems problems,
+            ApiReader reader, Recheck secondLook, SecretKeeper secrets, CertificateProblems problems,
             MemberIssuer issuer, MemberRequests requests, ObjectKeeper objects, Steps steps,
             MemberAdmin members, OperatorSettings settings, BooleanSupplier leads) {}
 
@@ -114,7 +114,7 @@ final class Pass {
      * @param silent why members did not respond
      */
     record Result(
-            DesiredObjects desiredObjects, Optional<Observed> observed, Outcome outcome,
+            DesiredObjects desiredObjects, Optional<Observed> observed, PassResult outcome,
             SortedMap<Slot, String> silent) {}
 
     Pass(Tools tools, CoordinationCluster cluster) {
@@ -126,33 +126,33 @@ final class Pass {
     }
 
     Result run() {
-        Outcome outcome;
+        PassResult outcome;
         try {
             outcome = outcome();
         } catch (RuntimeException e) {
-            outcome = Trouble.of(e).orElseThrow(() -> e);
+            outcome = ExpectedFailures.of(e).orElseThrow(() -> e);
         }
         issuing.run(); // last, so that a member that does not respond does not delay the step
         return new Result(desiredObjects, observed, withProblems(outcome), silent);
     }
 
     /** Adds a problem with certificates to the decision, because no step waits for a late renewal. */
-    private Outcome withProblems(Outcome outcome) {
+    private PassResult withProblems(PassResult outcome) {
         Obstacle problem = tools.problems().first(names).orElse(null);
-        if (problem == null || !(outcome instanceof Outcome.Decided(Decision decision))) {
+        if (problem == null || !(outcome instanceof PassResult.Decided(Decision decision))) {
             return outcome;
         }
         String message = String.valueOf(problem.getMessage());
         String both = decision.message() + "; " + message;
         return switch (decision) {
-            case Decision.Settled it -> new Outcome.Failed(problem.reason(), message);
-            case Decision.Await it -> new Outcome.Decided(new Decision.Await(it.reason(), both));
-            case Decision.Blocked it -> new Outcome.Decided(new Decision.Blocked(it.reason(), both));
+            case Decision.Settled it -> new PassResult.Failed(problem.reason(), message);
+            case Decision.Await it -> new PassResult.Decided(new Decision.Await(it.reason(), both));
+            case Decision.Blocked it -> new PassResult.Decided(new Decision.Blocked(it.reason(), both));
             case Decision.Act it -> outcome;
         };
     }
 
-    private Outcome outcome() {
+    private PassResult outcome() {
         long begun = System.nanoTime();
         ObservedObjects objects = tools.reader().read(names);
         objects.owned().forEach(object -> Ownership.check(desiredObjects, object));
@@ -174,24 +174,24 @@ final class Pass {
         if (failure != null) {
             RuntimeException told = failure;
             if (told instanceof NotYet) {
-                return new Outcome.Decided(new Decision.Await(Reason.Bootstrapping,
+                return new PassResult.Decided(new Decision.Await(Reason.Bootstrapping,
                         String.valueOf(told.getMessage())));
             }
-            return Trouble.of(told).orElseThrow(() -> told);
+            return ExpectedFailures.of(told).orElseThrow(() -> told);
         }
         Observed seen = observed.orElseThrow();
         if (Objects.requireNonNull(desired).paused()) {
-            return new Outcome.Paused(upgrade.next(desired, seen, Planner.next(desired.resumed(), seen)));
+            return new PassResult.Paused(upgrade.next(desired, seen, Planner.next(desired.resumed(), seen)));
         }
         Decision decision = upgrade.next(desired, seen, Planner.next(desired, seen));
         if (!(decision instanceof Decision.Act act)) {
-            return new Outcome.Decided(decision);
+            return new PassResult.Decided(decision);
         }
         if (changedMeanwhile || input == null) {
             // A template or a Secret was not written, so the step could use outdated content.
-            return new Outcome.Decided(new Decision.Await(act.reason(), act.message() + NOT_YET));
+            return new PassResult.Decided(new Decision.Await(act.reason(), act.message() + NOT_YET));
         }
-        return new Outcome.Decided(act(desired, upgrade, act, input, begun));
+        return new PassResult.Decided(act(desired, upgrade, act, input, begun));
     }
 
     /**
@@ -222,10 +222,11 @@ final class Pass {
         try {
             return take(act, input, begun);
         } catch (KubernetesClientException e) {
-            if (!(act.action() instanceof Action.ResizeClaim) || !Trouble.isRefusal(e)) {
+            if (!(act.action() instanceof Action.ResizeClaim) || !ExpectedFailures.isRefusal(e)) {
                 throw e;
             }
-            Decision rest = upgrade.withoutGrowth(desired, input.observed(), act, Trouble.message(e));
+            Decision rest =
+                    upgrade.withoutGrowth(desired, input.observed(), act, ExpectedFailures.message(e));
             return rest instanceof Decision.Act other ? take(other, input, begun) : rest;
         }
     }
@@ -298,7 +299,7 @@ final class Pass {
 
     /** Keeps the first failure. After a conflict, the next pass observes the cluster again. */
     private void note(RuntimeException e) {
-        if (Trouble.isConflict(e)) {
+        if (ExpectedFailures.isConflict(e)) {
             changedMeanwhile = true;
         } else if (failure == null) {
             failure = e;
@@ -367,7 +368,7 @@ final class Pass {
                     act.action().getClass().getSimpleName(), act.reason(), act.message(), e.getMessage());
             return new Decision.Await(act.reason(), act.message() + " (delayed: " + e.getMessage() + ")");
         } catch (RuntimeException e) {
-            if (!Trouble.isConflict(e)) {
+            if (!ExpectedFailures.isConflict(e)) {
                 throw e;
             }
             return new Decision.Await(act.reason(), act.message() + NOT_YET);

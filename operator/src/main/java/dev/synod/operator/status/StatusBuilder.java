@@ -69,7 +69,7 @@ public final class StatusBuilder {
      *
      * @param observed empty if the cluster could not be observed
      */
-    public CoordinationClusterStatus build(Optional<Observed> observed, Outcome outcome) {
+    public CoordinationClusterStatus build(Optional<Observed> observed, PassResult outcome) {
         List<MemberReport> reports = observed.map(MemberReport::of).orElse(List.of());
         Confirmed confirmed = observed.map(Observed::confirmed).orElse(null);
         Latch latch = observed.map(Observed::latch).orElse(null);
@@ -100,8 +100,8 @@ public final class StatusBuilder {
                         .filter(slot -> slot.set() == PodSet.OBSERVERS).count())
                         .orElse(before.map(CoordinationClusterStatus::observerReplicas).orElse(0)),
                 selector(desired.selector(PodSet.OBSERVERS)),
-                StateOfCluster.of(observed, before.map(CoordinationClusterStatus::state).orElse(null)),
-                UpgradeOfCluster.of(observed, before.map(CoordinationClusterStatus::upgrade).orElse(null),
+                StateSizeReport.of(observed, before.map(CoordinationClusterStatus::state).orElse(null)),
+                UpgradeReport.of(observed, before.map(CoordinationClusterStatus::upgrade).orElse(null),
                         desired.spec(), conditions),
                 conditions,
                 observed.isEmpty()
@@ -135,12 +135,13 @@ public final class StatusBuilder {
                 : new Fact(Truth.False, "NoMemberRuns", "no container of a member runs");
     }
 
-    private static Fact degraded(List<MemberReport> reports, @Nullable Confirmed confirmed, Outcome outcome,
+    private static Fact degraded(List<MemberReport> reports, @Nullable Confirmed confirmed,
+            PassResult outcome,
             Fact available) {
-        if (outcome instanceof Outcome.Failed failed) {
+        if (outcome instanceof PassResult.Failed failed) {
             return new Fact(Truth.True, failed.reason(), failed.message());
         }
-        if (outcome instanceof Outcome.Decided(Decision.Blocked blocked)) {
+        if (outcome instanceof PassResult.Decided(Decision.Blocked blocked)) {
             return new Fact(Truth.True, blocked.reason().name(), blocked.message());
         }
         if (confirmed == null) {
@@ -163,11 +164,11 @@ public final class StatusBuilder {
                 : new Fact(Truth.True, Reason.MemberDown.name(), String.join(", ", sick));
     }
 
-    private static Fact progressing(Outcome outcome) {
+    private static Fact progressing(PassResult outcome) {
         return switch (outcome) {
-            case Outcome.Failed failed -> new Fact(Truth.False, failed.reason(), failed.message());
-            case Outcome.Paused it -> new Fact(Truth.False, Reason.Paused.name(), whilePaused(it));
-            case Outcome.Decided(Decision decision) -> {
+            case PassResult.Failed failed -> new Fact(Truth.False, failed.reason(), failed.message());
+            case PassResult.Paused it -> new Fact(Truth.False, Reason.Paused.name(), whilePaused(it));
+            case PassResult.Decided(Decision decision) -> {
                 boolean moves = decision instanceof Decision.Act
                         || decision instanceof Decision.Await && decision.reason() != Reason.MemberDown
                                 && decision.reason() != Reason.QuorumLost
@@ -179,8 +180,8 @@ public final class StatusBuilder {
     }
 
     /** Adds the reasons why pods do not work, unless no decision waits for them. */
-    private static Fact explained(Fact fact, Outcome outcome, SortedMap<Slot, String> problems) {
-        if (problems.isEmpty() || !(outcome instanceof Outcome.Decided(Decision decision))
+    private static Fact explained(Fact fact, PassResult outcome, SortedMap<Slot, String> problems) {
+        if (problems.isEmpty() || !(outcome instanceof PassResult.Decided(Decision decision))
                 || decision instanceof Decision.Settled) {
             return fact;
         }
@@ -192,7 +193,7 @@ public final class StatusBuilder {
                 .collect(Collectors.joining()));
     }
 
-    private static String whilePaused(Outcome.Paused paused) {
+    private static String whilePaused(PassResult.Paused paused) {
         return "nothing is changed while the annotation synod.dev/paused is true; remove it to continue: "
                 + paused.otherwise().message();
     }
@@ -210,8 +211,8 @@ public final class StatusBuilder {
                 : new Fact(Truth.False, "NotPaused", "the operator applies changes");
     }
 
-    private Fact ready(Fact available, Fact degraded, Outcome outcome, @Nullable Confirmed confirmed) {
-        if (outcome instanceof Outcome.Failed failed) {
+    private Fact ready(Fact available, Fact degraded, PassResult outcome, @Nullable Confirmed confirmed) {
+        if (outcome instanceof PassResult.Failed failed) {
             return new Fact(Truth.False, failed.reason(), failed.message());
         }
         if (available.truth() != Truth.True || confirmed == null) {
@@ -221,16 +222,16 @@ public final class StatusBuilder {
             return new Fact(Truth.False, degraded.reason(), degraded.message());
         }
         return switch (outcome) {
-            case Outcome.Decided(Decision.Settled settled) ->
+            case PassResult.Decided(Decision.Settled settled) ->
                     new Fact(Truth.True, Reason.AsDesired.name(), "all members are healthy");
-            case Outcome.Paused(Decision.Settled settled) ->
+            case PassResult.Paused(Decision.Settled settled) ->
                     new Fact(Truth.True, Reason.AsDesired.name(), "all members are healthy");
-            case Outcome.Paused it -> new Fact(Truth.False, Reason.Paused.name(), whilePaused(it));
+            case PassResult.Paused it -> new Fact(Truth.False, Reason.Paused.name(), whilePaused(it));
             // A cluster that was Ready remains Ready, because no member restarts for this.
-            case Outcome.Decided(Decision it) when it.reason() == Reason.RaisingLevel && wasReady() ->
+            case PassResult.Decided(Decision it) when it.reason() == Reason.RaisingLevel && wasReady() ->
                     new Fact(Truth.True, Reason.AsDesired.name(), "all members are healthy");
-            case Outcome.Decided(Decision it) -> new Fact(Truth.False, it.reason().name(), it.message());
-            case Outcome.Failed it -> new Fact(Truth.False, it.reason(), it.message());
+            case PassResult.Decided(Decision it) -> new Fact(Truth.False, it.reason().name(), it.message());
+            case PassResult.Failed it -> new Fact(Truth.False, it.reason(), it.message());
         };
     }
 

@@ -82,7 +82,7 @@ public final class Certificates {
      * @param nextLook the latest time for the next check
      * @param message what was done, or what the operator waits for
      */
-    public record Step(Held wanted, Instant nextLook, String message) {}
+    public record Step(StoredCertificates wanted, Instant nextLook, String message) {}
 
     /**
      * Returns the next step.
@@ -91,7 +91,7 @@ public final class Certificates {
      * @param request a person's request for another authority; empty if there is none. Each text counts once
      * @throws IllegalArgumentException if the authority cannot be read, with what to do
      */
-    public Step next(Held held, Instant now, String request, Prober prober) {
+    public Step next(StoredCertificates held, Instant now, String request, Prober prober) {
         Authorities authorities = held.authorities();
         // If the authority has expired, no holder can verify another one, so there is nothing left to
         // protect.
@@ -111,7 +111,7 @@ public final class Certificates {
         subjects.forEach((holder, subject) -> wanted.put(holder,
                 wanted(held.credentials().get(holder), subject, authorities, now)));
         if (!wanted.equals(held.credentials())) {
-            return new Step(new Held(authorities, wanted), now, "certificates are written: "
+            return new Step(new StoredCertificates(authorities, wanted), now, "certificates are written: "
                     + authorities.stage());
         }
         return authorities.stage() == Stage.STEADY
@@ -127,7 +127,7 @@ public final class Certificates {
      * @param wanted the subject of each agent's certificate
      * @return {@code agents} if nothing has to be written, or if there is no valid authority
      */
-    public Map<String, Credentials> agents(Held held, Map<String, Credentials> agents,
+    public Map<String, Credentials> agents(StoredCertificates held, Map<String, Credentials> agents,
             Map<String, Subject> wanted, Instant now) {
         Authorities authorities = held.authorities();
         if (authorities == null || !now.isBefore(authorities.issuing().end())) {
@@ -141,7 +141,7 @@ public final class Certificates {
 
     // ---- the authority ------------------------------------------------------------------------------------
 
-    private Step begin(Held held, Instant now, String request) {
+    private Step begin(StoredCertificates held, Instant now, String request) {
         KeyMaterial made = newAuthority(now);
         String foreign = foreign(held, made, now);
         Stage stage = foreign.isEmpty() ? Stage.STEADY : Stage.TRUSTING;
@@ -158,7 +158,7 @@ public final class Certificates {
     }
 
     /** The authorities of holders whose certificate is from an authority that was lost or restored. */
-    private static String foreign(Held held, KeyMaterial issuing, Instant now) {
+    private static String foreign(StoredCertificates held, KeyMaterial issuing, Instant now) {
         Set<String> found = new LinkedHashSet<>();
         for (Credentials credentials : held.credentials().values()) {
             if (!credentials.own().isIssuedBy(issuing.parsed()) && now.isBefore(credentials.own().end())) {
@@ -169,7 +169,7 @@ public final class Certificates {
         return String.join("", found);
     }
 
-    private Step steady(Held held, Authorities authorities, Instant now, String request) {
+    private Step steady(StoredCertificates held, Authorities authorities, Instant now, String request) {
         boolean asked = !request.isEmpty() && !request.equals(authorities.request());
         KeyMaterial issuing = authorities.issuing();
         if (asked || issuing.isDueForRenewal(now)) {
@@ -184,7 +184,7 @@ public final class Certificates {
                 "certificates are valid; the next one is renewed at " + next.truncatedTo(ChronoUnit.SECONDS));
     }
 
-    private Step exchange(Held held, Authorities authorities, Instant now, Prober prober) {
+    private Step exchange(StoredCertificates held, Authorities authorities, Instant now, Prober prober) {
         boolean trusting = authorities.stage() == Stage.TRUSTING;
         Instant written = held.credentials().values().stream().map(Credentials::written)
                 .max(Comparator.naturalOrder()).orElse(now);
@@ -223,7 +223,7 @@ public final class Certificates {
     }
 
     /** After this time, certificates that cannot be renewed would expire before the replacement ends. */
-    private static Instant lastMoment(Held held, Authorities authorities) {
+    private static Instant lastMoment(StoredCertificates held, Authorities authorities) {
         List<Instant> ends = new ArrayList<>();
         KeyMaterial.split(authorities.previous()).forEach(pem -> ends.add(new KeyMaterial(pem, "").end()));
         if (authorities.previousKey().isEmpty()) {

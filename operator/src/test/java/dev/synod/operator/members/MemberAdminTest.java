@@ -158,7 +158,7 @@ final class MemberAdminTest {
         Slot leader = shared.leader();
         UUID self = shared.initial.get(other(leader).ordinal());
         try (Channels channels = new Channels(List.of())) {
-            MemberException refusal = refused(() -> new Command(channels, shared.target(), "ask")
+            MemberException refusal = refused(() -> new MemberCommand(channels, shared.target(), "ask")
                     .at(other(leader), stub -> stub.transferLeadership(
                             dev.synod.admin.v1.TransferLeadershipRequest.newBuilder()
                                     .setTarget(self.toString()).build())));

@@ -3,7 +3,7 @@ package dev.synod.operator.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.operator.tls.Certificates;
-import dev.synod.operator.tls.Held;
+import dev.synod.operator.tls.StoredCertificates;
 import io.fabric8.kubernetes.api.model.Secret;
 import java.security.SecureRandom;
 import java.time.Instant;
@@ -23,8 +23,9 @@ final class CertificateSecretsTest {
 
     /** One pass; the names of what was written. */
     private List<String> pass(Instant when, String request) {
-        Held held = CertificateSecrets.read(names, stored);
-        Held wanted = certificates.next(held, when, request, (shown, trusted) -> List.of()).wanted();
+        StoredCertificates held = CertificateSecrets.read(names, stored);
+        StoredCertificates wanted = certificates.next(held, when, request, (shown, trusted) -> List.of())
+                .wanted();
         List<Secret> changes = CertificateSecrets.changes(desired, held, wanted);
         changes.forEach(secret -> stored.put(secret.getMetadata().getName(), secret));
         return changes.stream().map(secret -> secret.getMetadata().getName()).toList();

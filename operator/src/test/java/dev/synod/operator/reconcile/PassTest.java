@@ -27,7 +27,7 @@ import dev.synod.operator.plan.Latch;
 import dev.synod.operator.plan.NotedLevels;
 import dev.synod.operator.plan.PodSet;
 import dev.synod.operator.plan.Reason;
-import dev.synod.operator.status.Outcome;
+import dev.synod.operator.status.PassResult;
 import dev.synod.operator.tls.MemberCertificates;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Container;
@@ -101,7 +101,7 @@ final class PassTest {
     void aRefusalIsReportedWithTheMessageOfTheApiServer() {
         for (int code : List.of(403, 422)) { // a quota, a permission, an admission webhook or a rule
             api.answers("POST", code);
-            assertThat(outcome(api, cluster(3))).isInstanceOfSatisfying(Outcome.Failed.class,
+            assertThat(outcome(api, cluster(3))).isInstanceOfSatisfying(PassResult.Failed.class,
                     failed -> assertThat(failed.message()).contains("the API server refused", "scripted"));
         }
     }
@@ -109,7 +109,7 @@ final class PassTest {
     @Test
     void anAnswerThatBreaksOffIsNoDefectOfTheOperator() {
         api.breaksOff();
-        assertThat(outcome(api, cluster(3))).isInstanceOfSatisfying(Outcome.Failed.class,
+        assertThat(outcome(api, cluster(3))).isInstanceOfSatisfying(PassResult.Failed.class,
                 failed -> assertThat(failed.message()).contains("the API server"));
     }
 
@@ -287,7 +287,7 @@ final class PassTest {
         begun(api);
         Map<String, JsonNode> before = api.stored();
         now = now.plus(Duration.ofDays(61));
-        assertThat(outcome(api, held(cluster(5)))).isInstanceOf(Outcome.Paused.class);
+        assertThat(outcome(api, held(cluster(5)))).isInstanceOf(PassResult.Paused.class);
         assertThat(written(before)).containsExactlyInAnyOrder("orders-client", "orders-member-tls",
                 "orders-operator-tls");
         int writes = api.requests.size();
@@ -302,7 +302,7 @@ final class PassTest {
                 annotated(cluster(5), Map.of(Annotations.PAUSED, "yes")))) {
             Map<String, JsonNode> before = api.stored();
             now = now.plus(Duration.ofDays(61));
-            assertThat(outcome(api, wrong)).isInstanceOf(Outcome.Failed.class);
+            assertThat(outcome(api, wrong)).isInstanceOf(PassResult.Failed.class);
             assertThat(written(before)).containsExactlyInAnyOrder("orders-client", "orders-member-tls",
                     "orders-operator-tls");
         }
@@ -324,7 +324,7 @@ final class PassTest {
 
     @Test
     void nothingIsCreatedForAClusterThatIsPausedFromTheStart() {
-        assertThat(outcome(api, held(cluster(3)))).isInstanceOf(Outcome.Paused.class);
+        assertThat(outcome(api, held(cluster(3)))).isInstanceOf(PassResult.Paused.class);
         assertThat(api.requests).isEmpty();
     }
 
@@ -351,7 +351,7 @@ final class PassTest {
         api.has(SETS + "orders", desired(cluster(3)).set(PodSet.VOTERS, 3, "1Gi"));
         CoordinationCluster encrypted = read("spec: {storage: {encryptionKeySecret: disk-key}}");
         for (Map<String, String> data : List.of(Map.<String, String>of(), Map.of("other", "AAAA"))) {
-            assertThat(outcome(api, encrypted)).isInstanceOfSatisfying(Outcome.Failed.class, failed -> {
+            assertThat(outcome(api, encrypted)).isInstanceOfSatisfying(PassResult.Failed.class, failed -> {
                 assertThat(failed.reason()).isEqualTo("SecretMissing");
                 assertThat(failed.message()).contains("Secret disk-key");
             });
@@ -420,17 +420,17 @@ final class PassTest {
     }
 
     private Decision decision(CoordinationCluster cluster) {
-        Outcome outcome = outcome(api, cluster);
-        assertThat(outcome).isInstanceOf(Outcome.Decided.class);
-        return ((Outcome.Decided) outcome).decision();
+        PassResult outcome = outcome(api, cluster);
+        assertThat(outcome).isInstanceOf(PassResult.Decided.class);
+        return ((PassResult.Decided) outcome).decision();
     }
 
-    private Outcome outcome(ScriptedApi server, CoordinationCluster cluster) {
+    private PassResult outcome(ScriptedApi server, CoordinationCluster cluster) {
         ApiReader reader = new ApiReader(server.client, InstantSource.system());
         server.has(CLUSTER, cluster); // for the second check; no pass writes it
         CertificateProblems problems = new CertificateProblems(() -> now);
         CertificateRequests requests = new CertificateRequests(server.client, problems, () -> now);
-        Outcome outcome = new Pass(new Pass.Tools(reader, new SecondLook(reader),
+        PassResult outcome = new Pass(new Pass.Tools(reader, new Recheck(reader),
                 new SecretKeeper(server.client, requests, problems, () -> now, new SecureRandom()), problems,
                 new MemberIssuer(members, new MemberCertificates(new SecureRandom()), problems,
                         () -> now),

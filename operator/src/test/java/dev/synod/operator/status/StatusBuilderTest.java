@@ -36,11 +36,11 @@ import org.junit.jupiter.api.Test;
 final class StatusBuilderTest {
     private static final UUID CLUSTER = new UUID(7, 7);
     private static final Instant NOON = Instant.parse("2026-11-23T12:00:00Z");
-    private static final Outcome SETTLED =
-            new Outcome.Decided(
+    private static final PassResult SETTLED =
+            new PassResult.Decided(
                     new Decision.Settled(Reason.AsDesired, "the cluster is as the spec describes"));
-    private static final Outcome WAITS =
-            new Outcome.Decided(new Decision.Await(Reason.QuorumLost, "nothing is changed"));
+    private static final PassResult WAITS =
+            new PassResult.Decided(new Decision.Await(Reason.QuorumLost, "nothing is changed"));
 
     private final SortedMap<Slot, Pod> pods = new TreeMap<>();
     private final SortedMap<Slot, ObservedMember> members = new TreeMap<>();
@@ -86,7 +86,7 @@ final class StatusBuilderTest {
                 now);
     }
 
-    private CoordinationClusterStatus status(Outcome outcome) {
+    private CoordinationClusterStatus status(PassResult outcome) {
         return builder(Optional.empty(), NOON).build(Optional.of(observed()), outcome);
     }
 
@@ -105,7 +105,7 @@ final class StatusBuilderTest {
 
     @Test
     void aClusterStaysReadyWhileItBeginsToUseNewDataFormats() {
-        Outcome raises = new Outcome.Decided(
+        PassResult raises = new PassResult.Decided(
                 new Decision.Act(new Action.RaiseLevel(2), Reason.RaisingLevel, "level 2 is used"));
         assertCondition(status(raises), "Ready", Truth.False, "RaisingLevel");
         assertCondition(builder(Optional.of(status(SETTLED)), NOON).build(Optional.of(observed()), raises),
@@ -191,7 +191,7 @@ final class StatusBuilderTest {
     void aFailureIsReportedEvenIfNothingWasObserved() {
         CoordinationClusterStatus before = status(SETTLED);
         CoordinationClusterStatus failed = builder(Optional.of(before), NOON).build(Optional.empty(),
-                new Outcome.Failed("KubernetesClientException", "the claims cannot be listed"));
+                new PassResult.Failed("KubernetesClientException", "the claims cannot be listed"));
         assertCondition(failed, "Ready", Truth.False, "KubernetesClientException");
         assertCondition(failed, "Available", Truth.Unknown, "NotObserved");
         assertThat(failed.members()).isEqualTo(before.members());
@@ -201,7 +201,7 @@ final class StatusBuilderTest {
     @Test
     void allConditionsExistAfterTheFirstPass() {
         CoordinationClusterStatus first = builder(Optional.empty(), NOON).build(Optional.empty(),
-                new Outcome.Failed("Interrupted", "the operator ends"));
+                new PassResult.Failed("Interrupted", "the operator ends"));
         assertThat(first.conditions()).extracting(Condition::type).containsExactly("Ready", "Available",
                 "Progressing",
                 "Degraded", "ReconciliationPaused");
@@ -210,7 +210,7 @@ final class StatusBuilderTest {
     @Test
     void everyBlockedDecisionSaysWhatToDo() {
         CoordinationClusterStatus status =
-                status(new Outcome.Decided(new Decision.Blocked(Reason.VolumesFound,
+                status(new PassResult.Decided(new Decision.Blocked(Reason.VolumesFound,
                         "delete the claims")));
         assertCondition(status, "Degraded", Truth.True, "VolumesFound");
         assertCondition(status, "Progressing", Truth.False, "VolumesFound");
@@ -220,7 +220,7 @@ final class StatusBuilderTest {
     @Test
     void aPauseIsShown() {
         paused = Optional.of(true);
-        CoordinationClusterStatus status = status(new Outcome.Paused(new Decision.Settled(Reason.AsDesired,
+        CoordinationClusterStatus status = status(new PassResult.Paused(new Decision.Settled(Reason.AsDesired,
                 "the cluster is as the spec describes")));
         assertCondition(status, "ReconciliationPaused", Truth.True, "Paused");
         assertCondition(status, "Progressing", Truth.False, "Paused");
@@ -230,10 +230,10 @@ final class StatusBuilderTest {
     @Test
     void aPauseIsShownWhateverTheResultOfThePass() {
         paused = Optional.of(true);
-        assertCondition(status(new Outcome.Failed("Forbidden", "no")), "ReconciliationPaused", Truth.True,
+        assertCondition(status(new PassResult.Failed("Forbidden", "no")), "ReconciliationPaused", Truth.True,
                 "Paused");
         paused = Optional.empty();
-        assertCondition(status(new Outcome.Failed("InvalidRequest", "it is 'maybe'")),
+        assertCondition(status(new PassResult.Failed("InvalidRequest", "it is 'maybe'")),
                 "ReconciliationPaused", Truth.Unknown, "InvalidRequest");
     }
 
@@ -241,16 +241,18 @@ final class StatusBuilderTest {
     void aClusterWithChangesThatWaitForTheEndOfAPauseIsNotReady() {
         paused = Optional.of(true);
         CoordinationClusterStatus status =
-                status(new Outcome.Paused(new Decision.Await(Reason.RollingPods, "voter 2 is outdated")));
+                status(new PassResult.Paused(new Decision.Await(Reason.RollingPods, "voter 2 is outdated")));
         assertCondition(status, "Ready", Truth.False, "Paused");
         assertThat(condition(status, "Ready").message()).contains("voter 2 is outdated");
     }
 
     @Test
     void aChangeThatIsNotCarriedOutYetIsNotReady() {
-        assertCondition(status(new Outcome.Decided(new Decision.Act(new Action.DeletePod(Slot.voter(2), "u"),
-                Reason.RollingPods, "voter 2 is outdated"))), "Ready", Truth.False, "RollingPods");
-        CoordinationClusterStatus waits = status(new Outcome.Decided(
+        assertCondition(
+                status(new PassResult.Decided(new Decision.Act(new Action.DeletePod(Slot.voter(2), "u"),
+                        Reason.RollingPods, "voter 2 is outdated"))),
+                "Ready", Truth.False, "RollingPods");
+        CoordinationClusterStatus waits = status(new PassResult.Decided(
                 new Decision.Await(Reason.ScalingObservers, "newcomers start")));
         assertCondition(waits, "Ready", Truth.False, "ScalingObservers");
         assertThat(condition(waits, "Ready").message()).isEqualTo("newcomers start");

@@ -115,7 +115,7 @@ final class CertificateYearsTest {
     @ValueSource(longs = {1})
     void allHoldersCanVerifyEachOtherForNineYears(long seed) {
         Random random = new Random(seed);
-        Held held = Held.nothing();
+        StoredCertificates held = StoredCertificates.nothing();
         while (held.credentials().size() < Holder.values().length) {
             held = certificates.next(held, now, "", this::unproven).wanted();
         }
@@ -139,7 +139,8 @@ final class CertificateYearsTest {
                 member.cutOffUntil = now.plus(Duration.ofDays(random.nextInt(6)));
             }
             if (random.nextInt(1_500) == 0) {
-                held = new Held(null, held.credentials()); // a user deletes the Secret of the authority
+                held = new StoredCertificates(null,
+                        held.credentials()); // a user deletes the Secret of the authority
                 nextLook = now;
             }
             for (int steps = 0; steps < 5 && !now.isBefore(nextLook); steps++) {
@@ -174,7 +175,8 @@ final class CertificateYearsTest {
     }
 
     /** Often only one of the writes succeeds. */
-    private static Held partly(Held held, Held wanted, Random random) {
+    private static StoredCertificates partly(StoredCertificates held, StoredCertificates wanted,
+            Random random) {
         if (!Objects.equals(held.authorities(), wanted.authorities()) || random.nextBoolean()) {
             return wanted;
         }
@@ -184,6 +186,6 @@ final class CertificateYearsTest {
                 break;
             }
         }
-        return new Held(wanted.authorities(), some);
+        return new StoredCertificates(wanted.authorities(), some);
     }
 }

@@ -22,7 +22,7 @@ final class CertificatesTest {
     private final Certificates certificates = new Certificates("orders",
             ClusterSecrets.subjects(new Names("orders", "shop")), new SecureRandom());
     private Instant now = BEGIN;
-    private Held held = Held.nothing();
+    private StoredCertificates held = StoredCertificates.nothing();
     private String message = "";
     private String request = "";
     private List<String> unproven = List.of();
@@ -70,7 +70,7 @@ final class CertificatesTest {
     @Test
     void aSecondLookWritesNothing() {
         go(Duration.ofSeconds(1));
-        Held before = held;
+        StoredCertificates before = held;
         assertThat(certificates.next(held, now, "", (shown, trusted) -> List.of()).wanted())
                 .isEqualTo(before);
     }
@@ -153,7 +153,7 @@ final class CertificatesTest {
     void anAuthorityWhoseSecretIsGoneIsExchangedWithoutItsKey() {
         go(Duration.ofSeconds(1));
         KeyMaterial lost = authorities().issuing();
-        held = new Held(null, held.credentials());
+        held = new StoredCertificates(null, held.credentials());
         go(Duration.ofMinutes(5));
         assertThat(authorities().stage()).isEqualTo(Stage.TRUSTING);
         assertThat(authorities().previous()).isEqualTo(lost.certificate());
@@ -170,7 +170,7 @@ final class CertificatesTest {
         request = "now";
         go(Duration.ofHours(1));
         KeyMaterial newer = authorities().issuing();
-        held = new Held(older, held.credentials());
+        held = new StoredCertificates(older, held.credentials());
         request = "";
         go(Duration.ofMinutes(1));
         assertThat(authorities().stage()).isEqualTo(Stage.TRUSTING);
@@ -197,7 +197,7 @@ final class CertificatesTest {
         changed.put(Holder.MEMBERS, new Credentials(mixed, members.trusted(), members.written()));
         changed.put(Holder.OPERATOR, new Credentials(of(Holder.CLIENTS), members.trusted(),
                 members.written()));
-        held = new Held(held.authorities(), changed);
+        held = new StoredCertificates(held.authorities(), changed);
         go(Duration.ofSeconds(1));
         assertThat(of(Holder.MEMBERS).isPair()).isTrue();
         assertThat(of(Holder.OPERATOR).parsed().getSubjectX500Principal().getName()).contains("operator");

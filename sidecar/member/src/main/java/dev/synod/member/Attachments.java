@@ -6,13 +6,13 @@ import dev.synod.paxos.Bytes;
 import dev.synod.paxos.Role;
 import dev.synod.state.Cause;
 import dev.synod.state.Command;
-import dev.synod.state.Event;
 import dev.synod.state.Holder;
 import dev.synod.state.KeyRange;
 import dev.synod.state.Leader;
 import dev.synod.state.LockView;
 import dev.synod.state.Reply;
 import dev.synod.state.Session;
+import dev.synod.state.StateEvent;
 import dev.synod.state.StateMachine;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -224,19 +224,19 @@ final class Attachments {
     }
 
     /** Handles the events of an applied command. */
-    void applied(List<Event> events) {
+    void applied(List<StateEvent> events) {
         if (attachments.isEmpty() && departed.isEmpty()) {
             return;
         }
-        for (Event event : events) {
+        for (StateEvent event : events) {
             switch (event) {
-                case Event.SessionAttached attached -> {
+                case StateEvent.SessionAttached attached -> {
                     Attachment here = attachments.get(attached.session());
                     if (here != null && attached.attachGeneration() > here.generation) {
                         become(here, SessionStatus.MOVED);
                     }
                 }
-                case Event.SessionEnded ended -> {
+                case StateEvent.SessionEnded ended -> {
                     departed.remove(ended.session());
                     Attachment here = attachments.get(ended.session());
                     if (here != null) {
@@ -244,9 +244,9 @@ final class Attachments {
                         become(here, SessionStatus.EXPIRED);
                     }
                 }
-                case Event.LockLeft left -> lost(left.claimant().session(), false, left.name(),
+                case StateEvent.LockLeft left -> lost(left.claimant().session(), false, left.name(),
                         left.claimant().owner(), left.token(), left.cause(), left.reason());
-                case Event.ElectionLeft left -> lost(left.claimant().session(), true, left.name(),
+                case StateEvent.ElectionLeft left -> lost(left.claimant().session(), true, left.name(),
                         left.claimant().owner(), left.token(), left.cause(), "");
                 default -> {}
             }

@@ -7,8 +7,8 @@ import dev.synod.state.Cause;
 import dev.synod.state.Claimant;
 import dev.synod.state.Command;
 import dev.synod.state.Domain;
-import dev.synod.state.Event;
 import dev.synod.state.Reply;
+import dev.synod.state.StateEvent;
 import dev.synod.state.StateMachine;
 import java.util.ArrayList;
 import java.util.List;
@@ -278,25 +278,25 @@ final class Claims {
         return state.tokenOf(key.election() ? Domain.ELECTION : Domain.LOCK, key.name(), key.claimant());
     }
 
-    void applied(List<Event> events) {
+    void applied(List<StateEvent> events) {
         if (byId.isEmpty() && held.isEmpty()) {
             return;
         }
-        for (Event event : events) {
-            if (event instanceof Event.LockLeft left) {
+        for (StateEvent event : events) {
+            if (event instanceof StateEvent.LockLeft left) {
                 held.remove(new Key(false, left.name(), left.claimant()));
             }
             switch (event) {
-                case Event.LockGranted e -> each(false, e.name(), e.holder().claimant(),
+                case StateEvent.LockGranted e -> each(false, e.name(), e.holder().claimant(),
                         claim -> grant(claim, e.holder().token()));
-                case Event.LockLeft e -> each(false, e.name(), e.claimant(),
+                case StateEvent.LockLeft e -> each(false, e.name(), e.claimant(),
                         claim -> left(claim, e.token(), e.cause()));
-                case Event.LeaderElected e -> each(true, e.name(), e.leader().claimant(),
+                case StateEvent.LeaderElected e -> each(true, e.name(), e.leader().claimant(),
                         claim -> grant(claim, e.leader().token()));
-                case Event.CandidateQueued e -> each(true, e.name(), e.candidate().claimant(),
+                case StateEvent.CandidateQueued e -> each(true, e.name(), e.candidate().claimant(),
                         claim -> queued(claim,
                                 member.state().positionOf(e.name(), e.candidate().claimant())));
-                case Event.ElectionLeft e -> each(true, e.name(), e.claimant(),
+                case StateEvent.ElectionLeft e -> each(true, e.name(), e.claimant(),
                         claim -> left(claim, e.token(), e.cause()));
                 default -> {}
             }

@@ -5,9 +5,9 @@ import dev.synod.paxos.Ballot;
 import dev.synod.paxos.Role;
 import dev.synod.state.Command;
 import dev.synod.state.CommandCodec;
-import dev.synod.state.Event;
 import dev.synod.state.Reply;
 import dev.synod.state.Session;
+import dev.synod.state.StateEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -122,7 +122,7 @@ final class Leases {
     // ---- what was applied ---------------------------------------------------------------------------------
 
     /** A command was applied; the first may have been the one that establishes this leader. */
-    void applied(List<Event> events) {
+    void applied(List<StateEvent> events) {
         if (ballot.isBottom()) {
             return;
         }
@@ -133,11 +133,11 @@ final class Leases {
             }
             return;
         }
-        for (Event event : events) {
+        for (StateEvent event : events) {
             switch (event) {
-                case Event.SessionAttached attached ->
+                case StateEvent.SessionAttached attached ->
                         start(attached.session(), attached.attachGeneration(), attached.ttlMillis());
-                case Event.SessionEnded ended -> leases.remove(ended.session());
+                case StateEvent.SessionEnded ended -> leases.remove(ended.session());
                 default -> {}
             }
         }

@@ -6,7 +6,7 @@ import dev.synod.paxos.Seal;
 import dev.synod.paxos.SnapshotAction;
 import dev.synod.paxos.WalRecord;
 import dev.synod.state.Cause;
-import dev.synod.state.Event;
+import dev.synod.state.StateEvent;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +44,7 @@ public final class MemberEffects {
      * @param base handed back in {@link MemberEvent.SnapshotWritten}
      */
     public record WriteSnapshot(
-            dev.synod.state.Snapshot state, Configuration configuration, Seal seal, long base) {}
+            dev.synod.state.StateSnapshot state, Configuration configuration, Seal seal, long base) {}
 
     /**
      * The answer to a request.
@@ -101,7 +101,7 @@ public final class MemberEffects {
          * @param revision all changes up to it were reported
          * @param events the changes
          */
-        record Changes(long id, long revision, List<Event> events) implements WatchNotice {}
+        record Changes(long id, long revision, List<StateEvent> events) implements WatchNotice {}
 
         /**
          * All changes up to a revision that a quorum confirmed were reported.

@@ -5,7 +5,7 @@ import dev.synod.paxos.Snapshot;
 import dev.synod.paxos.SnapshotRef;
 import dev.synod.state.Command;
 import dev.synod.state.StateMachine;
-import dev.synod.state.tree.Identity;
+import dev.synod.state.tree.AuthId;
 import java.util.List;
 import java.util.UUID;
 
@@ -170,7 +170,7 @@ public sealed interface MemberEvent {
      * @param client what the client has proved about itself
      * @param bytes size of the request
      */
-    record TreeAsked(long connection, List<Identity> client, TreeRequest request, int bytes)
+    record TreeAsked(long connection, List<AuthId> client, TreeRequest request, int bytes)
             implements OfTree {}
 
     /**

@@ -5,13 +5,13 @@ import dev.synod.member.TreeRequest.Watch;
 import dev.synod.state.Applied;
 import dev.synod.state.Command;
 import dev.synod.state.CommandCodec;
-import dev.synod.state.Event;
 import dev.synod.state.Level;
 import dev.synod.state.Reply;
+import dev.synod.state.StateEvent;
 import dev.synod.state.tree.Acl;
 import dev.synod.state.tree.Acls;
+import dev.synod.state.tree.AuthId;
 import dev.synod.state.tree.ErrorCode;
-import dev.synod.state.tree.Identity;
 import dev.synod.state.tree.TreeOperation;
 import dev.synod.state.tree.TreeOutcome;
 import java.util.ArrayDeque;
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 final class TreeClients implements TreeWatches.Listener {
-    private record Asked(TreeRequest request, List<Identity> client, int bytes) {}
+    private record Asked(TreeRequest request, List<AuthId> client, int bytes) {}
 
     private static final class Connection {
         final long id;
@@ -47,7 +47,7 @@ final class TreeClients implements TreeWatches.Listener {
         final long generation;
         final long ttlNanos;
         final ArrayDeque<Asked> queue = new ArrayDeque<>();
-        List<Identity> client = List.of();
+        List<AuthId> client = List.of();
         long heardNanos;
         /** When to look whether the client was silent for too long. */
         Deadlines.@Nullable Key silence;
@@ -406,7 +406,7 @@ final class TreeClients implements TreeWatches.Listener {
 
     private void change(Connection connection) {
         List<List<TreeOperation>> transactions = new ArrayList<>();
-        List<Identity> client = connection.client;
+        List<AuthId> client = connection.client;
         int bytes = 0;
         for (Asked next = connection.queue.peek(); next != null; next = connection.queue.peek()) {
             boolean fits = transactions.isEmpty()
@@ -432,14 +432,14 @@ final class TreeClients implements TreeWatches.Listener {
         }
         Connection served = null;
         List<Connection> closed = new ArrayList<>();
-        for (Event event : applied.events()) {
+        for (StateEvent event : applied.events()) {
             switch (event) {
-                case Event.TreeChanged(var change) -> {
+                case StateEvent.TreeChanged(var change) -> {
                     firing = change.revision();
                     watches.fire(change, this);
                 }
-                case Event.TreeAnswered answered -> served = answered(answered);
-                case Event.SessionEnded ended -> {
+                case StateEvent.TreeAnswered answered -> served = answered(answered);
+                case StateEvent.SessionEnded ended -> {
                     Connection connection = bySession.get(ended.session());
                     if (connection != null && connection.closes) {
                         closed.add(connection);
@@ -463,7 +463,7 @@ final class TreeClients implements TreeWatches.Listener {
         }
     }
 
-    private @Nullable Connection answered(Event.TreeAnswered event) {
+    private @Nullable Connection answered(StateEvent.TreeAnswered event) {
         Connection connection = bySession.get(event.session());
         if (connection == null || !isCurrent(connection)) {
             return null; // it will be hung up in this step

@@ -3,8 +3,8 @@ package dev.synod.member;
 import dev.synod.state.StateMachine;
 import dev.synod.state.tree.Acl;
 import dev.synod.state.tree.Acls;
+import dev.synod.state.tree.AuthId;
 import dev.synod.state.tree.ErrorCode;
-import dev.synod.state.tree.Identity;
 import dev.synod.state.tree.Tree;
 import dev.synod.state.tree.TreeNode;
 import java.util.ArrayList;
@@ -26,7 +26,7 @@ final class TreeReads {
      * @param session of the client
      * @param client what the client has proved about itself
      */
-    static TreeAnswer answer(StateMachine state, long session, List<Identity> client, TreeRequest.Read read) {
+    static TreeAnswer answer(StateMachine state, long session, List<AuthId> client, TreeRequest.Read read) {
         Tree tree = state.tree();
         if (read instanceof TreeRequest.GetEphemerals) {
             return new TreeAnswer.OfPaths(ephemerals(tree, session, read.path()));
@@ -53,7 +53,7 @@ final class TreeReads {
     }
 
     /** Answers several reads. Those beyond the limit for one answer fail. */
-    static TreeAnswer.OfReads answerAll(StateMachine state, long session, List<Identity> client,
+    static TreeAnswer.OfReads answerAll(StateMachine state, long session, List<AuthId> client,
             List<TreeRequest.Read> reads) {
         List<TreeAnswer> answers = new ArrayList<>();
         long bytes = 0;
@@ -90,7 +90,7 @@ final class TreeReads {
     }
 
     /** Only a client that may change the list sees the digests of passwords in it. */
-    private static List<Acl> shown(List<Acl> acl, List<Identity> client) {
+    private static List<Acl> shown(List<Acl> acl, List<AuthId> client) {
         if (Acls.permits(acl, Acl.ADMIN, client)) {
             return acl;
         }

@@ -4,11 +4,11 @@ import dev.synod.paxos.Bytes;
 import dev.synod.state.Command;
 import dev.synod.state.CommandCodec;
 import dev.synod.state.Decoded;
-import dev.synod.state.Event;
 import dev.synod.state.Refusal;
 import dev.synod.state.Reply;
+import dev.synod.state.StateEvent;
+import dev.synod.state.tree.AuthId;
 import dev.synod.state.tree.ErrorCode;
-import dev.synod.state.tree.Identity;
 import dev.synod.state.tree.TreeOperation;
 import dev.synod.state.tree.TreeOutcome;
 import java.util.ArrayDeque;
@@ -98,14 +98,14 @@ final class TreeWrites<R> {
     }
 
     /** Proposes transactions as one command. */
-    void propose(List<Identity> client, List<List<TreeOperation>> transactions) {
+    void propose(List<AuthId> client, List<List<TreeOperation>> transactions) {
         Batch<R> batch = new Batch<>(++lastNumber, encoded(lastNumber, client, transactions),
                 transactions.size());
         batches.add(batch);
         submit(batch);
     }
 
-    private Bytes encoded(long number, List<Identity> client, List<List<TreeOperation>> transactions) {
+    private Bytes encoded(long number, List<AuthId> client, List<List<TreeOperation>> transactions) {
         return CommandCodec.encode(new Command.ChangeTree(session, generation, number, client, transactions));
     }
 
@@ -202,7 +202,7 @@ final class TreeWrites<R> {
 
     /** The answer to the oldest request for a change; null when the event is not about one. */
     @Nullable
-    TreeOutcome answer(Event.TreeAnswered event) {
+    TreeOutcome answer(StateEvent.TreeAnswered event) {
         Batch<R> oldest = batches.peek();
         if (oldest == null || oldest.number != event.number() || generation != event.attachGeneration()) {
             return null;

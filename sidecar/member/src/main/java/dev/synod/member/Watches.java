@@ -2,8 +2,8 @@ package dev.synod.member;
 
 import dev.synod.member.MemberEffects.WatchNotice;
 import dev.synod.state.Applied;
-import dev.synod.state.Event;
 import dev.synod.state.Replay;
+import dev.synod.state.StateEvent;
 import dev.synod.state.StateMachine;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,13 +40,15 @@ final class Watches {
             return !(target instanceof WatchTarget.Values);
         }
 
-        boolean wants(Event event) {
+        boolean wants(StateEvent event) {
             return switch (target) {
-                case WatchTarget.Values t -> event instanceof Event.OfValue e && t.range().contains(e.key())
+                case WatchTarget.Values t -> event instanceof StateEvent.OfValue e && t.range()
+                        .contains(e.key())
                         && e.revision() >= t.from();
-                case WatchTarget.OfLock t -> event instanceof Event.OfLock e && e.name().equals(t.name());
+                case WatchTarget.OfLock t -> event instanceof StateEvent.OfLock e && e.name()
+                        .equals(t.name());
                 case WatchTarget.OfElection t ->
-                        event instanceof Event.OfElection e && e.name().equals(t.name());
+                        event instanceof StateEvent.OfElection e && e.name().equals(t.name());
             };
         }
     }
@@ -161,7 +163,7 @@ final class Watches {
         }
         for (Watch watch : watches.values()) {
             if (watch.started && watch.shows == null) {
-                List<Event> wanted = wanted(watch, applied.events());
+                List<StateEvent> wanted = wanted(watch, applied.events());
                 if (!wanted.isEmpty()) {
                     member.out().tell(new WatchNotice.Changes(watch.id, applied.revision(), wanted));
                 }
@@ -169,9 +171,9 @@ final class Watches {
         }
     }
 
-    private static List<Event> wanted(Watch watch, List<Event> events) {
-        List<Event> wanted = new ArrayList<>();
-        for (Event event : events) {
+    private static List<StateEvent> wanted(Watch watch, List<StateEvent> events) {
+        List<StateEvent> wanted = new ArrayList<>();
+        for (StateEvent event : events) {
             if (watch.wants(event)) {
                 wanted.add(event);
             }

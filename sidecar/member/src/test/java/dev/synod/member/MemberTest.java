@@ -12,7 +12,6 @@ import dev.synod.paxos.Options;
 import dev.synod.state.Cause;
 import dev.synod.state.Command;
 import dev.synod.state.CommandCodec;
-import dev.synod.state.Event;
 import dev.synod.state.KeyRange;
 import dev.synod.state.Level;
 import dev.synod.state.LockMode;
@@ -20,6 +19,7 @@ import dev.synod.state.Operation;
 import dev.synod.state.Refusal;
 import dev.synod.state.Reply;
 import dev.synod.state.Request;
+import dev.synod.state.StateEvent;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -504,7 +504,7 @@ final class MemberTest {
         List<String> keys = new ArrayList<>();
         for (WatchNotice notice : node.watched) {
             if (notice.id() == watch && notice instanceof WatchNotice.Changes changes) {
-                changes.events().forEach(event -> keys.add(((Event.OfValue) event).key()));
+                changes.events().forEach(event -> keys.add(((StateEvent.OfValue) event).key()));
             }
         }
         return keys;

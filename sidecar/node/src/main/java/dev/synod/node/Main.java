@@ -38,7 +38,7 @@ public final class Main {
         Thread.setDefaultUncaughtExceptionHandler((thread, thrown) -> halt.halt(ExitCode.SOFTWARE,
                 "uncaught exception in thread " + thread.getName() + ": " + thrown, thrown));
         try {
-            SoundJvm.check();
+            JvmCheck.check();
             Settings settings = Settings.of(flags, System.getenv());
             log.configure(Level.valueOf(settings.text(Setting.LOG_LEVEL).toUpperCase(Locale.ROOT)),
                     settings.text(Setting.LOG_FORMAT).equals("json"));

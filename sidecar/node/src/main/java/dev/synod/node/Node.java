@@ -52,7 +52,7 @@ public final class Node implements Running {
     private final NativeApi api;
     private final AtomicBoolean draining;
     private final AtomicBoolean ended = new AtomicBoolean();
-    private volatile @Nullable Standstill standstill;
+    private volatile @Nullable ThreadPause standstill;
 
     private Node(Settings settings, NodeRuntime runtime, Metrics metrics, Ports ports, PeerLinks links,
             MemberHost host, NativeApi api, AtomicBoolean draining) {
@@ -218,17 +218,17 @@ public final class Node implements Running {
     // ---- pause --------------------------------------------------------------------------------------------
 
     /**
-     * Pauses all threads of the member until {@link Standstill#end} or until the member is closed, and
+     * Pauses all threads of the member until {@link ThreadPause#end} or until the member is closed, and
      * returns when they are paused. Callers wait during the pause. For tests; do not call it while the member
      * is being closed.
      *
      * @throws IllegalStateException if the member has been closed, or one of its threads does not pause
      */
-    public Standstill standStill() throws InterruptedException {
+    public ThreadPause standStill() throws InterruptedException {
         if (ended.get()) {
             throw new IllegalStateException("the member has been closed, so it cannot be paused");
         }
-        Standstill begun = new Standstill(4);
+        ThreadPause begun = new ThreadPause(4);
         standstill = begun;
         runtime.loop().execute(() -> {
             begun.stand();
@@ -255,7 +255,7 @@ public final class Node implements Running {
     }
 
     private void goOn() {
-        Standstill begun = standstill;
+        ThreadPause begun = standstill;
         if (begun != null) {
             begun.end();
         }

@@ -2,7 +2,7 @@ package dev.synod.node;
 
 import dev.synod.member.TreeOutput;
 import dev.synod.member.TreeRequest;
-import dev.synod.state.tree.Identity;
+import dev.synod.state.tree.AuthId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +30,7 @@ public interface TreeCoordinator {
      * @param client what the client has proved about itself
      * @param bytes size of the request
      */
-    void ask(long connection, List<Identity> client, TreeRequest request, int bytes);
+    void ask(long connection, List<AuthId> client, TreeRequest request, int bytes);
 
     /**
      * The client is gone. Its output ends.

@@ -97,7 +97,7 @@ final class ClusterTest {
         try (var cluster = new Cluster(folder, 3)) {
             int leader = cluster.awaitLeader();
             int still = (leader + 1) % 3;
-            Standstill standstill = cluster.nodes.get(still).standStill();
+            ThreadPause standstill = cluster.nodes.get(still).standStill();
             CompletableFuture<Answer> answer = cluster.put(still, "a", "1");
             cluster.put(leader, "b", "1").get(30, TimeUnit.SECONDS);
             assertThat(answer).isNotDone();

@@ -17,12 +17,12 @@ import dev.synod.state.Cause;
 import dev.synod.state.Claimant;
 import dev.synod.state.Command;
 import dev.synod.state.CommandCodec;
-import dev.synod.state.Event;
 import dev.synod.state.Limits;
 import dev.synod.state.Operation;
 import dev.synod.state.Replay;
 import dev.synod.state.Reply;
 import dev.synod.state.Request;
+import dev.synod.state.StateEvent;
 import dev.synod.state.StateMachine;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -426,41 +426,43 @@ public final class InMemoryCoordinator implements Coordinator {
     }
 
     private void tell(Applied done, @Nullable Claimant answered) {
-        for (Event event : done.events()) {
+        for (StateEvent event : done.events()) {
             switch (event) {
-                case Event.LockGranted e -> granted(e);
-                case Event.LockLeft e -> left(e);
-                case Event.LeaderElected e when !e.leader().claimant().equals(answered) -> tell(
+                case StateEvent.LockGranted e -> granted(e);
+                case StateEvent.LockLeft e -> left(e);
+                case StateEvent.LeaderElected e when !e.leader().claimant().equals(answered) -> tell(
                         e.name(), e.leader().claimant(), new ClaimNotice.Granted(0, e.leader().token()));
-                case Event.CandidateQueued e when !e.candidate().claimant().equals(answered) -> tell(
+                case StateEvent.CandidateQueued e when !e.candidate().claimant().equals(answered) -> tell(
                         e.name(), e.candidate().claimant(), new ClaimNotice.Queued(0, position(e)));
-                case Event.ElectionLeft e -> left(e);
-                case Event.SessionEnded e -> ended(e);
+                case StateEvent.ElectionLeft e -> left(e);
+                case StateEvent.SessionEnded e -> ended(e);
                 default -> {}
             }
         }
         for (Watching watching : List.copyOf(watches)) {
-            List<Event> heard = done.events().stream().filter(e -> concerns(watching.target, e)).toList();
+            List<StateEvent> heard = done.events().stream().filter(e -> concerns(watching.target, e))
+                    .toList();
             if (!heard.isEmpty()) {
                 watching.notices.accept(state, new WatchNotice.Changes(0, done.revision(), heard));
             }
         }
     }
 
-    private int position(Event.CandidateQueued queued) {
+    private int position(StateEvent.CandidateQueued queued) {
         return state.election(queued.name()).candidates().indexOf(queued.candidate()) + 1;
     }
 
-    private static boolean concerns(WatchTarget target, Event event) {
+    private static boolean concerns(WatchTarget target, StateEvent event) {
         return switch (target) {
-            case WatchTarget.Values t -> event instanceof Event.OfValue e && t.range().contains(e.key())
+            case WatchTarget.Values t -> event instanceof StateEvent.OfValue e && t.range().contains(e.key())
                     && e.revision() >= t.from();
-            case WatchTarget.OfLock t -> event instanceof Event.OfLock e && e.name().equals(t.name());
-            case WatchTarget.OfElection t -> event instanceof Event.OfElection e && e.name().equals(t.name());
+            case WatchTarget.OfLock t -> event instanceof StateEvent.OfLock e && e.name().equals(t.name());
+            case WatchTarget.OfElection t -> event instanceof StateEvent.OfElection e && e.name()
+                    .equals(t.name());
         };
     }
 
-    private void granted(Event.LockGranted event) {
+    private void granted(StateEvent.LockGranted event) {
         Waiting waits = waiting.get(event.holder().claimant());
         if (waits != null && waits.name.equals(event.name())) {
             waiting.remove(event.holder().claimant());
@@ -469,7 +471,7 @@ public final class InMemoryCoordinator implements Coordinator {
         }
     }
 
-    private void left(Event.LockLeft event) {
+    private void left(StateEvent.LockLeft event) {
         Waiting waits = waiting.get(event.claimant());
         if (waits != null && waits.name.equals(event.name())) {
             waiting.remove(event.claimant());
@@ -482,7 +484,7 @@ public final class InMemoryCoordinator implements Coordinator {
         }
     }
 
-    private void left(Event.ElectionLeft event) {
+    private void left(StateEvent.ElectionLeft event) {
         tell(event.name(), event.claimant(), new ClaimNotice.Left(0, event.token(), event.cause()));
         if (event.cause() == Cause.TRANSFERRED && event.token() != 0) {
             lost(event.claimant(), new SessionNotice.ClaimLost(event.claimant().session(), true, event.name(),
@@ -509,7 +511,7 @@ public final class InMemoryCoordinator implements Coordinator {
         stands.notices.accept(notice);
     }
 
-    private void ended(Event.SessionEnded event) {
+    private void ended(StateEvent.SessionEnded event) {
         Attached to = attached.remove(event.session());
         if (to != null) {
             to.notices.accept(new SessionNotice.Status(

@@ -25,7 +25,7 @@ final class Core {
     final long startLast;
 
     final Log log;
-    final Room room;
+    final LogSpace room;
     boolean activated;
     /** I1: accepted <= promised; neither decreases. */
     Ballot promised;
@@ -67,11 +67,11 @@ final class Core {
     private Ballot acceptedBefore = Ballot.BOTTOM;
     private long decidedBefore;
 
-    final Election election;
+    final LeaderElection election;
     final Acceptor acceptor;
     final Leadership leadership;
     final Handover handover;
-    final Reads reads;
+    final ReadIndex reads;
     final Learner learner;
     final SnapshotTransfer transfer;
 
@@ -84,7 +84,7 @@ final class Core {
         this.random = random;
         this.peers = new Peers();
         this.log = new Log(recovered.base(), recovered.log());
-        this.room = new Room(log, options, null);
+        this.room = new LogSpace(log, options, null);
         this.activated = recovered.activated();
         this.promised = recovered.promised();
         this.accepted = recovered.accepted();
@@ -97,11 +97,11 @@ final class Core {
         this.nowNanos = nowNanos;
         this.out = new Effects();
         this.punctuality = new Punctuality(options, nowNanos);
-        this.election = new Election(this);
+        this.election = new LeaderElection(this);
         this.acceptor = new Acceptor(this);
         this.leadership = new Leadership(this);
         this.handover = new Handover(this);
-        this.reads = new Reads(this);
+        this.reads = new ReadIndex(this);
         this.learner = new Learner(this);
         this.transfer = new SnapshotTransfer(this, recovered.staged());
         restoreDecided(recovered);
@@ -154,7 +154,7 @@ final class Core {
         pendingSinceNanos = other.pendingSinceNanos;
         epochSequence = other.epochSequence;
         hintedDecided = other.hintedDecided;
-        room = new Room(log, options, other.room);
+        room = new LogSpace(log, options, other.room);
         role = other.role;
         leader = other.leader;
         leaderHeard = other.leaderHeard;

@@ -10,4 +10,4 @@ import java.util.List;
  * @param reply the reply to its sender
  * @param events its events for watches, in order; they must be delivered together or not at all
  */
-public record Applied(long index, long revision, Reply reply, List<Event> events) {}
+public record Applied(long index, long revision, Reply reply, List<StateEvent> events) {}

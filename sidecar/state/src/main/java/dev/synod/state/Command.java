@@ -33,7 +33,7 @@ import static dev.synod.state.Field.WRITE;
 import dev.synod.paxos.Ballot;
 import dev.synod.paxos.ByteReader;
 import dev.synod.paxos.Bytes;
-import dev.synod.state.tree.Identity;
+import dev.synod.state.tree.AuthId;
 import dev.synod.state.tree.TreeImport;
 import dev.synod.state.tree.TreeOperation;
 import java.util.List;
@@ -462,7 +462,7 @@ public sealed interface Command extends Decoded, Fields.Listed {
      * @param transactions each takes effect as a whole or not at all
      */
     record ChangeTree(
-            long session, long attachGeneration, long number, List<Identity> client,
+            long session, long attachGeneration, long number, List<AuthId> client,
             List<List<TreeOperation>> transactions)
             implements AddsNothing { // the tree itself refuses the transactions that it has no room for
         ChangeTree(ByteReader r) {

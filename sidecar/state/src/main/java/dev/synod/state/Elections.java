@@ -50,7 +50,7 @@ final class Elections {
         var proclaiming = new Leader(claimant, leader.token(), command.value());
         dropLeader(election, leader);
         lead(election, proclaiming);
-        ledger.report(new Event.LeaderProclaimed(election.name(), proclaiming));
+        ledger.report(new StateEvent.LeaderProclaimed(election.name(), proclaiming));
         return new Reply.Done(true);
     }
 
@@ -137,13 +137,13 @@ final class Elections {
     private long elect(Election election, Claimant claimant, Bytes value) {
         var leader = new Leader(claimant, ledger.advance(), value);
         lead(election, leader);
-        ledger.report(new Event.LeaderElected(election.name(), leader));
+        ledger.report(new StateEvent.LeaderElected(election.name(), leader));
         return leader.token();
     }
 
     private void queue(Election election, Candidate candidate) {
         join(election, candidate);
-        ledger.report(new Event.CandidateQueued(election.name(), candidate));
+        ledger.report(new StateEvent.CandidateQueued(election.name(), candidate));
     }
 
     private void lead(Election election, Leader leader) {
@@ -176,7 +176,7 @@ final class Elections {
             ledger.remove(new Element.OfCandidate(election.name(), candidate));
         }
         claims.remove(claimant.session(), election.name(), claimant.owner());
-        ledger.report(new Event.ElectionLeft(election.name(), claimant, token, cause));
+        ledger.report(new StateEvent.ElectionLeft(election.name(), claimant, token, cause));
     }
 
     /** Whether the claimant leads or waits. */

@@ -4,7 +4,7 @@ import dev.synod.paxos.Ballot;
 import dev.synod.paxos.ByteReader;
 import dev.synod.paxos.ByteWriter;
 import dev.synod.paxos.Bytes;
-import dev.synod.state.tree.Identity;
+import dev.synod.state.tree.AuthId;
 import dev.synod.state.tree.TreeForms;
 import dev.synod.state.tree.TreeImport;
 import dev.synod.state.tree.TreeOperation;
@@ -69,7 +69,7 @@ record Field<T>(BiConsumer<ByteWriter, T> writer, Function<ByteReader, T> reader
 
     /** Number of a client's write to the tree of nodes. */
     static final Field<Long> WRITE = natural("number of the write");
-    static final Field<List<Identity>> CLIENT =
+    static final Field<List<AuthId>> CLIENT =
             new Field<>((w, client) -> Forms.writeList(w, client, TreeForms::writeIdentity),
                     r -> Forms.readList(r, TreeForms.IDENTITY_BYTES_MIN, TreeForms::readIdentity),
                     Validity::client);

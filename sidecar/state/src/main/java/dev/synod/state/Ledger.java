@@ -17,7 +17,7 @@ final class Ledger {
     private long revision = FIRST_REVISION;
     private int level = Level.FIRST;
     private long stateBytesMax = Limits.STATE_BYTES_MAX;
-    private List<Event> events = new ArrayList<>();
+    private List<StateEvent> events = new ArrayList<>();
 
     /** Index of the current or last applied command. */
     long index() {
@@ -87,13 +87,13 @@ final class Ledger {
         stateBytesMax = header.stateBytesMax();
     }
 
-    void report(Event event) {
+    void report(StateEvent event) {
         events.add(event);
     }
 
     /** Returns the effects of the command, with all events that were reported since the last call. */
     Applied applied(Reply reply) {
-        List<Event> reported = events.isEmpty() ? List.of() : Collections.unmodifiableList(events);
+        List<StateEvent> reported = events.isEmpty() ? List.of() : Collections.unmodifiableList(events);
         if (!reported.isEmpty()) {
             events = new ArrayList<>();
         }

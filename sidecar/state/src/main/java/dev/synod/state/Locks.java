@@ -41,7 +41,7 @@ final class Locks {
         }
         var waiter = new Waiter(claim, ledger.index());
         join(lock, waiter);
-        ledger.report(new Event.LockQueued(lock.name(), waiter));
+        ledger.report(new StateEvent.LockQueued(lock.name(), waiter));
         return new Reply.Queued(lock.line().size());
     }
 
@@ -162,7 +162,7 @@ final class Locks {
     private long grant(Lock lock, Claim claim) {
         var holder = new Holder(claim, ledger.advance());
         hold(lock, holder);
-        ledger.report(new Event.LockGranted(lock.name(), holder));
+        ledger.report(new StateEvent.LockGranted(lock.name(), holder));
         return holder.token();
     }
 
@@ -191,7 +191,7 @@ final class Locks {
         }
         claims.remove(claimant.session(), lock.name(), claimant.owner());
         long token = holder == null ? 0 : holder.token();
-        ledger.report(new Event.LockLeft(lock.name(), claimant, token, cause, reason));
+        ledger.report(new StateEvent.LockLeft(lock.name(), claimant, token, cause, reason));
     }
 
     /** Whether the claimant holds or waits for the lock. */

@@ -12,5 +12,5 @@ public sealed interface Replay permits Replay.Changes, Reply.Refused {
      * @param next the revision from which to continue; the current revision plus 1 if there are no more
      *     changes
      */
-    record Changes(List<Event> events, long next) implements Replay {}
+    record Changes(List<StateEvent> events, long next) implements Replay {}
 }

@@ -7,8 +7,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a state from the stream of a {@link Snapshot}, in chunks of any size. It refuses a stream that is
- * damaged, out of order or incomplete, or that describes an impossible state. A snapshot of the restored
+ * Builds a state from the stream of a {@link StateSnapshot}, in chunks of any size. It refuses a stream that
+ * is damaged, out of order or incomplete, or that describes an impossible state. A snapshot of the restored
  * state has exactly the same bytes.
  *
  * <p>Not thread-safe. Do not use it again after a {@link MalformedException}.
@@ -18,7 +18,7 @@ public final class Restore {
     private static final int FRAME_BYTES_MAX = 4 << 20;
 
     private final StateMachine state = new StateMachine(new UUID(0, 0));
-    private final ByteWriter pending = new ByteWriter(Snapshot.CHUNK_BYTES);
+    private final ByteWriter pending = new ByteWriter(StateSnapshot.CHUNK_BYTES);
     private Element.@Nullable Header header;
     private Element.@Nullable Place last;
     private long elements;
@@ -64,7 +64,7 @@ public final class Restore {
         int type = reader.readByte();
         if (header == null) {
             acceptHeader(ElementCodec.read(reader, type));
-        } else if (type == Snapshot.END) {
+        } else if (type == StateSnapshot.END) {
             acceptEnd(reader);
         } else {
             acceptElement(ElementCodec.read(reader, type));

@@ -111,7 +111,8 @@ final class Sessions {
 
     private Reply attached(Session session, long key) {
         ledger.report(
-                new Event.SessionAttached(session.id(), session.attachGeneration(), session.ttlMillis()));
+                new StateEvent.SessionAttached(session.id(), session.attachGeneration(),
+                        session.ttlMillis()));
         return new Reply.Attached(session.id(), session.attachGeneration(), session.ttlMillis(), key);
     }
 
@@ -143,7 +144,7 @@ final class Sessions {
         }
         byKey.remove(keyOf(session));
         ledger.remove(new Element.OfSession(session));
-        ledger.report(new Event.SessionEnded(id, cause));
+        ledger.report(new StateEvent.SessionEnded(id, cause));
     }
 
     /**

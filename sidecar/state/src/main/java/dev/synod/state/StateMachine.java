@@ -425,7 +425,7 @@ public final class StateMachine {
      * Captures the current state, which can then be written while further commands are applied. This only
      * copies references to immutable elements, and takes some milliseconds for a state of 16 MiB.
      */
-    public Snapshot capture() {
+    public StateSnapshot capture() {
         List<Element> elements = new ArrayList<>();
         sessions.forEach(elements::add);
         replies.forEach(elements::add);
@@ -435,7 +435,7 @@ public final class StateMachine {
         elections.forEachCandidate(elements::add);
         values.forEach(elements::add);
         tree.tree().forEach(element -> elements.add(new Element.OfTree(element)));
-        return new Snapshot(header(), elements, bytes(), digest());
+        return new StateSnapshot(header(), elements, bytes(), digest());
     }
 
     private Element.Header header() {

@@ -43,7 +43,7 @@ final class TreeCommands implements TreeHost {
         }
         for (int i = 0; i < command.transactions().size(); i++) {
             TreeOutcome outcome = tree.change(id, command.client(), command.transactions().get(i));
-            ledger.report(new Event.TreeAnswered(id, command.attachGeneration(), command.number(), i,
+            ledger.report(new StateEvent.TreeAnswered(id, command.attachGeneration(), command.number(), i,
                     ledger.revision(), outcome));
         }
         return new Reply.Done(true);
@@ -119,6 +119,6 @@ final class TreeCommands implements TreeHost {
 
     @Override
     public void report(TreeEvent event) {
-        ledger.report(new Event.TreeChanged(event));
+        ledger.report(new StateEvent.TreeChanged(event));
     }
 }

@@ -2,7 +2,7 @@ package dev.synod.state;
 
 import dev.synod.paxos.Ballot;
 import dev.synod.paxos.Bytes;
-import dev.synod.state.tree.Identity;
+import dev.synod.state.tree.AuthId;
 import dev.synod.state.tree.TreeLimits;
 import java.util.List;
 import java.util.TreeSet;
@@ -163,7 +163,7 @@ public final class Validity {
         return null;
     }
 
-    static Reply.@Nullable Refused client(List<Identity> client) {
+    static Reply.@Nullable Refused client(List<AuthId> client) {
         return client.size() <= TreeLimits.IDENTITIES_MAX
                 ? null
                 : invalid(client.size() + " identities", "allowed: at most " + TreeLimits.IDENTITIES_MAX);

@@ -117,7 +117,7 @@ final class Values {
 
     /** Reports the changes at {@code revision} to watches. */
     void report(long revision) {
-        for (Event event : eventsAt(revision)) {
+        for (StateEvent event : eventsAt(revision)) {
             ledger.report(event);
         }
     }
@@ -227,8 +227,8 @@ final class Values {
         return (long) KEY_VALUE_BYTES + value.key().length() + value.value().length();
     }
 
-    private static long bytesOf(Event.OfValue event) {
-        return event instanceof Event.ValuePut put ? bytesOf(put.value()) : KEY_VALUE_BYTES;
+    private static long bytesOf(StateEvent.OfValue event) {
+        return event instanceof StateEvent.ValuePut put ? bytesOf(put.value()) : KEY_VALUE_BYTES;
     }
 
     private static KeyValue withoutValue(KeyValue value) {
@@ -241,13 +241,13 @@ final class Values {
         if (from <= compacted) {
             return compactedAway(from);
         }
-        List<Event> events = new ArrayList<>();
+        List<StateEvent> events = new ArrayList<>();
         long bytes = 0;
         for (long revision : changes.tailMap(from).keySet()) {
             if (events.size() >= eventsEnough || bytes >= REPLAY_BYTES_ENOUGH) {
                 return new Replay.Changes(List.copyOf(events), revision);
             }
-            for (Event.OfValue event : eventsAt(revision)) {
+            for (StateEvent.OfValue event : eventsAt(revision)) {
                 if (range.contains(event.key())) {
                     events.add(event);
                     bytes += bytesOf(event);
@@ -257,11 +257,14 @@ final class Values {
         return new Replay.Changes(List.copyOf(events), Math.max(from, ledger.nextRevision()));
     }
 
-    private List<Event.OfValue> eventsAt(long revision) {
-        List<Event.OfValue> events = new ArrayList<>();
+    private List<StateEvent.OfValue> eventsAt(long revision) {
+        List<StateEvent.OfValue> events = new ArrayList<>();
         for (String key : changes.getOrDefault(revision, List.of())) {
             KeyValue value = get(key, revision);
-            events.add(value == null ? new Event.ValueDeleted(key, revision) : new Event.ValuePut(value));
+            events.add(value == null
+                    ? new StateEvent.ValueDeleted(key,
+                            revision)
+                    : new StateEvent.ValuePut(value));
         }
         return events;
     }

@@ -6,7 +6,7 @@ import dev.synod.paxos.Ballot;
 import dev.synod.paxos.Bytes;
 import dev.synod.state.tree.Acl;
 import dev.synod.state.tree.Acls;
-import dev.synod.state.tree.Identity;
+import dev.synod.state.tree.AuthId;
 import dev.synod.state.tree.TreeElement;
 import dev.synod.state.tree.TreeImport;
 import dev.synod.state.tree.TreeOperation;
@@ -75,7 +75,7 @@ final class CommandFormsTest {
                 + "01000000 05000000"
                 + "00 02002f61 01 01000000 76 00 01000000 1f000000 010078 010079 02000000 ffffffffffffffff"
                 + "01 02002f61 04000000 02 02002f61 00 ffffffff 03 02002f61 01 07000000 04 02002f61 08000000",
-                new Command.ChangeTree(5, 6, 7, List.of(new Identity("ip", "a")), List.of(List.of(
+                new Command.ChangeTree(5, 6, 7, List.of(new AuthId("ip", "a")), List.of(List.of(
                         new TreeOperation.Create("/a", VALUE, List.of(new Acl(Acl.ALL, "x", "y")), 2, -1),
                         new TreeOperation.Delete("/a", 4), new TreeOperation.SetData("/a", null, -1),
                         new TreeOperation.SetAcl("/a", Acls.OPEN, 7), new TreeOperation.Check("/a", 8)))));

@@ -50,7 +50,7 @@ final class ElectionsTest {
         machine.campaign(b, "e", "y");
         assertThat(proclaim(a, "x", token)).isEqualTo(new Reply.Done(true));
         assertThat(leader()).isEqualTo(new Leader(new Claimant(a, "x"), token, text("new")));
-        assertThat(machine.events()).containsExactly(new Event.LeaderProclaimed("e", leader()));
+        assertThat(machine.events()).containsExactly(new StateEvent.LeaderProclaimed("e", leader()));
         assertThat(machine.state.revision()).isEqualTo(token);
         assertThat(refusal(proclaim(b, "y", 0))).isEqualTo(Refusal.NOT_LEADER);
         assertThat(refusal(proclaim(a, "x", token - 1))).isEqualTo(Refusal.FENCING_TOKEN_STALE);
@@ -65,7 +65,7 @@ final class ElectionsTest {
         assertThat(leader().claimant()).isEqualTo(new Claimant(b, "z"));
         assertThat(candidates()).containsExactly("y", "x");
         assertThat(machine.events().getFirst())
-                .isEqualTo(new Event.ElectionLeft("e", new Claimant(a, "x"), token, Cause.TRANSFERRED));
+                .isEqualTo(new StateEvent.ElectionLeft("e", new Claimant(a, "x"), token, Cause.TRANSFERRED));
         assertThat(refusal(transfer(token, "y"))).isEqualTo(Refusal.FENCING_TOKEN_STALE);
         assertThat(refusal(transfer(0, "nobody"))).isEqualTo(Refusal.CANDIDATE_NOT_FOUND);
         assertThat(transfer(0, "z")).isEqualTo(new Reply.Granted(token + 1));

@@ -42,7 +42,7 @@ final class LocksTest {
         assertThat(machine.release(a, "l", "x")).isEqualTo(new Reply.Done(true));
         assertThat(machine.holders("l")).containsExactly("y");
         assertThat(machine.queue("l")).containsExactly("z");
-        assertThat(Machine.only(Event.LockGranted.class, machine.events()))
+        assertThat(Machine.only(StateEvent.LockGranted.class, machine.events()))
                 .extracting(event -> event.holder().token()).containsExactly(token + 1);
     }
 
@@ -72,7 +72,7 @@ final class LocksTest {
 
         machine.release(a, "l", "w");
         assertThat(machine.holders("l")).containsExactly("r3", "r4");
-        assertThat(Machine.only(Event.LockGranted.class, machine.events()))
+        assertThat(Machine.only(StateEvent.LockGranted.class, machine.events()))
                 .extracting(event -> event.holder().token()).containsExactly(writer + 1, writer + 2);
     }
 
@@ -167,7 +167,7 @@ final class LocksTest {
         machine.lock(b, "l", "w");
         machine.apply(new Command.BreakLock(Request.NONE, "l", token, "stuck"));
         assertThat(machine.events()).containsExactly(
-                new Event.LockLeft("l", new Claimant(a, "x"), token, Cause.BROKEN, "stuck"));
+                new StateEvent.LockLeft("l", new Claimant(a, "x"), token, Cause.BROKEN, "stuck"));
         machine.apply(new Command.BreakLock(Request.NONE, "l", 0, "stuck"));
         assertThat(machine.holders("l")).containsExactly("w");
         assertThat(refusal(machine.apply(new Command.BreakLock(Request.NONE, "l", token, "late"))))

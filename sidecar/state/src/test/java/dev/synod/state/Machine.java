@@ -20,7 +20,7 @@ final class Machine {
     static final int END_FRAME_BYTES = Integer.BYTES + 1 + 2 * Long.BYTES;
 
     final StateMachine state;
-    private List<Event> events = List.of();
+    private List<StateEvent> events = List.of();
     private long nextRequest = 1;
 
     Machine() {
@@ -43,7 +43,7 @@ final class Machine {
     }
 
     /** The events of the last command. */
-    List<Event> events() {
+    List<StateEvent> events() {
         return events;
     }
 
@@ -170,9 +170,9 @@ final class Machine {
         return text.toString();
     }
 
-    static <T> List<T> only(Class<T> type, List<Event> events) {
+    static <T> List<T> only(Class<T> type, List<StateEvent> events) {
         List<T> found = new ArrayList<>();
-        for (Event event : events) {
+        for (StateEvent event : events) {
             if (type.isInstance(event)) {
                 found.add(type.cast(event));
             }

@@ -82,10 +82,10 @@ final class ModelTest {
         return claimant.session() + claimant.owner() + (token == 0 ? "?" : token);
     }
 
-    private static String shown(Event event) {
+    private static String shown(StateEvent event) {
         return switch (event) {
-            case Event.ValuePut put -> put.key() + "@" + put.revision() + "+";
-            case Event.ValueDeleted deleted -> deleted.key() + "@" + deleted.revision() + "-";
+            case StateEvent.ValuePut put -> put.key() + "@" + put.revision() + "+";
+            case StateEvent.ValueDeleted deleted -> deleted.key() + "@" + deleted.revision() + "-";
             default -> throw new AssertionError(event);
         };
     }
@@ -101,10 +101,10 @@ final class ModelTest {
                 Command command = commands.next(machine.state);
                 machine.apply(command);
                 long grants = 0;
-                for (Event event : machine.events()) {
+                for (StateEvent event : machine.events()) {
                     long token = switch (event) {
-                        case Event.LockGranted granted -> granted.holder().token();
-                        case Event.LeaderElected elected -> elected.leader().token();
+                        case StateEvent.LockGranted granted -> granted.holder().token();
+                        case StateEvent.LeaderElected elected -> elected.leader().token();
                         default -> 0;
                     };
                     if (token != 0) {
@@ -113,7 +113,7 @@ final class ModelTest {
                         grants++;
                     }
                 }
-                boolean changed = !Machine.only(Event.OfValue.class, machine.events()).isEmpty();
+                boolean changed = !Machine.only(StateEvent.OfValue.class, machine.events()).isEmpty();
                 if (!(command instanceof Command.NewEra)) {
                     assertThat(machine.state.revision()).isEqualTo(before + grants + (changed ? 1 : 0));
                 }

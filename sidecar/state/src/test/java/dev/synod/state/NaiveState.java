@@ -86,8 +86,8 @@ final class NaiveState {
             case Command.ChangeTree c -> throw new IllegalArgumentException("see PlainTree");
             case Command.SetTreeClock c -> throw new IllegalArgumentException("see PlainTree");
             case Command.PruneTree c -> throw new IllegalArgumentException("see PlainTree");
-            case Command.PlantTree c -> throw new IllegalArgumentException("see PlantingTest");
-            case Command.ImportTree c -> throw new IllegalArgumentException("see PlantingTest");
+            case Command.PlantTree c -> throw new IllegalArgumentException("see NodeImportTest");
+            case Command.ImportTree c -> throw new IllegalArgumentException("see NodeImportTest");
             case Command.LeaderEstablished c -> {
                 boolean later = c.term().compareTo(term) > 0;
                 term = later ? c.term() : term;

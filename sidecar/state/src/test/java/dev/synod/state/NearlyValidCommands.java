@@ -4,7 +4,7 @@ import dev.synod.paxos.Bytes;
 import dev.synod.paxos.SeededRandom;
 import dev.synod.state.tree.Acl;
 import dev.synod.state.tree.Acls;
-import dev.synod.state.tree.Identity;
+import dev.synod.state.tree.AuthId;
 import dev.synod.state.tree.Lifetime;
 import dev.synod.state.tree.TreeElement;
 import dev.synod.state.tree.TreeImport;
@@ -23,9 +23,9 @@ final class NearlyValidCommands {
     private static final List<List<Acl>> ACLS = List.of(Acls.OPEN, DIGEST, List.of(),
             List.of(new Acl(Acl.ALL, "auth", "")), List.of(new Acl(-1, "ip", "10.0.0.0/8")),
             List.of(new Acl(Acl.ALL, "ip", "::1/129")), List.of(new Acl(Acl.READ, "world", "anyone")));
-    private static final List<List<Identity>> CLIENTS = List.of(List.of(),
-            List.of(new Identity("digest", "anna:x"), new Identity("ip", "10.1.1.1")),
-            List.of(new Identity(Identity.SUPER, "")));
+    private static final List<List<AuthId>> CLIENTS = List.of(List.of(),
+            List.of(new AuthId("digest", "anna:x"), new AuthId("ip", "10.1.1.1")),
+            List.of(new AuthId(AuthId.SUPER, "")));
     private static final List<String> PATHS =
             List.of("/", "/a", "/a/b", "/a/b/c", "/b", "/" + "x".repeat(2_040),
                     "/a/" + "\u20ac".repeat(1_300), "/a/" + "y".repeat(4_090), "/" + "z".repeat(4_095), "",

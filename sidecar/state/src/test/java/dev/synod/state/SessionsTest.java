@@ -24,7 +24,7 @@ final class SessionsTest {
         Reply reply = machine.apply(new Command.OpenSession(1_000, "wéb", labels, SECRET));
         assertThat(reply).isEqualTo(new Reply.Attached(1, 1, 1_000));
         assertThat(machine.state.session(1)).isEqualTo(new Session(1, 1_000, "wéb", labels, SECRET, 1, 0));
-        assertThat(machine.events()).containsExactly(new Event.SessionAttached(1, 1, 1_000));
+        assertThat(machine.events()).containsExactly(new StateEvent.SessionAttached(1, 1, 1_000));
     }
 
     @Test
@@ -106,13 +106,14 @@ final class SessionsTest {
         // One revision for the bound keys, then one for each grant.
         var holder = new Holder(new Claim(new Claimant(heir, "y"), LockMode.EXCLUSIVE, 1), before + 2);
         assertThat(machine.events()).containsExactly(
-                new Event.SessionEnded(dying, Cause.SESSION_EXPIRED),
-                new Event.ValueDeleted("k1", before + 1),
-                new Event.LockLeft("a", new Claimant(dying, "x"), 2, Cause.SESSION_EXPIRED, ""),
-                new Event.LockGranted("a", holder),
-                new Event.LockLeft("b", new Claimant(dying, "x"), 0, Cause.SESSION_EXPIRED, ""),
-                new Event.ElectionLeft("e", new Claimant(dying, "x"), 4, Cause.SESSION_EXPIRED),
-                new Event.LeaderElected("e", new Leader(new Claimant(heir, "y"), before + 3, text("y"))));
+                new StateEvent.SessionEnded(dying, Cause.SESSION_EXPIRED),
+                new StateEvent.ValueDeleted("k1", before + 1),
+                new StateEvent.LockLeft("a", new Claimant(dying, "x"), 2, Cause.SESSION_EXPIRED, ""),
+                new StateEvent.LockGranted("a", holder),
+                new StateEvent.LockLeft("b", new Claimant(dying, "x"), 0, Cause.SESSION_EXPIRED, ""),
+                new StateEvent.ElectionLeft("e", new Claimant(dying, "x"), 4, Cause.SESSION_EXPIRED),
+                new StateEvent.LeaderElected("e",
+                        new Leader(new Claimant(heir, "y"), before + 3, text("y"))));
     }
 
     @Test
@@ -124,7 +125,7 @@ final class SessionsTest {
         machine.lock(heir, "a", "y");
         machine.apply(new Command.CloseSession(dying));
         assertThat(machine.holders("a")).containsExactly("y");
-        assertThat(Machine.only(Event.LockGranted.class, machine.events())).hasSize(1);
+        assertThat(Machine.only(StateEvent.LockGranted.class, machine.events())).hasSize(1);
     }
 
     @Test

@@ -10,8 +10,8 @@ import dev.synod.paxos.MalformedException;
 import dev.synod.paxos.Payload;
 import dev.synod.state.tree.Acl;
 import dev.synod.state.tree.Acls;
+import dev.synod.state.tree.AuthId;
 import dev.synod.state.tree.ErrorCode;
-import dev.synod.state.tree.Identity;
 import dev.synod.state.tree.TreeEvent;
 import dev.synod.state.tree.TreeImport;
 import dev.synod.state.tree.TreeOperation;
@@ -36,7 +36,7 @@ final class TreeCommandsTest {
 
     private static Command.ChangeTree command(long session, long generation, long number,
             TreeOperation... operations) {
-        return new Command.ChangeTree(session, generation, number, List.of(new Identity("digest", "a:b")),
+        return new Command.ChangeTree(session, generation, number, List.of(new AuthId("digest", "a:b")),
                 List.of(List.of(operations)));
     }
 
@@ -84,12 +84,13 @@ final class TreeCommandsTest {
         change(session, 1, 1, create("/a", 0));
         long revision = machine.state.revision();
         assertThat(machine.events()).hasSize(2);
-        assertThat(machine.events().getFirst()).isEqualTo(new Event.TreeChanged(
+        assertThat(machine.events().getFirst()).isEqualTo(new StateEvent.TreeChanged(
                 new TreeEvent(TreeEvent.Kind.CREATED, "/a", revision, Acls.OPEN, Acls.OPEN)));
-        assertThat(machine.events().getLast()).isInstanceOfSatisfying(Event.TreeAnswered.class, answered -> {
-            assertThat(answered.revision()).isEqualTo(revision);
-            assertThat(answered.outcome()).isInstanceOf(TreeOutcome.Done.class);
-        });
+        assertThat(machine.events().getLast())
+                .isInstanceOfSatisfying(StateEvent.TreeAnswered.class, answered -> {
+                    assertThat(answered.revision()).isEqualTo(revision);
+                    assertThat(answered.outcome()).isInstanceOf(TreeOutcome.Done.class);
+                });
     }
 
     @Test
@@ -154,7 +155,7 @@ final class TreeCommandsTest {
         TreeOutcome outcome;
         do {
             change(session, 1, ++number, new Create("/" + number, null, Acls.OPEN, 1, -1));
-            outcome = Machine.only(Event.TreeAnswered.class, machine.events()).getFirst().outcome();
+            outcome = Machine.only(StateEvent.TreeAnswered.class, machine.events()).getFirst().outcome();
         } while (outcome instanceof TreeOutcome.Done);
         assertThat(outcome).isEqualTo(new TreeOutcome.Failed(0, ErrorCode.SYSTEM_ERROR));
         assertThat(number).isGreaterThan(1_000);

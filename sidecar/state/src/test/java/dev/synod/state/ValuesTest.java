@@ -40,9 +40,9 @@ final class ValuesTest {
         machine.commit(new Operation.Put("b", text("1")), new Operation.Delete(KeyRange.of("c")),
                 new Operation.Put("a", text("1")));
         assertThat(machine.events()).containsExactly(
-                new Event.ValuePut(new KeyValue("a", text("1"), 3, 3, 1, 0)),
-                new Event.ValuePut(new KeyValue("b", text("1"), 3, 3, 1, 0)),
-                new Event.ValueDeleted("c", 3));
+                new StateEvent.ValuePut(new KeyValue("a", text("1"), 3, 3, 1, 0)),
+                new StateEvent.ValuePut(new KeyValue("b", text("1"), 3, 3, 1, 0)),
+                new StateEvent.ValueDeleted("c", 3));
     }
 
     @Test
@@ -159,9 +159,9 @@ final class ValuesTest {
         machine.put("a", "1");
         machine.commit(new Operation.Put("a", text("2")), new Operation.Put("b", text("2")));
         machine.delete("a");
-        var first = new Event.ValuePut(new KeyValue("a", text("2"), 2, 3, 2, 0));
-        var second = new Event.ValuePut(new KeyValue("b", text("2"), 3, 3, 1, 0));
-        var third = new Event.ValueDeleted("a", 4);
+        var first = new StateEvent.ValuePut(new KeyValue("a", text("2"), 2, 3, 2, 0));
+        var second = new StateEvent.ValuePut(new KeyValue("b", text("2"), 3, 3, 1, 0));
+        var third = new StateEvent.ValueDeleted("a", 4);
         assertThat(machine.state.replay(KeyRange.ALL, 3, 9))
                 .isEqualTo(new Replay.Changes(List.of(first, second, third), 5));
         assertThat(machine.state.replay(KeyRange.ALL, 3, 1))

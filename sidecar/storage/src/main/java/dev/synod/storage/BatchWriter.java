@@ -62,7 +62,7 @@ final class BatchWriter {
         return out.array();
     }
 
-    void add(State state) {
+    void add(SegmentState state) {
         header(RecordFormat.STATE, state.last(), state.promised());
         out.writeBoolean(state.activated());
         Codec.writeBallot(out, state.accepted());

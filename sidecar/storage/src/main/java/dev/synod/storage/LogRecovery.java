@@ -34,7 +34,7 @@ final class LogRecovery {
     private final List<WalRecord> lastBatch = new ArrayList<>();
     private long floor;
     private @Nullable DurableState fold;
-    private @Nullable State beforeLast;
+    private @Nullable SegmentState beforeLast;
     private @Nullable SegmentImage latest;
 
     private LogRecovery(CheckedDisk disk, Identity owner) {
@@ -189,7 +189,7 @@ final class LogRecovery {
         while (image.ordinal() < ordinals && image.next()) {
             boolean last = image.ordinal() == ordinals;
             if (last && fold != null && image.ordinal() > 1) {
-                beforeLast = State.of(fold);
+                beforeLast = SegmentState.of(fold);
             }
             fold(image, lastBatch);
             if (image.ordinal() == ordinals - 1) {
@@ -228,7 +228,7 @@ final class LogRecovery {
         }
     }
 
-    private DurableState resume(State state, SegmentImage image) throws DamagedException {
+    private DurableState resume(SegmentState state, SegmentImage image) throws DamagedException {
         List<Entry> kept = new ArrayList<>();
         long from = Math.max(state.base(), floor) + 1;
         if (fold != null) {

@@ -207,10 +207,10 @@ public final class LostCluster {
         }
         List<Entry> all = new ArrayList<>();
         for (Entry entry : entries) {
-            all.add(Inheritance.rewritten(entry));
+            all.add(InitialContent.rewritten(entry));
         }
         for (Bytes command : commands) {
-            all.add(Inheritance.command(index + all.size() + 1, command));
+            all.add(InitialContent.command(index + all.size() + 1, command));
         }
         try (Volume volume = Volume.open(disk, limits)) {
             if (volume.state() != VolumeState.EMPTY) {
@@ -221,7 +221,7 @@ public final class LostCluster {
                         + "): name an empty folder, or one that does not exist yet");
             }
             volume.format(newCluster, member, Configuration.initial(List.of(member), List.of(address)), true,
-                    new Inheritance(index, state, all));
+                    new InitialContent(index, state, all));
         }
     }
 
@@ -277,7 +277,7 @@ public final class LostCluster {
                 return;
             }
             try (PromiseFile promise = PromiseFile.open(disk, identity)) {
-                Witnesses.check(log, promise, identity, store);
+                LogCrossCheck.check(log, promise, identity, store);
             } catch (DamagedException e) {
                 lose(String.valueOf(e.getMessage()), e);
             }

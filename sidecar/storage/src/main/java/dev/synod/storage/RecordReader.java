@@ -117,7 +117,7 @@ final class RecordReader {
         }
     }
 
-    private static State state(ByteReader in, long last, Ballot promised) {
+    private static SegmentState state(ByteReader in, long last, Ballot promised) {
         boolean activated = in.readBoolean();
         Ballot accepted = Codec.readBallot(in);
         Seal seal = Codec.readSeal(in);
@@ -130,7 +130,7 @@ final class RecordReader {
             throw new MalformedException(
                     "a log from " + base + " to " + last + " that no snapshot leads up to");
         }
-        return new State(
+        return new SegmentState(
                 activated,
                 promised,
                 accepted,

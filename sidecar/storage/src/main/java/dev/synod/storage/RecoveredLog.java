@@ -20,7 +20,7 @@ import java.util.List;
 record RecoveredLog(
         DurableState fold,
         List<SealedSegment> older,
-        State beforeLast,
+        SegmentState beforeLast,
         List<WalRecord> lastBatch,
         long lastBatchNumber,
         long incarnation,

@@ -139,7 +139,7 @@ public final class Volume implements AutoCloseable {
      * Like the other method, with an initial state and entries, all of them decided; see {@link LostCluster}.
      */
     void format(UUID cluster, UUID member, Configuration initial, boolean activated,
-            @Nullable Inheritance inherited) throws DiskFullException {
+            @Nullable InitialContent inherited) throws DiskFullException {
         require(state == VolumeState.EMPTY, "only an empty volume can be formatted; this one is " + state);
         clear();
         Identity identity = new Identity(cluster, member, false, activated, 0, initial);
@@ -162,7 +162,7 @@ public final class Volume implements AutoCloseable {
         state = activated ? VolumeState.ACTIVATED : VolumeState.FORMATTED;
     }
 
-    private void inherit(Identity identity, Spares prepared, PromiseFile promise, Inheritance inherited)
+    private void inherit(Identity identity, Spares prepared, PromiseFile promise, InitialContent inherited)
             throws DiskFullException {
         Snapshot snapshot = null;
         if (!inherited.state().isEmpty()) {
@@ -234,7 +234,7 @@ public final class Volume implements AutoCloseable {
             store.find(names);
             log = LogRecovery.run(disk, owner.identity(), names);
             promiseFile = PromiseFile.open(disk, owner.identity());
-            Witnesses.check(log, promiseFile, owner.identity(), store);
+            LogCrossCheck.check(log, promiseFile, owner.identity(), store);
         } catch (DamagedException e) {
             fault = e.getMessage();
             owner.store(owner.identity().started(owner.identity().activated()));

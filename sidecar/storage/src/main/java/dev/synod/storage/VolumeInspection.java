@@ -157,7 +157,7 @@ public final class VolumeInspection {
             store.find(names);
             log = LogRecovery.run(disk, owner, names);
             try (PromiseFile file = PromiseFile.open(disk, owner)) {
-                Witnesses.check(log, file, owner, store);
+                LogCrossCheck.check(log, file, owner, store);
             }
         } catch (DamagedException e) {
             find(Level.DAMAGE, said(e), REPLACE);

@@ -62,7 +62,7 @@ final class Wal implements AutoCloseable {
     /** Writes and syncs the first segment of a new volume. */
     static void create(CheckedDisk disk, Identity owner, Spares spares)
             throws DiskFullException {
-        DurableState fold = State.of(new DurableState(owner.initial(), owner.activated()))
+        DurableState fold = SegmentState.of(new DurableState(owner.initial(), owner.activated()))
                 .resume(List.of(), Long.MAX_VALUE);
         try (Wal wal = new Wal(disk, owner, spares, fold, List.of(), 0, 0)) {
             wal.rotate(List.of());
@@ -80,12 +80,13 @@ final class Wal implements AutoCloseable {
             Identity owner,
             Spares spares,
             @Nullable Snapshot snapshot,
-            Inheritance inherited)
+            InitialContent inherited)
             throws DiskFullException {
         long base = inherited.index();
-        DurableState opening = new DurableState(owner.activated(), Inheritance.BALLOT, Inheritance.BALLOT,
-                Seal.NONE, owner.initial(), base, snapshot, base, base);
-        DurableState fold = State.of(opening).resume(List.of(), Long.MAX_VALUE);
+        DurableState opening =
+                new DurableState(owner.activated(), InitialContent.BALLOT, InitialContent.BALLOT,
+                        Seal.NONE, owner.initial(), base, snapshot, base, base);
+        DurableState fold = SegmentState.of(opening).resume(List.of(), Long.MAX_VALUE);
         Wal wal = new Wal(disk, owner, spares, fold, List.of(), 0, 0);
         try {
             wal.rotate(List.of());
@@ -266,7 +267,7 @@ final class Wal implements AutoCloseable {
         }
         SegmentHeader header = header(needed == 0 ? null : candidates.get(needed - 1));
         writer.beginSegment(header);
-        writer.add(State.of(fold));
+        writer.add(SegmentState.of(fold));
         for (WalRecord record : records) {
             writer.add(record);
         }

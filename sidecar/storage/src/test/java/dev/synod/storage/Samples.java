@@ -23,8 +23,8 @@ final class Samples {
     static final Seal SEAL = new Seal(900, new Ballot(1, 4, 2));
     static final Snapshot SNAPSHOT =
             new Snapshot(new SnapshotRef(1_000, 5_000, Bytes.of(new byte[32])), CONFIGURATION, SEAL);
-    static final State STATE =
-            new State(true, BALLOT, BALLOT, SEAL, CONFIGURATION, 900, SNAPSHOT, 990, 1_200, 1_100);
+    static final SegmentState STATE =
+            new SegmentState(true, BALLOT, BALLOT, SEAL, CONFIGURATION, 900, SNAPSHOT, 990, 1_200, 1_100);
 
     /** One record of every kind, and of every kind of entry; they need not follow from each other. */
     static final List<WalRecord> RECORDS = List.of(

@@ -5,8 +5,8 @@ import dev.synod.node.LoopbackMember;
 import dev.synod.node.Node;
 import dev.synod.node.Setting;
 import dev.synod.node.Settings;
-import dev.synod.node.Standstill;
 import dev.synod.node.StartException;
+import dev.synod.node.ThreadPause;
 import dev.synod.node.access.ClientFolder;
 import dev.synod.node.loop.NodeStatus;
 import dev.synod.paxos.Role;
@@ -37,7 +37,7 @@ public final class TestMember {
     private final String name;
     private final LoopbackMember process;
     private final ReentrantLock lock = new ReentrantLock();
-    private @Nullable Standstill standstill;
+    private @Nullable ThreadPause standstill;
     private volatile State state = State.DOWN;
     private volatile boolean cutOff;
 
@@ -196,7 +196,7 @@ public final class TestMember {
         lock.lock();
         try {
             requireUp("resume");
-            Standstill over = standstill;
+            ThreadPause over = standstill;
             if (over != null) {
                 standstill = null;
                 over.end();

@@ -9,7 +9,7 @@ import picocli.CommandLine.Spec;
 @Command(name = "kv",
         description = "Read, write and watch values.",
         synopsisSubcommandLabel = "COMMAND",
-        subcommands = {KvGet.class, KvPut.class, KvDel.class, KvTxn.class, KvWatch.class},
+        subcommands = {KvGet.class, KvPut.class, KvDelete.class, KvTxn.class, KvWatch.class},
         footer = {"", "Examples:",
             "  synodctl kv put config/level debug",
             "  synodctl kv get config/ --prefix",

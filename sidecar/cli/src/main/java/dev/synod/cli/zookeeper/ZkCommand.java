@@ -14,7 +14,7 @@ import picocli.CommandLine.Spec;
                     synodctl dev with --zookeeper.""",
             ""},
         synopsisSubcommandLabel = "COMMAND",
-        subcommands = {ZkLs.class, ZkGet.class, ZkStat.class, ZkCreate.class, ZkSet.class, ZkDelete.class,
+        subcommands = {ZkList.class, ZkGet.class, ZkStat.class, ZkCreate.class, ZkSet.class, ZkDelete.class,
             ZkAcl.class},
         footer = {"", "Examples:",
             "  synodctl zk create /config debug",

@@ -11,8 +11,8 @@ import dev.synod.state.Level;
 import dev.synod.state.Limits;
 import dev.synod.state.Operation;
 import dev.synod.state.Request;
-import dev.synod.state.Snapshot;
 import dev.synod.state.StateMachine;
+import dev.synod.state.StateSnapshot;
 import dev.synod.storage.BackupFile;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -29,7 +29,7 @@ final class FullBackup {
     /** The arguments are the file to write and the size of the state in bytes. */
     public static void main(String[] args) throws IOException {
         StateMachine state = full(Long.parseLong(args[1]));
-        Snapshot snapshot = state.capture();
+        StateSnapshot snapshot = state.capture();
         try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(Path.of(args[0])))) {
             BackupFile backup = new BackupFile(out);
             write(backup, BackupFile.header(OldCluster.ID, state.appliedIndex(), snapshot.lengthBytes(),

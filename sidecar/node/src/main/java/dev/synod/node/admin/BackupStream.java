@@ -5,7 +5,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import dev.synod.admin.v1.StreamBackupResponse;
 import dev.synod.node.loop.BulkThread;
 import dev.synod.paxos.Bytes;
-import dev.synod.state.Snapshot;
+import dev.synod.state.StateSnapshot;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -19,14 +19,14 @@ final class BackupStream {
     private final ServerCallStreamObserver<StreamBackupResponse> stream;
     private final BulkThread bulk;
     private final Executor loop;
-    private final Snapshot snapshot;
+    private final StateSnapshot snapshot;
     private final MessageDigest digest;
     private long lengthBytes;
     private boolean encoding;
     private boolean ended;
 
     BackupStream(ServerCallStreamObserver<StreamBackupResponse> stream, BulkThread bulk, Executor loop,
-            Snapshot snapshot) {
+            StateSnapshot snapshot) {
         this.stream = stream;
         this.bulk = bulk;
         this.loop = loop;

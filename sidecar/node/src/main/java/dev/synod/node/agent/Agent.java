@@ -9,7 +9,7 @@ import dev.synod.coordination.v1.SessionServiceGrpc;
 import dev.synod.coordination.v1.ValueServiceGrpc;
 import dev.synod.node.api.ApiSettings;
 import dev.synod.node.api.Backlog;
-import dev.synod.node.api.Entrance;
+import dev.synod.node.api.CommonApi;
 import dev.synod.node.api.LocalSessions;
 import dev.synod.node.api.ServedApi;
 import dev.synod.node.api.SidecarStatus;
@@ -37,7 +37,7 @@ public final class Agent implements ServedApi, AutoCloseable {
     private final Upstream upstream;
     private final Tunnels tunnels;
     private final AgentSessions sessions;
-    private final Entrance entrance;
+    private final CommonApi entrance;
     private final Backlog backlog;
     private final List<ServerServiceDefinition> services;
 
@@ -57,7 +57,7 @@ public final class Agent implements ServedApi, AutoCloseable {
                 agent.members(), InetAddress::getAllByName, tls, eventLoop, this::linkChanged);
         this.tunnels = new Tunnels(upstream);
         this.sessions = new AgentSessions(upstream, eventLoop);
-        this.entrance = new Entrance(settings, this::connected, eventLoop);
+        this.entrance = new CommonApi(settings, this::connected, eventLoop);
         this.backlog = entrance.backlog();
         var forwarding = new Forwarding(
                 upstream, sessions, entrance::viewer, eventLoop, settings.unaryTimeout());
@@ -97,7 +97,7 @@ public final class Agent implements ServedApi, AutoCloseable {
     }
 
     @Override
-    public Entrance entrance() {
+    public CommonApi entrance() {
         return entrance;
     }
 

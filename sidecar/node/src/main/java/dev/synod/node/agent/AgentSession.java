@@ -13,8 +13,8 @@ import dev.synod.coordination.v1.SessionServiceGrpc;
 import dev.synod.coordination.v1.SessionState;
 import dev.synod.member.Answer;
 import dev.synod.member.Failure;
-import dev.synod.node.api.Defect;
 import dev.synod.node.api.Errors;
+import dev.synod.node.api.Uncaught;
 import dev.synod.node.api.Viewer;
 import io.grpc.Context;
 import io.grpc.Status;
@@ -255,7 +255,7 @@ final class AgentSession {
     }
 
     private void connect() {
-        Defect.then(upstream.ready(java.time.Duration.ofSeconds(5)), link -> {
+        Uncaught.then(upstream.ready(java.time.Duration.ofSeconds(5)), link -> {
             if (isOver() || stream != null) {
                 return;
             }
@@ -454,7 +454,7 @@ final class AgentSession {
         }
         finish(claimLost(dev.synod.state.Cause.SESSION_CLOSED));
         long ttl = Math.max(TimeUnit.NANOSECONDS.toMillis(ttlNanos), 1);
-        Defect.then(upstream.ready(java.time.Duration.ofMillis(ttl)), link -> {
+        Uncaught.then(upstream.ready(java.time.Duration.ofMillis(ttl)), link -> {
             if (link != null) {
                 Context.ROOT.run(() -> SessionServiceGrpc.newStub(link.channel())
                         .withDeadlineAfter(ttl, TimeUnit.MILLISECONDS)

@@ -5,8 +5,8 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
-import dev.synod.node.api.Defect;
 import dev.synod.node.api.Errors;
+import dev.synod.node.api.Uncaught;
 import dev.synod.node.api.Viewer;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -96,7 +96,7 @@ final class ForwardedCall extends ServerCall.Listener<byte[]> {
 
     private void begin(byte[] whole) {
         attempts++;
-        Defect.then(forwarding.upstream().ready(patience()), link -> {
+        Uncaught.then(forwarding.upstream().ready(patience()), link -> {
             if (over) {
                 return;
             }
@@ -111,7 +111,7 @@ final class ForwardedCall extends ServerCall.Listener<byte[]> {
                 send(link, whole, null);
                 return;
             }
-            Defect.then(session.attachedOver(link), attached -> {
+            Uncaught.then(session.attachedOver(link), attached -> {
                 if (!over) {
                     send(link, whole, session);
                 }
@@ -325,7 +325,7 @@ final class ForwardedCall extends ServerCall.Listener<byte[]> {
                 return;
             }
             holdsBack = true;
-            Defect.then(granted.active(), whyNot -> {
+            Uncaught.then(granted.active(), whyNot -> {
                 if (holdsBack && !over && attempt == this) {
                     holdsBack = false;
                     decided(message, whyNot);

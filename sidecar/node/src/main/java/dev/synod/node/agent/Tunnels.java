@@ -1,7 +1,7 @@
 package dev.synod.node.agent;
 
 import com.google.protobuf.ByteString;
-import dev.synod.node.api.Defect;
+import dev.synod.node.api.Uncaught;
 import dev.synod.node.zookeeper.ZooKeeperDoor;
 import dev.synod.transport.v1.TunnelRequest;
 import dev.synod.transport.v1.TunnelResponse;
@@ -72,7 +72,7 @@ final class Tunnels {
         client.closeFuture().addListener(closed -> open--);
         Tunnel tunnel = new Tunnel(client);
         client.pipeline().addLast(tunnel);
-        Defect.then(upstream.ready(PATIENCE), tunnel::begin);
+        Uncaught.then(upstream.ready(PATIENCE), tunnel::begin);
     }
 
     private void refused(Status status) {

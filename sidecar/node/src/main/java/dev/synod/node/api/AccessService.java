@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 /** Reports the names and rights of clients. */
 final class AccessService extends AccessServiceGrpc.AccessServiceImplBase {
     private final Access access;
-    private final Calls calls;
+    private final UnaryCalls calls;
 
-    AccessService(Access access, Calls calls) {
+    AccessService(Access access, UnaryCalls calls) {
         this.access = access;
         this.calls = calls;
     }

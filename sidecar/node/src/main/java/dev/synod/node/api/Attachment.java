@@ -17,7 +17,7 @@ final class Attachment {
     long application;
     final Bytes secretHash;
     private final ArrayDeque<SessionNotice.ClaimLost> unheard = new ArrayDeque<>();
-    private final Attachments all;
+    private final AttachedSessions all;
 
     // Set when the member has confirmed the attachment.
     long session;
@@ -37,7 +37,7 @@ final class Attachment {
     @Nullable Future<?> silence;
     private @Nullable SessionStream stream;
 
-    Attachment(Attachments all, Bytes secretHash, Duration grace, Viewer client) {
+    Attachment(AttachedSessions all, Bytes secretHash, Duration grace, Viewer client) {
         this.all = all;
         this.secretHash = secretHash;
         this.grace = grace;

@@ -1,7 +1,7 @@
 package dev.synod.node.api;
 
 import com.google.protobuf.MessageLite;
-import dev.synod.state.Event;
+import dev.synod.state.StateEvent;
 import java.lang.ref.WeakReference;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -24,9 +24,9 @@ public final class Backlog {
     }
 
     /** The changes for which the last message was built, so that the next equal watch can reuse it. */
-    private record Worded(Object words, long revision, List<Event> events,
+    private record Worded(Object words, long revision, List<StateEvent> events,
             WeakReference<MessageLite> message) {
-        boolean isOf(Object otherWords, long otherRevision, List<Event> otherEvents) {
+        boolean isOf(Object otherWords, long otherRevision, List<StateEvent> otherEvents) {
             return revision == otherRevision && words.equals(otherWords) && same(events, otherEvents);
         }
 
@@ -35,7 +35,7 @@ public final class Backlog {
          * saves.
          */
         @SuppressWarnings("ReferenceEquality")
-        private static boolean same(List<Event> some, List<Event> others) {
+        private static boolean same(List<StateEvent> some, List<StateEvent> others) {
             if (some.size() != others.size()) {
                 return false;
             }
@@ -108,7 +108,7 @@ public final class Backlog {
 
     /** Returns one shared message for all watches with equal {@code words} that report the same changes. */
     @SuppressWarnings("unchecked") // the same words make the same type of message
-    <T extends MessageLite> T worded(Object words, long revision, List<Event> events, Supplier<T> make) {
+    <T extends MessageLite> T worded(Object words, long revision, List<StateEvent> events, Supplier<T> make) {
         if (last != null && last.isOf(words, revision, events)) {
             MessageLite message = last.message.get();
             if (message != null) {

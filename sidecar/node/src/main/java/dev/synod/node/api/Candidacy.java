@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
  * The stream of a campaign. If it breaks, the reports stop, but the candidate still stands in the election.
  */
 final class Candidacy {
-    private final Calls calls;
+    private final UnaryCalls calls;
     private final Feed<CampaignResponse> feed;
     /** Notices without a revision wait until one has been read, and later notices wait for them. */
     private final OrderedSteps steps = new OrderedSteps();
     private Coordinator.@Nullable Registration registration;
     private boolean over;
 
-    Candidacy(ServerCallStreamObserver<CampaignResponse> out, Backlog backlog, Calls calls) {
+    Candidacy(ServerCallStreamObserver<CampaignResponse> out, Backlog backlog, UnaryCalls calls) {
         this.calls = calls;
         this.feed = new Feed<>(out, backlog, this::close);
     }
@@ -73,9 +73,9 @@ final class Candidacy {
     private void end(Answer answer) {
         steps.then(() -> {
             try {
-                throw Calls.unexpected(Calls.replied(answer));
+                throw UnaryCalls.unexpected(UnaryCalls.replied(answer));
             } catch (RuntimeException e) {
-                feed.fail(Calls.status(e));
+                feed.fail(UnaryCalls.status(e));
             }
         });
     }

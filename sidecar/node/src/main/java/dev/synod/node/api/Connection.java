@@ -56,7 +56,8 @@ final class Connection {
         return new ServerTransportFilter() {
             @Override
             public Attributes transportReady(Attributes attributes) {
-                var connection = new Connection(limits, Peer.of(attributes), Viewer.isShared(attributes));
+                var connection =
+                        new Connection(limits, ClientIdentity.of(attributes), Viewer.isShared(attributes));
                 return attributes.toBuilder().set(ATTRIBUTE, connection).build();
             }
 

@@ -24,12 +24,12 @@ import dev.synod.member.WatchTarget;
 import dev.synod.node.Coordinator;
 import dev.synod.paxos.Bytes;
 import dev.synod.state.Command;
-import dev.synod.state.Event;
 import dev.synod.state.KeyRange;
 import dev.synod.state.Leader;
 import dev.synod.state.Refusal;
 import dev.synod.state.Reply;
 import dev.synod.state.Request;
+import dev.synod.state.StateEvent;
 import dev.synod.state.StateMachine;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -39,10 +39,10 @@ import java.util.concurrent.CompletableFuture;
 /** The service for elections. */
 final class ElectionService extends ElectionServiceGrpc.ElectionServiceImplBase {
     private final Coordinator coordinator;
-    private final Calls calls;
+    private final UnaryCalls calls;
     private final Backlog backlog;
 
-    ElectionService(Coordinator coordinator, Calls calls, Backlog backlog) {
+    ElectionService(Coordinator coordinator, UnaryCalls calls, Backlog backlog) {
         this.coordinator = coordinator;
         this.calls = calls;
         this.backlog = backlog;
@@ -61,9 +61,9 @@ final class ElectionService extends ElectionServiceGrpc.ElectionServiceImplBase 
             candidacy.begin(coordinator, fields.checked(new Command.Campaign(of, name, candidate, value)));
             return CompletableFuture.completedFuture(true);
         });
-        Defect.whenDone(begun, (done, error) -> {
+        Uncaught.whenDone(begun, (done, error) -> {
             if (error != null) {
-                candidacy.fail(Calls.status(error));
+                candidacy.fail(UnaryCalls.status(error));
             }
         });
     }
@@ -102,9 +102,9 @@ final class ElectionService extends ElectionServiceGrpc.ElectionServiceImplBase 
                 && refused.reason() == Refusal.CANDIDATE_NOT_FOUND) {
             return ResignResponse.newBuilder().setRevision(revision).build();
         }
-        Answer.Replied replied = Calls.replied(answer);
+        Answer.Replied replied = UnaryCalls.replied(answer);
         return ResignResponse.newBuilder()
-                .setResigned(Calls.as(Reply.Done.class, replied).changed())
+                .setResigned(UnaryCalls.as(Reply.Done.class, replied).changed())
                 .setRevision(replied.revision())
                 .build();
     }
@@ -120,7 +120,7 @@ final class ElectionService extends ElectionServiceGrpc.ElectionServiceImplBase 
             Request of = fields.requestOrNone(request.getSessionId(), request.getRequest());
             return calls.submit(fields.checked(new Command.TransferLeadership(of, name, target, token)),
                     replied -> TransferLeadershipResponse.newBuilder()
-                            .setFencingToken(Calls.as(Reply.Granted.class, replied).token())
+                            .setFencingToken(UnaryCalls.as(Reply.Granted.class, replied).token())
                             .setRevision(replied.revision())
                             .build());
         });
@@ -214,11 +214,11 @@ final class ElectionService extends ElectionServiceGrpc.ElectionServiceImplBase 
         }
 
         @Override
-        public ObserveElectionResponse changes(StateMachine state, long revision, Iterable<Event> events,
+        public ObserveElectionResponse changes(StateMachine state, long revision, Iterable<StateEvent> events,
                 Viewer viewer) {
             var response = ObserveElectionResponse.newBuilder().setRevision(revision);
-            for (Event event : events) {
-                if (event instanceof Event.OfElection of) {
+            for (StateEvent event : events) {
+                if (event instanceof StateEvent.OfElection of) {
                     response.addEvents(Views.electionEvent(of, state, viewer));
                 }
             }

@@ -89,8 +89,9 @@ final class Gate {
         }
         enter(connection);
         connection.begins(kind);
-        var opened = new OpenCall<>(this, call, kind, connection, new Admission(caller, method.check, audit),
-                next);
+        var opened =
+                new OpenCall<>(this, call, kind, connection, new Authorization(caller, method.check, audit),
+                        next);
         open.add(opened);
         return opened.begin(headers);
     }

@@ -24,13 +24,13 @@ import dev.synod.member.Consistency;
 import dev.synod.member.WatchTarget;
 import dev.synod.node.Coordinator;
 import dev.synod.state.Command;
-import dev.synod.state.Event;
 import dev.synod.state.Fence;
 import dev.synod.state.Holder;
 import dev.synod.state.KeyRange;
 import dev.synod.state.LockMode;
 import dev.synod.state.Reply;
 import dev.synod.state.Request;
+import dev.synod.state.StateEvent;
 import dev.synod.state.StateMachine;
 import dev.synod.state.TokenCheck;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -42,10 +42,10 @@ import org.jspecify.annotations.Nullable;
 /** The service for locks. */
 final class LockService extends LockServiceGrpc.LockServiceImplBase {
     private final Coordinator coordinator;
-    private final Calls calls;
+    private final UnaryCalls calls;
     private final Backlog backlog;
 
-    LockService(Coordinator coordinator, Calls calls, Backlog backlog) {
+    LockService(Coordinator coordinator, UnaryCalls calls, Backlog backlog) {
         this.coordinator = coordinator;
         this.calls = calls;
         this.backlog = backlog;
@@ -75,7 +75,7 @@ final class LockService extends LockServiceGrpc.LockServiceImplBase {
             @Nullable Duration wait, Viewer viewer) {
         CompletableFuture<Answer> claim = coordinator.acquire(command, wait, calls.firstTimeout());
         CompletableFuture<AcquireLockResponse> response =
-                claim.thenApply(answer -> acquired(Calls.replied(answer, command), viewer));
+                claim.thenApply(answer -> acquired(UnaryCalls.replied(answer, command), viewer));
         response.whenComplete((r, error) -> {
             if (response.isCancelled()) {
                 claim.cancel(false);
@@ -94,12 +94,12 @@ final class LockService extends LockServiceGrpc.LockServiceImplBase {
                     response.addHolders(Views.holder(holder, null, viewer));
                 }
             }
-            default -> throw Calls.unexpected(replied.reply());
+            default -> throw UnaryCalls.unexpected(replied.reply());
         }
         return response.build();
     }
 
-    private static LockMode mode(Fields fields, AcquireLockRequest request) {
+    private static LockMode mode(RequestFields fields, AcquireLockRequest request) {
         LockMode mode = switch (request.getMode()) {
             case LOCK_MODE_UNSPECIFIED, LOCK_MODE_EXCLUSIVE -> LockMode.EXCLUSIVE;
             case LOCK_MODE_SHARED -> LockMode.SHARED;
@@ -132,7 +132,7 @@ final class LockService extends LockServiceGrpc.LockServiceImplBase {
     }
 
     /** How long to wait, within the deadline of the call; zero for no wait, null for no limit. */
-    private @Nullable Duration waitOf(Fields fields, AcquireLockRequest request) {
+    private @Nullable Duration waitOf(RequestFields fields, AcquireLockRequest request) {
         Duration asked = switch (request.getWaitCase()) {
             case NO_WAIT, WAIT_NOT_SET -> Duration.ZERO;
             case WAIT_FOR -> fields.duration("wait_for", request.getWaitFor());
@@ -165,7 +165,7 @@ final class LockService extends LockServiceGrpc.LockServiceImplBase {
         switch (replied.reply()) {
             case Reply.Granted granted -> response.setFencingToken(granted.token());
             case Reply.Done done -> response.setCancelled(done.changed());
-            default -> throw Calls.unexpected(replied.reply());
+            default -> throw UnaryCalls.unexpected(replied.reply());
         }
         return response.build();
     }
@@ -289,11 +289,11 @@ final class LockService extends LockServiceGrpc.LockServiceImplBase {
         }
 
         @Override
-        public WatchLockResponse changes(StateMachine state, long revision, Iterable<Event> events,
+        public WatchLockResponse changes(StateMachine state, long revision, Iterable<StateEvent> events,
                 Viewer viewer) {
             var response = WatchLockResponse.newBuilder().setRevision(revision);
-            for (Event event : events) {
-                if (event instanceof Event.OfLock of) {
+            for (StateEvent event : events) {
+                if (event instanceof StateEvent.OfLock of) {
                     response.addEvents(Views.lockEvent(of, state, viewer));
                 }
             }

@@ -12,9 +12,9 @@ import java.util.function.BooleanSupplier;
 /** The native API of a member. */
 public final class NativeApi implements ServedApi {
     private final ApiSettings settings;
-    private final Calls calls;
-    private final Attachments attachments;
-    private final Entrance entrance;
+    private final UnaryCalls calls;
+    private final AttachedSessions attachments;
+    private final CommonApi entrance;
     private final List<ServerServiceDefinition> services;
 
     /**
@@ -27,9 +27,9 @@ public final class NativeApi implements ServedApi {
     public NativeApi(Coordinator coordinator, ApiSettings settings, BooleanSupplier ready,
             ScheduledExecutorService eventLoop) {
         this.settings = settings;
-        this.calls = new Calls(coordinator, settings.unaryTimeout(), this::attached, this::viewer);
-        this.attachments = new Attachments(coordinator, calls, eventLoop);
-        this.entrance = new Entrance(settings, ready, eventLoop, attachments::disconnected);
+        this.calls = new UnaryCalls(coordinator, settings.unaryTimeout(), this::attached, this::viewer);
+        this.attachments = new AttachedSessions(coordinator, calls, eventLoop);
+        this.entrance = new CommonApi(settings, ready, eventLoop, attachments::disconnected);
         Backlog backlog = entrance.backlog();
         List<ServerServiceDefinition> all = new ArrayList<>(entrance.services());
         all.add(new SessionService(coordinator, calls, attachments, backlog).bindService());
@@ -49,7 +49,7 @@ public final class NativeApi implements ServedApi {
     }
 
     @Override
-    public Entrance entrance() {
+    public CommonApi entrance() {
         return entrance;
     }
 

@@ -35,7 +35,7 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private final Connection connection;
     private Viewer viewer;
     private final CallKind kind;
-    private final Admission admission;
+    private final Authorization admission;
     private final ServerCallHandler<Q, R> handler;
     private final @Nullable CancellableContext context = PartialRequests.contextOfCall();
     private ServerCall.Listener<Q> listener = new ServerCall.Listener<>() {};
@@ -65,7 +65,7 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     }
 
     OpenCall(Gate gate, ServerCall<Q, R> call, CallKind kind, Connection connection,
-            Admission admission, ServerCallHandler<Q, R> handler) {
+            Authorization admission, ServerCallHandler<Q, R> handler) {
         super(call);
         this.gate = gate;
         this.room = gate.room();
@@ -342,7 +342,7 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         try {
             step.run();
         } catch (RuntimeException e) {
-            Defect.report(e);
+            Uncaught.report(e);
             end(Errors.defect(e));
         } finally {
             gate.handles(before);

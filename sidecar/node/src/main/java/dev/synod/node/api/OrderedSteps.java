@@ -14,7 +14,7 @@ final class OrderedSteps {
             try {
                 step.accept(found);
             } catch (RuntimeException e) {
-                Defect.report(e);
+                Uncaught.report(e);
             }
             return before;
         });

@@ -29,7 +29,7 @@ public interface ServedApi {
     }
 
     /** The part that members and agents have in common. */
-    Entrance entrance();
+    CommonApi entrance();
 
     /** All services: coordination, health and reflection. */
     List<ServerServiceDefinition> services();

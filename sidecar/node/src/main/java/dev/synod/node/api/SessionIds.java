@@ -22,13 +22,13 @@ final class SessionIds {
     /** The id is a session number, which does not prove that the session belongs to the client. */
     static final long KEY_NEEDED = -2;
 
-    private final Calls calls;
+    private final UnaryCalls calls;
     private final LongUnaryOperator attached;
 
     /**
      * @param attached returns the number of an attached session for the id that its client uses; otherwise 0
      */
-    SessionIds(Calls calls, LongUnaryOperator attached) {
+    SessionIds(UnaryCalls calls, LongUnaryOperator attached) {
         this.calls = calls;
         this.attached = attached;
     }

@@ -37,12 +37,12 @@ final class SessionService extends SessionServiceGrpc.SessionServiceImplBase {
     private static final Duration GRACE_DEFAULT = Duration.ofMillis(500);
 
     private final Coordinator coordinator;
-    private final Calls calls;
-    private final Attachments attachments;
+    private final UnaryCalls calls;
+    private final AttachedSessions attachments;
     private final Backlog backlog;
     private final Secrets secrets = new Secrets();
 
-    SessionService(Coordinator coordinator, Calls calls, Attachments attachments, Backlog backlog) {
+    SessionService(Coordinator coordinator, UnaryCalls calls, AttachedSessions attachments, Backlog backlog) {
         this.coordinator = coordinator;
         this.calls = calls;
         this.attachments = attachments;
@@ -81,7 +81,7 @@ final class SessionService extends SessionServiceGrpc.SessionServiceImplBase {
                         .setAttachGeneration(attachment.generation)
                         .setRevision(revision)
                         .build());
-        Defect.whenDone(opened, (attachment, error) -> {
+        Uncaught.whenDone(opened, (attachment, error) -> {
             if (attachment != null && response.isCancelled()) {
                 // No client has its secret.
                 attachments.giveUp(attachment, Duration.ZERO);
@@ -91,7 +91,7 @@ final class SessionService extends SessionServiceGrpc.SessionServiceImplBase {
     }
 
     /** The grace time of a request. */
-    static Duration grace(Fields fields, boolean set, com.google.protobuf.Duration grace) {
+    static Duration grace(RequestFields fields, boolean set, com.google.protobuf.Duration grace) {
         return set ? fields.duration("on_disconnect_grace", grace) : GRACE_DEFAULT;
     }
 
@@ -182,7 +182,7 @@ final class SessionService extends SessionServiceGrpc.SessionServiceImplBase {
         if (answer instanceof Answer.Failed failed && failed.reason() == Failure.SESSION_OVER) {
             return CloseSessionResponse.newBuilder().setClosed(true).build(); // by the previous attempt
         }
-        Answer.Replied replied = Calls.replied(answer);
+        Answer.Replied replied = UnaryCalls.replied(answer);
         return CloseSessionResponse.newBuilder().setClosed(true).setRevision(replied.revision()).build();
     }
 }

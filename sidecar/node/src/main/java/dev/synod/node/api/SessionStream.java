@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class SessionStream implements StreamObserver<AttachSessionRequest> {
     private final Coordinator coordinator;
-    private final Calls calls;
-    private final Attachments attachments;
+    private final UnaryCalls calls;
+    private final AttachedSessions attachments;
     private final ServerCallStreamObserver<AttachSessionResponse> out;
     private final Feed<AttachSessionResponse> feed;
     private final OrderedSteps steps = new OrderedSteps();
@@ -38,7 +38,7 @@ final class SessionStream implements StreamObserver<AttachSessionRequest> {
     private boolean gone;
 
     SessionStream(ServerCallStreamObserver<AttachSessionResponse> out, Backlog backlog,
-            Coordinator coordinator, Calls calls, Attachments attachments) {
+            Coordinator coordinator, UnaryCalls calls, AttachedSessions attachments) {
         this.out = out;
         this.coordinator = coordinator;
         this.calls = calls;
@@ -91,9 +91,9 @@ final class SessionStream implements StreamObserver<AttachSessionRequest> {
             var command = new Command.AttachSession(session, Secrets.hash(attach.getSecret()));
             return attachments.attach(fields.checked(command), grace, fields.viewer());
         });
-        Defect.whenDone(attached, (done, error) -> {
+        Uncaught.whenDone(attached, (done, error) -> {
             if (error != null || done == null) {
-                fail(Calls.status(error == null ? Calls.unexpected("nothing") : error));
+                fail(UnaryCalls.status(error == null ? UnaryCalls.unexpected("nothing") : error));
             } else if (gone) {
                 attachments.unheard(done);
             } else {

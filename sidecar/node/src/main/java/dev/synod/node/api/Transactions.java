@@ -12,10 +12,10 @@ import java.util.List;
 
 /** Converts compares, operations and their results between the API and the state machine. */
 final class Transactions {
-    private final Fields fields;
+    private final RequestFields fields;
     private final Namespace namespace;
 
-    Transactions(Fields fields, Namespace namespace) {
+    Transactions(RequestFields fields, Namespace namespace) {
         this.fields = fields;
         this.namespace = namespace;
     }

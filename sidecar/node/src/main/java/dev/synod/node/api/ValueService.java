@@ -23,7 +23,6 @@ import dev.synod.node.Coordinator;
 import dev.synod.paxos.Bytes;
 import dev.synod.state.Command;
 import dev.synod.state.Compare;
-import dev.synod.state.Event;
 import dev.synod.state.Fence;
 import dev.synod.state.KeyRange;
 import dev.synod.state.KeyValue;
@@ -31,6 +30,7 @@ import dev.synod.state.Operation;
 import dev.synod.state.Outcome;
 import dev.synod.state.Reply;
 import dev.synod.state.Request;
+import dev.synod.state.StateEvent;
 import dev.synod.state.StateMachine;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -41,10 +41,10 @@ import java.util.concurrent.CompletableFuture;
 /** The service for values. */
 final class ValueService extends ValueServiceGrpc.ValueServiceImplBase {
     private final Coordinator coordinator;
-    private final Calls calls;
+    private final UnaryCalls calls;
     private final Backlog backlog;
 
-    ValueService(Coordinator coordinator, Calls calls, Backlog backlog) {
+    ValueService(Coordinator coordinator, UnaryCalls calls, Backlog backlog) {
         this.coordinator = coordinator;
         this.calls = calls;
         this.backlog = backlog;
@@ -74,7 +74,7 @@ final class ValueService extends ValueServiceGrpc.ValueServiceImplBase {
         return switch (state.range(wanted, revision)) {
             case Reply.Refused refused -> throw Errors.refused(refused, "at_revision");
             case Reply.Ranged ranged -> ranged;
-            case Reply reply -> throw Calls.unexpected(reply);
+            case Reply reply -> throw UnaryCalls.unexpected(reply);
         };
     }
 
@@ -128,7 +128,7 @@ final class ValueService extends ValueServiceGrpc.ValueServiceImplBase {
                     ? onlyAt(of, key, at, operation, fences)
                     : new Command.Commit(of, List.of(), List.of(operation), List.of(), fences);
             return calls.submit(fields.checked(command), replied -> {
-                Reply.Committed committed = Calls.as(Reply.Committed.class, replied);
+                Reply.Committed committed = UnaryCalls.as(Reply.Committed.class, replied);
                 checkAt(committed, request.getKey(), at);
                 return PutValueResponse.newBuilder().setRevision(committed.revision()).build();
             });
@@ -148,7 +148,7 @@ final class ValueService extends ValueServiceGrpc.ValueServiceImplBase {
                     ? onlyAt(of, key, at, operation, fences)
                     : new Command.Commit(of, List.of(), List.of(operation), List.of(), fences);
             return calls.submit(fields.checked(command), replied -> {
-                Reply.Committed committed = Calls.as(Reply.Committed.class, replied);
+                Reply.Committed committed = UnaryCalls.as(Reply.Committed.class, replied);
                 checkAt(committed, request.getKey(), at);
                 return DeleteValueResponse.newBuilder()
                         .setDeleted(deleted(committed) > 0)
@@ -191,7 +191,7 @@ final class ValueService extends ValueServiceGrpc.ValueServiceImplBase {
             var command = new Command.Commit(
                     of, List.of(), List.of(new Operation.Delete(range)), List.of(), fences);
             return calls.submit(fields.checked(command), replied -> {
-                Reply.Committed committed = Calls.as(Reply.Committed.class, replied);
+                Reply.Committed committed = UnaryCalls.as(Reply.Committed.class, replied);
                 return DeleteRangeResponse.newBuilder()
                         .setDeleted(deleted(committed))
                         .setRevision(committed.revision())
@@ -205,7 +205,7 @@ final class ValueService extends ValueServiceGrpc.ValueServiceImplBase {
         calls.answer(out, fields -> commit(fields, request));
     }
 
-    private CompletableFuture<CommitResponse> commit(Fields fields, CommitRequest request) {
+    private CompletableFuture<CommitResponse> commit(RequestFields fields, CommitRequest request) {
         Namespace namespace = fields.namespace(request.getNamespace());
         var transactions = new Transactions(fields, namespace);
         List<Compare> compares = transactions.compares(request.getComparesList());
@@ -215,7 +215,7 @@ final class ValueService extends ValueServiceGrpc.ValueServiceImplBase {
         Request of = fields.requestOrNone(request.getSessionId(), request.getRequest());
         var command = new Command.Commit(of, compares, success, failure, fences);
         return calls.submit(fields.checked(command), replied -> {
-            Reply.Committed committed = Calls.as(Reply.Committed.class, replied);
+            Reply.Committed committed = UnaryCalls.as(Reply.Committed.class, replied);
             var response = CommitResponse.newBuilder()
                     .setSucceeded(committed.succeeded())
                     .setRevision(committed.revision());
@@ -264,11 +264,11 @@ final class ValueService extends ValueServiceGrpc.ValueServiceImplBase {
         }
 
         @Override
-        public WatchValuesResponse changes(StateMachine state, long revision, Iterable<Event> events,
+        public WatchValuesResponse changes(StateMachine state, long revision, Iterable<StateEvent> events,
                 Viewer viewer) {
             var changes = WatchValuesResponse.Changes.newBuilder();
-            for (Event event : events) {
-                if (event instanceof Event.OfValue of) {
+            for (StateEvent event : events) {
+                if (event instanceof StateEvent.OfValue of) {
                     changes.addEvents(Views.valueEvent(namespace, of, viewer));
                 }
             }

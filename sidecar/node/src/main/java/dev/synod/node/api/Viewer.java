@@ -1,7 +1,7 @@
 package dev.synod.node.api;
 
 import dev.synod.state.Claimant;
-import dev.synod.state.Event;
+import dev.synod.state.StateEvent;
 import io.grpc.Attributes;
 import io.grpc.Metadata;
 import java.util.List;
@@ -104,9 +104,9 @@ public final class Viewer {
     }
 
     /** Whether an event affects a session of this client. */
-    boolean isConcernedBy(List<Event> events) {
+    boolean isConcernedBy(List<StateEvent> events) {
         if (connection.hadSessions()) {
-            for (Event event : events) {
+            for (StateEvent event : events) {
                 if (own(sessionOf(event)) != 0) {
                     return true;
                 }
@@ -115,16 +115,16 @@ public final class Viewer {
         return false;
     }
 
-    private static long sessionOf(Event event) {
+    private static long sessionOf(StateEvent event) {
         Claimant claimant = switch (event) {
-            case Event.LockQueued e -> e.waiter().claimant();
-            case Event.LockGranted e -> e.holder().claimant();
-            case Event.LockLeft e -> e.claimant();
-            case Event.CandidateQueued e -> e.candidate().claimant();
-            case Event.LeaderElected e -> e.leader().claimant();
-            case Event.LeaderProclaimed e -> e.leader().claimant();
-            case Event.ElectionLeft e -> e.claimant();
-            case Event.ValuePut e -> new Claimant(e.value().session(), "");
+            case StateEvent.LockQueued e -> e.waiter().claimant();
+            case StateEvent.LockGranted e -> e.holder().claimant();
+            case StateEvent.LockLeft e -> e.claimant();
+            case StateEvent.CandidateQueued e -> e.candidate().claimant();
+            case StateEvent.LeaderElected e -> e.leader().claimant();
+            case StateEvent.LeaderProclaimed e -> e.leader().claimant();
+            case StateEvent.ElectionLeft e -> e.claimant();
+            case StateEvent.ValuePut e -> new Claimant(e.value().session(), "");
             default -> new Claimant(0, "");
         };
         return claimant.session();

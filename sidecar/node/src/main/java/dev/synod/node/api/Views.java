@@ -20,10 +20,10 @@ import dev.synod.coordination.v1.ValueEvent;
 import dev.synod.paxos.Bytes;
 import dev.synod.state.Claim;
 import dev.synod.state.ElectionView;
-import dev.synod.state.Event;
 import dev.synod.state.Holder;
 import dev.synod.state.Label;
 import dev.synod.state.LockView;
+import dev.synod.state.StateEvent;
 import dev.synod.state.StateMachine;
 import dev.synod.state.Waiter;
 import org.jspecify.annotations.Nullable;
@@ -126,12 +126,12 @@ final class Views {
         return view.build();
     }
 
-    static LockEvent lockEvent(Event.OfLock event, StateMachine state, Viewer viewer) {
+    static LockEvent lockEvent(StateEvent.OfLock event, StateMachine state, Viewer viewer) {
         var view = LockEvent.newBuilder();
         switch (event) {
-            case Event.LockQueued e -> view.setQueued(waiter(e.waiter(), 0, state, viewer));
-            case Event.LockGranted e -> view.setGranted(holder(e.holder(), state, viewer));
-            case Event.LockLeft e -> view.setLeft(LockEvent.Left.newBuilder()
+            case StateEvent.LockQueued e -> view.setQueued(waiter(e.waiter(), 0, state, viewer));
+            case StateEvent.LockGranted e -> view.setGranted(holder(e.holder(), state, viewer));
+            case StateEvent.LockLeft e -> view.setLeft(LockEvent.Left.newBuilder()
                     .setClaimant(claimant(e.claimant(), state, viewer))
                     .setFencingToken(e.token())
                     .setCause(cause(e.cause()))
@@ -175,13 +175,14 @@ final class Views {
         return view.build();
     }
 
-    static ElectionEvent electionEvent(Event.OfElection event, StateMachine state, Viewer viewer) {
+    static ElectionEvent electionEvent(StateEvent.OfElection event, StateMachine state, Viewer viewer) {
         var view = ElectionEvent.newBuilder();
         switch (event) {
-            case Event.CandidateQueued e -> view.setQueued(candidate(e.candidate(), 0, state, viewer, true));
-            case Event.LeaderElected e -> view.setElected(leader(e.leader(), state, viewer, true));
-            case Event.LeaderProclaimed e -> view.setProclaimed(leader(e.leader(), state, viewer, true));
-            case Event.ElectionLeft e -> view.setLeft(ElectionEvent.Left.newBuilder()
+            case StateEvent.CandidateQueued e ->
+                    view.setQueued(candidate(e.candidate(), 0, state, viewer, true));
+            case StateEvent.LeaderElected e -> view.setElected(leader(e.leader(), state, viewer, true));
+            case StateEvent.LeaderProclaimed e -> view.setProclaimed(leader(e.leader(), state, viewer, true));
+            case StateEvent.ElectionLeft e -> view.setLeft(ElectionEvent.Left.newBuilder()
                     .setClaimant(claimant(e.claimant(), state, viewer))
                     .setFencingToken(e.token())
                     .setCause(cause(e.cause())));
@@ -200,11 +201,11 @@ final class Views {
                 .build();
     }
 
-    static ValueEvent valueEvent(Namespace namespace, Event.OfValue event, Viewer viewer) {
+    static ValueEvent valueEvent(Namespace namespace, StateEvent.OfValue event, Viewer viewer) {
         var view = ValueEvent.newBuilder();
         switch (event) {
-            case Event.ValuePut e -> view.setPut(value(namespace, e.value(), viewer));
-            case Event.ValueDeleted e -> view.setDeletion(ValueEvent.Deletion.newBuilder()
+            case StateEvent.ValuePut e -> view.setPut(value(namespace, e.value(), viewer));
+            case StateEvent.ValueDeleted e -> view.setDeletion(ValueEvent.Deletion.newBuilder()
                     .setKey(namespace.shown(e.key())).setRevision(e.revision()));
         }
         return view.build();

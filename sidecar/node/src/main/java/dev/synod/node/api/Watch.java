@@ -6,7 +6,7 @@ import dev.synod.member.Failure;
 import dev.synod.member.MemberEffects.WatchNotice;
 import dev.synod.member.WatchTarget;
 import dev.synod.node.Coordinator;
-import dev.synod.state.Event;
+import dev.synod.state.StateEvent;
 import dev.synod.state.StateMachine;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -22,7 +22,7 @@ final class Watch<T extends MessageLite> {
         T started(StateMachine state, long revision, Viewer viewer);
 
         /** A message with changes. */
-        T changes(StateMachine state, long revision, Iterable<Event> events, Viewer viewer);
+        T changes(StateMachine state, long revision, Iterable<StateEvent> events, Viewer viewer);
 
         /** A bookmark. */
         T bookmark(long revision);

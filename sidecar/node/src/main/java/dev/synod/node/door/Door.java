@@ -2,9 +2,9 @@ package dev.synod.node.door;
 
 import dev.synod.node.api.ServedApi;
 import dev.synod.node.api.Viewer;
+import dev.synod.node.http.ConnectionLimit;
+import dev.synod.node.http.ConnectionLimit.WhenAllAreServed;
 import dev.synod.node.http.PacedAnswer;
-import dev.synod.node.http.Places;
-import dev.synod.node.http.Places.WhenAllAreServed;
 import dev.synod.paxos.Bytes;
 import io.grpc.Attributes;
 import io.grpc.Status;
@@ -39,11 +39,12 @@ public final class Door {
     private final long patienceMillis;
     private final Routes routes;
     private final Routes probes;
-    private final Places places = new Places(CONNECTIONS_MAX, CONNECTIONS_MAX, WhenAllAreServed.REFUSE);
+    private final ConnectionLimit places =
+            new ConnectionLimit(CONNECTIONS_MAX, CONNECTIONS_MAX, WhenAllAreServed.REFUSE);
 
     /** Creates the door of {@code api}. */
     public Door(ServedApi api) {
-        this(api, Room.PATIENCE_MILLIS);
+        this(api, DoorMemory.PATIENCE_MILLIS);
     }
 
     Door(ServedApi api, long patienceMillis) {
@@ -68,7 +69,7 @@ public final class Door {
                     127.0.0.1"""
                     .formatted(address));
         }
-        Room room = new Room(loop.next(), patienceMillis);
+        DoorMemory room = new DoorMemory(loop.next(), patienceMillis);
         return new ServerBootstrap()
                 .group(loop)
                 .channel(channelType)
@@ -85,8 +86,8 @@ public final class Door {
                 .bind(address);
     }
 
-    private void enter(Channel channel, Room room) {
-        Places.Place place = places.take(channel);
+    private void enter(Channel channel, DoorMemory room) {
+        ConnectionLimit.Place place = places.take(channel);
         if (place == null) {
             channel.close();
             return;

@@ -1,8 +1,8 @@
 package dev.synod.node.door;
 
-import dev.synod.node.api.Defect;
+import dev.synod.node.api.Uncaught;
+import dev.synod.node.http.ConnectionLimit;
 import dev.synod.node.http.PacedAnswer;
-import dev.synod.node.http.Places;
 import dev.synod.paxos.Bytes;
 import io.grpc.Status;
 import io.netty.buffer.ByteBufUtil;
@@ -38,12 +38,12 @@ final class DoorConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     private record Asked(CompletableFuture<DoorReply> reply, boolean keepAlive) {}
 
-    /** A request whose body is read when {@link Room} has space for it. */
+    /** A request whose body is read when {@link DoorMemory} has space for it. */
     private record Large(int bytes, Runnable readOn) {}
 
     private final Routes routes;
-    private final Places.Place place;
-    private final Room.Share share;
+    private final ConnectionLimit.Place place;
+    private final DoorMemory.Share share;
     private final ArrayDeque<FullHttpRequest> waiting = new ArrayDeque<>();
     private @Nullable Large large;
     private boolean waitsForRoom;
@@ -51,7 +51,7 @@ final class DoorConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     private @Nullable PacedAnswer sending;
     private boolean running;
 
-    DoorConnection(Routes routes, Room room, Places.Place place, Channel channel) {
+    DoorConnection(Routes routes, DoorMemory room, ConnectionLimit.Place place, Channel channel) {
         super(false);
         this.routes = routes;
         this.place = place;
@@ -129,7 +129,7 @@ final class DoorConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             request.release();
         }
         answering = asked;
-        Defect.whenDone(asked.reply, (done, error) -> {
+        Uncaught.whenDone(asked.reply, (done, error) -> {
             answering = null;
             if (!asked.reply.isCancelled()) {
                 send(context,
@@ -254,7 +254,7 @@ final class DoorConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         context.close();
         if (!(cause instanceof IOException || cause instanceof CodecException
                 || cause instanceof ChannelException)) {
-            Defect.report(cause);
+            Uncaught.report(cause);
         }
     }
 }

@@ -4,8 +4,8 @@ import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.rpc.BadRequest;
 import com.google.rpc.ErrorInfo;
-import dev.synod.node.api.Defect;
 import dev.synod.node.api.Errors;
+import dev.synod.node.api.Uncaught;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
@@ -28,7 +28,7 @@ final class DoorErrors {
                 ? error.getCause()
                 : error;
         if (!(cause instanceof StatusRuntimeException status)) {
-            Defect.report(cause);
+            Uncaught.report(cause);
             return of(500, Status.Code.INTERNAL, "DEFECT", "a defect of the sidecar: " + cause);
         }
         Status.Code code = status.getStatus().getCode();

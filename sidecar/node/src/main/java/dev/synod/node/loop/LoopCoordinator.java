@@ -17,7 +17,7 @@ import dev.synod.node.RequestFailedException;
 import dev.synod.node.TreeCoordinator;
 import dev.synod.state.Command;
 import dev.synod.state.StateMachine;
-import dev.synod.state.tree.Identity;
+import dev.synod.state.tree.AuthId;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.time.Duration;
@@ -177,7 +177,7 @@ final class LoopCoordinator implements Coordinator, TreeCoordinator {
     }
 
     @Override
-    public void ask(long connection, List<Identity> client, TreeRequest request, int bytes) {
+    public void ask(long connection, List<AuthId> client, TreeRequest request, int bytes) {
         loop.add(new MemberEvent.TreeAsked(connection, client, request, bytes));
     }
 

@@ -1,8 +1,8 @@
 package dev.synod.node.probe;
 
-import dev.synod.node.api.Defect;
+import dev.synod.node.api.Uncaught;
+import dev.synod.node.http.ConnectionLimit;
 import dev.synod.node.http.PacedAnswer;
-import dev.synod.node.http.Places;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.http.FullHttpRequest;
@@ -26,14 +26,14 @@ final class ProbeConnection extends SimpleChannelInboundHandler<FullHttpRequest>
     private record Asked(@Nullable String method, String uri, boolean keepAlive) {}
 
     private final Probes probes;
-    private final Places.Place place;
+    private final ConnectionLimit.Place place;
     private final ArrayDeque<Asked> waiting = new ArrayDeque<>();
     private @Nullable Future<?> deadline;
     private @Nullable CompletableFuture<ProbeAnswer> answering;
     private @Nullable PacedAnswer sending;
     private boolean running;
 
-    ProbeConnection(Probes probes, Places.Place place) {
+    ProbeConnection(Probes probes, ConnectionLimit.Place place) {
         this.probes = probes;
         this.place = place;
     }
@@ -85,7 +85,7 @@ final class ProbeConnection extends SimpleChannelInboundHandler<FullHttpRequest>
                 ? CompletableFuture.completedFuture(ProbeAnswer.text(400, "this is not an HTTP request"))
                 : probes.answer(asked.method, asked.uri);
         answering = answer;
-        Defect.then(answer, given -> {
+        Uncaught.then(answer, given -> {
             answering = null;
             place.served(false);
             PacedAnswer paced = new PacedAnswer(context, given.status(), given.type(), given.body(),

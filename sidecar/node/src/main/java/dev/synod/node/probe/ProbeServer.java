@@ -1,8 +1,8 @@
 package dev.synod.node.probe;
 
+import dev.synod.node.http.ConnectionLimit;
+import dev.synod.node.http.ConnectionLimit.WhenAllAreServed;
 import dev.synod.node.http.PacedAnswer;
-import dev.synod.node.http.Places;
-import dev.synod.node.http.Places.WhenAllAreServed;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -40,7 +40,7 @@ public final class ProbeServer {
     private static final int SOCKET_BYTES = 16 << 10;
 
     private final Probes probes;
-    private final Places places = new Places(
+    private final ConnectionLimit places = new ConnectionLimit(
             CONNECTIONS_MAX, CONNECTIONS_OF_ONE_ADDRESS_MAX, WhenAllAreServed.REPLACE);
 
     /** Creates a server for {@code probes}. */
@@ -68,7 +68,7 @@ public final class ProbeServer {
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        Places.Place place = places.take(channel);
+                        ConnectionLimit.Place place = places.take(channel);
                         if (place == null) {
                             channel.close();
                             return;

@@ -25,7 +25,7 @@ public final class Probes {
 
     private final EventExecutor own;
     private final Pulse pulse;
-    private final Questions questions;
+    private final ProbeRequests questions;
     private final BooleanSupplier started;
     private final BooleanSupplier ready;
     private final Metrics metrics;
@@ -45,7 +45,7 @@ public final class Probes {
             Metrics metrics, BiFunction<String, String, CompletableFuture<DoorReply>> elections) {
         this.own = own;
         this.pulse = new Pulse(loop);
-        this.questions = new Questions(own, loop);
+        this.questions = new ProbeRequests(own, loop);
         this.started = started;
         this.ready = ready;
         this.metrics = metrics;

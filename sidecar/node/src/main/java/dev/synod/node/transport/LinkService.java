@@ -27,8 +27,8 @@ final class LinkService extends TransportServiceGrpc.TransportServiceImplBase {
     /** A link from a peer, and its messages. */
     private final class Accepted implements StreamObserver<ConnectRequest> {
         private final ServerCallStreamObserver<ConnectResponse> stream;
-        private final NamedMember caller = Ends.CALLER.get();
-        private final SocketAddress address = Ends.ADDRESS.get();
+        private final NamedMember caller = PeerIdentity.CALLER.get();
+        private final SocketAddress address = PeerIdentity.ADDRESS.get();
         private @Nullable PeerLane lane;
         private boolean over;
 

@@ -197,7 +197,7 @@ final class PeerLane {
     private void dial(HostPort to, InetSocketAddress resolved, int current) {
         Dialer.Dialed dialed = links.dialer().channel(to, resolved);
         channel = dialed.channel();
-        Ends.Outgoing end = new Ends.Outgoing();
+        PeerIdentity.Outgoing end = new PeerIdentity.Outgoing();
         TransportServiceGrpc.newStub(dialed.channel()).withInterceptors(end)
                 .connect(new Stream(current, end, dialed));
     }
@@ -205,10 +205,10 @@ final class PeerLane {
     /** The stream that this member opened, and its messages. */
     private final class Stream implements ClientResponseObserver<ConnectRequest, ConnectResponse> {
         private final int current;
-        private final Ends.Outgoing end;
+        private final PeerIdentity.Outgoing end;
         private final Dialer.Dialed dialed;
 
-        Stream(int current, Ends.Outgoing end, Dialer.Dialed dialed) {
+        Stream(int current, PeerIdentity.Outgoing end, Dialer.Dialed dialed) {
             this.current = current;
             this.end = end;
             this.dialed = dialed;

@@ -50,7 +50,7 @@ public final class PeerLinks implements FrameSender {
     private final MeterRegistry registry;
     private final int queueBytesMax;
     private final Map<UUID, Peer> peers = new HashMap<>();
-    private final Belonging belonging = new Belonging(System::nanoTime);
+    private final MembershipCheck belonging = new MembershipCheck(System::nanoTime);
     private PeerSecurity security = PeerSecurity.NONE;
     private Consumer<byte[]> onFrame = frame -> {};
     private Consumer<UUID> onClosed = peer -> {};
@@ -98,7 +98,7 @@ public final class PeerLinks implements FrameSender {
 
     /** The service that peers call. */
     public BindableService service() {
-        return () -> ServerInterceptors.intercept(new LinkService(this), new Ends.Incoming());
+        return () -> ServerInterceptors.intercept(new LinkService(this), new PeerIdentity.Incoming());
     }
 
     /** Whether frames probably reach a member. */

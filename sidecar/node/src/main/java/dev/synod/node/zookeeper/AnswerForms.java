@@ -4,8 +4,8 @@ import dev.synod.member.TreeAnswer;
 import dev.synod.member.TreeOutput;
 import dev.synod.member.TreeRequest;
 import dev.synod.node.zookeeper.RequestForms.Part;
+import dev.synod.state.tree.AuthId;
 import dev.synod.state.tree.ErrorCode;
-import dev.synod.state.tree.Identity;
 import dev.synod.state.tree.Stat;
 import dev.synod.state.tree.TreeOutcome;
 import io.netty.buffer.ByteBuf;
@@ -129,7 +129,7 @@ final class AnswerForms {
     }
 
     /** Shows the user of a digest without the digest. */
-    private static void writeIdentity(ByteBuf out, Identity identity) {
+    private static void writeIdentity(ByteBuf out, AuthId identity) {
         int end = identity.scheme().equals("digest") ? identity.id().indexOf(':') : -1;
         Jute.writeText(out, identity.scheme());
         Jute.writeText(out, end < 0 ? identity.id() : identity.id().substring(0, end));

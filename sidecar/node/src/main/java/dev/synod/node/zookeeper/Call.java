@@ -2,8 +2,8 @@ package dev.synod.node.zookeeper;
 
 import dev.synod.member.TreeRequest;
 import dev.synod.paxos.MalformedException;
+import dev.synod.state.tree.AuthId;
 import dev.synod.state.tree.ErrorCode;
-import dev.synod.state.tree.Identity;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,14 +17,14 @@ import java.util.List;
  * @param client what the client had proved about itself before it sent the request
  * @param request for the member
  */
-record Call(int xid, int opcode, List<Integer> operations, List<Identity> client, TreeRequest request) {
+record Call(int xid, int opcode, List<Integer> operations, List<AuthId> client, TreeRequest request) {
     /**
      * Reads a frame.
      *
      * @param client what the client has proved about itself
      * @throws MalformedException when it has no header; a body that cannot be read is answered by an error
      */
-    static Call read(ByteBuf in, List<Identity> client) {
+    static Call read(ByteBuf in, List<AuthId> client) {
         int xid = Jute.readInt(in);
         int opcode = Jute.readInt(in);
         List<Integer> operations = new ArrayList<>();

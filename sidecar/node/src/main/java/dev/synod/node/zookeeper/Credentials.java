@@ -2,7 +2,7 @@ package dev.synod.node.zookeeper;
 
 import dev.synod.paxos.Bytes;
 import dev.synod.paxos.MalformedException;
-import dev.synod.state.tree.Identity;
+import dev.synod.state.tree.AuthId;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -19,7 +19,7 @@ final class Credentials {
      *
      * @return the identity that it proves; null when the scheme is unknown or the credentials are malformed
      */
-    static @Nullable Identity read(ByteBuf in) {
+    static @Nullable AuthId read(ByteBuf in) {
         String scheme;
         Bytes shown;
         try {
@@ -35,7 +35,7 @@ final class Credentials {
         String text = new String(shown.array(), StandardCharsets.UTF_8);
         int colon = text.indexOf(':'); // ZooKeeper accepts a user without a password
         String user = colon < 0 ? text : text.substring(0, colon);
-        return new Identity(scheme, user + ':' + sha1(text));
+        return new AuthId(scheme, user + ':' + sha1(text));
     }
 
     private static String sha1(String text) {

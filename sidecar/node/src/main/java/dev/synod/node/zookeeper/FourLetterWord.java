@@ -1,6 +1,6 @@
 package dev.synod.node.zookeeper;
 
-import dev.synod.node.api.Defect;
+import dev.synod.node.api.Uncaught;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandlerContext;
@@ -37,7 +37,7 @@ final class FourLetterWord extends ByteToMessageDecoder {
             return;
         }
         answered = true;
-        Defect.then(new StatusTexts(door).answer(word), answer -> {
+        Uncaught.then(new StatusTexts(door).answer(word), answer -> {
             context.write(ByteBufUtil.writeUtf8(context.alloc(), answer));
             ZooKeeperDoor.closeAfterWriting(context.channel());
         });

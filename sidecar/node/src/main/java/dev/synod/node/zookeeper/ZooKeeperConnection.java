@@ -5,15 +5,15 @@ import dev.synod.member.Consistency;
 import dev.synod.member.TreeOutput;
 import dev.synod.member.TreeRequest;
 import dev.synod.node.MemoryBudget;
-import dev.synod.node.api.Defect;
 import dev.synod.node.api.Secrets;
+import dev.synod.node.api.Uncaught;
 import dev.synod.paxos.Bytes;
 import dev.synod.paxos.MalformedException;
 import dev.synod.state.Command;
 import dev.synod.state.Refusal;
 import dev.synod.state.Reply;
+import dev.synod.state.tree.AuthId;
 import dev.synod.state.tree.ErrorCode;
-import dev.synod.state.tree.Identity;
 import dev.synod.state.tree.TreeLimits;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
 final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> {
     private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperConnection.class);
 
-    private static final Identity SUPERUSER = new Identity(Identity.SUPER, "");
+    private static final AuthId SUPERUSER = new AuthId(AuthId.SUPER, "");
 
     /** How long a client may take to send its first frame, as in ZooKeeper. */
     static final int SILENT_SECONDS = 10;
@@ -81,7 +81,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> {
     private final Channel channel;
     private final ArrayDeque<Open> open = new ArrayDeque<>();
     private final ArrayDeque<Unread> unread = new ArrayDeque<>();
-    private List<Identity> client;
+    private List<AuthId> client;
     private Phase phase = Phase.NEW;
     private long session;
     private long connection;
@@ -99,7 +99,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> {
     private long framesSent;
 
     /** @param address of the client */
-    ZooKeeperConnection(ZooKeeperDoor door, Channel channel, Identity address) {
+    ZooKeeperConnection(ZooKeeperDoor door, Channel channel, AuthId address) {
         this.door = door;
         this.channel = channel;
         this.client = List.of(address);
@@ -202,10 +202,10 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> {
         Command command = first.session() == 0
                 ? new Command.OpenSession(ttlMillis, "zookeeper", List.of(), hash)
                 : new Command.AttachSession(first.session(), hash);
-        Defect.then(door.coordinator.attach(command, patience, notice -> {}), answer -> {
+        Uncaught.then(door.coordinator.attach(command, patience, notice -> {}), answer -> {
             switch (answer) {
                 // At this revision, all that the session wrote on earlier connections has taken effect.
-                case Answer.Replied(long revision, Reply.Attached attached) -> Defect.whenDone(
+                case Answer.Replied(long revision, Reply.Attached attached) -> Uncaught.whenDone(
                         door.coordinator.read(
                                 new Consistency.AtLeast(Math.max(first.lastRevision(), revision)), patience,
                                 state -> attached),
@@ -296,7 +296,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> {
 
     /** What the client proves counts for the requests after this one. */
     private Call authenticate(Call call, ByteBuf body) {
-        Identity proved = Credentials.read(body);
+        AuthId proved = Credentials.read(body);
         if (proved == null) {
             return call.with(new TreeRequest.Settled(ErrorCode.AUTH_FAILED, true));
         }
@@ -304,9 +304,9 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> {
             door.warn(channel, "the name of its user is too long; use one of at most 995 bytes");
             return call.with(new TreeRequest.Settled(ErrorCode.AUTH_FAILED, true));
         }
-        Stream<Identity> added =
+        Stream<AuthId> added =
                 door.settings.isSuper(proved) ? Stream.of(SUPERUSER, proved) : Stream.of(proved);
-        List<Identity> all = Stream.concat(client.stream(), added).distinct().toList();
+        List<AuthId> all = Stream.concat(client.stream(), added).distinct().toList();
         if (all.size() > TreeLimits.IDENTITIES_MAX) {
             return call.with(new TreeRequest.Settled(ErrorCode.AUTH_FAILED, true));
         }

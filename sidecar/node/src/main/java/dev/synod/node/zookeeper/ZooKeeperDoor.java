@@ -3,7 +3,7 @@ package dev.synod.node.zookeeper;
 import dev.synod.node.Coordinator;
 import dev.synod.node.TreeCoordinator;
 import dev.synod.node.loop.NodeStatus;
-import dev.synod.state.tree.Identity;
+import dev.synod.state.tree.AuthId;
 import dev.synod.transport.v1.TunnelServiceGrpc;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
@@ -149,7 +149,7 @@ public final class ZooKeeperDoor {
             return;
         }
         channel.config().setWriteBufferWaterMark(UNREAD);
-        var connection = new ZooKeeperConnection(this, channel, new Identity("ip", host));
+        var connection = new ZooKeeperConnection(this, channel, new AuthId("ip", host));
         connections.add(connection);
         channel.closeFuture().addListener(closed -> connections.remove(connection));
         channel.pipeline().addLast(

@@ -1,6 +1,6 @@
 package dev.synod.node.zookeeper;
 
-import dev.synod.state.tree.Identity;
+import dev.synod.state.tree.AuthId;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +19,7 @@ public record ZooKeeperSettings(
         return Math.clamp(wanted, Math.toIntExact(ttlMin.toMillis()), Math.toIntExact(ttlMax.toMillis()));
     }
 
-    boolean isSuper(Identity identity) {
+    boolean isSuper(AuthId identity) {
         return identity.scheme().equals("digest") && identity.id().equals(superDigest);
     }
 }

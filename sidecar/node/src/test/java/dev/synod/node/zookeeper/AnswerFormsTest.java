@@ -7,8 +7,8 @@ import dev.synod.member.TreeOutput;
 import dev.synod.member.TreeRequest;
 import dev.synod.paxos.Bytes;
 import dev.synod.state.tree.Acl;
+import dev.synod.state.tree.AuthId;
 import dev.synod.state.tree.ErrorCode;
-import dev.synod.state.tree.Identity;
 import dev.synod.state.tree.TreeOutcome;
 import dev.synod.state.tree.TreeOutcome.Result;
 import io.netty.buffer.ByteBuf;
@@ -50,8 +50,8 @@ final class AnswerFormsTest {
     private static final dev.synod.state.tree.Stat OWN_STAT =
             new dev.synod.state.tree.Stat(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11);
 
-    private static final List<Identity> CLIENT =
-            List.of(new Identity("ip", "10.1.2.3"), new Identity("digest", "anna:x"));
+    private static final List<AuthId> CLIENT =
+            List.of(new AuthId("ip", "10.1.2.3"), new AuthId("digest", "anna:x"));
 
     record Row(int opcode, TreeAnswer answer, int error, Record... body) {}
 

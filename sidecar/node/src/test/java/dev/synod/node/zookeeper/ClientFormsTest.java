@@ -9,8 +9,8 @@ import dev.synod.member.TreeRequest.Watch;
 import dev.synod.paxos.Bytes;
 import dev.synod.state.tree.Acl;
 import dev.synod.state.tree.Acls;
+import dev.synod.state.tree.AuthId;
 import dev.synod.state.tree.ErrorCode;
-import dev.synod.state.tree.Identity;
 import dev.synod.state.tree.Stat;
 import dev.synod.state.tree.TreeOperation;
 import dev.synod.state.tree.TreeOutcome;
@@ -110,7 +110,7 @@ final class ClientFormsTest {
                 Bytes.of("anna:secret".getBytes(StandardCharsets.UTF_8)));
         assertThat(out.readInt()).isEqualTo(ClientForms.AUTH);
         assertThat(out.readInt()).isEqualTo(Opcode.AUTH);
-        assertThat(Credentials.read(out)).extracting(Identity::scheme).isEqualTo("digest");
+        assertThat(Credentials.read(out)).extracting(AuthId::scheme).isEqualTo("digest");
     }
 
     @Test

@@ -2,7 +2,7 @@ package dev.synod.node.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.synod.state.tree.Identity;
+import dev.synod.state.tree.AuthId;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import org.apache.zookeeper.proto.AuthPacket;
@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Credentials prove the same identities as at a ZooKeeper server. */
 final class CredentialsTest {
-    private static @Nullable Identity read(String scheme, byte @Nullable [] shown) {
+    private static @Nullable AuthId read(String scheme, byte @Nullable [] shown) {
         return Credentials.read(RequestFormsTest.written(new AuthPacket(0, scheme, shown)));
     }
 
@@ -22,7 +22,7 @@ final class CredentialsTest {
     @ValueSource(strings = {"anna:secret", "anna:", "anna:a:b", "anna", ":secret", ""})
     void aDigestIsThatOfZooKeeper(String text) throws Exception {
         assertThat(read("digest", text.getBytes(StandardCharsets.UTF_8)))
-                .isEqualTo(new Identity("digest", DigestAuthenticationProvider.generateDigest(text)));
+                .isEqualTo(new AuthId("digest", DigestAuthenticationProvider.generateDigest(text)));
     }
 
     @Test

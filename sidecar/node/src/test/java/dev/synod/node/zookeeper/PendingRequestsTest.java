@@ -9,8 +9,8 @@ import dev.synod.member.TreeRequest;
 import dev.synod.node.InMemoryCoordinator;
 import dev.synod.node.MemoryBudget;
 import dev.synod.node.TreeCoordinator;
+import dev.synod.state.tree.AuthId;
 import dev.synod.state.tree.ErrorCode;
-import dev.synod.state.tree.Identity;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -66,7 +66,7 @@ final class PendingRequestsTest {
         }
 
         @Override
-        public void ask(long connection, List<Identity> client, TreeRequest request, int bytes) {
+        public void ask(long connection, List<AuthId> client, TreeRequest request, int bytes) {
             pending.add(connection);
             pendingBytes += bytes;
             pendingBytesMost = Math.max(pendingBytesMost, pendingBytes);
@@ -173,7 +173,7 @@ final class PendingRequestsTest {
     /** Opens a session over a channel whose time stands still. */
     private static EmbeddedChannel connect(ZooKeeperDoor door, EmbeddedChannel channel) {
         channel.freezeTime();
-        var connection = new ZooKeeperConnection(door, channel, new Identity("ip", "10.1.2.3"));
+        var connection = new ZooKeeperConnection(door, channel, new AuthId("ip", "10.1.2.3"));
         channel.pipeline().addLast(new Frames(connection), connection);
         channel.writeInbound(
                 framed(RequestFormsTest.written(new ConnectRequest(0, 0, 30_000, 0, new byte[16], false))));
@@ -231,7 +231,7 @@ final class PendingRequestsTest {
     void aClientOfAnotherProtocolIsDisconnectedBeforeItSendsMore(String first) {
         var channel = new EmbeddedChannel();
         ZooKeeperDoor door = door(channel.eventLoop(), new SilentMember());
-        var connection = new ZooKeeperConnection(door, channel, new Identity("ip", "10.1.2.3"));
+        var connection = new ZooKeeperConnection(door, channel, new AuthId("ip", "10.1.2.3"));
         channel.pipeline().addLast(new FourLetterWord(door), new Frames(connection), connection);
         channel.writeInbound(Unpooled.copiedBuffer(first, StandardCharsets.ISO_8859_1));
         assertThat(channel.isOpen()).isFalse();

@@ -2,7 +2,7 @@ package dev.synod.node.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.synod.state.tree.Identity;
+import dev.synod.state.tree.AuthId;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -25,7 +25,7 @@ final class ZooKeeperConnectionTest {
     void aClientThatConnectsAndSaysNothingDoesNotKeepItsConnection() {
         var channel = new EmbeddedChannel();
         channel.freezeTime();
-        channel.pipeline().addLast(new ZooKeeperConnection(null, channel, new Identity("ip", "10.1.2.3")));
+        channel.pipeline().addLast(new ZooKeeperConnection(null, channel, new AuthId("ip", "10.1.2.3")));
         channel.advanceTimeBy(ZooKeeperConnection.SILENT_SECONDS - 1, TimeUnit.SECONDS);
         channel.runScheduledPendingTasks();
         assertThat(channel.isOpen()).isTrue();

@@ -8,7 +8,6 @@ import dev.synod.paxos.SeededRandom;
 import dev.synod.state.Command;
 import dev.synod.state.Compare;
 import dev.synod.state.Domain;
-import dev.synod.state.Event;
 import dev.synod.state.Fence;
 import dev.synod.state.KeyRange;
 import dev.synod.state.Leader;
@@ -16,6 +15,7 @@ import dev.synod.state.Limits;
 import dev.synod.state.LockMode;
 import dev.synod.state.Operation;
 import dev.synod.state.Reply;
+import dev.synod.state.StateEvent;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -144,11 +144,12 @@ final class AppCommands {
     }
 
     /** The text of a change, which differs for different changes. */
-    static String text(Event.OfValue event) {
+    static String text(StateEvent.OfValue event) {
         return switch (event) {
-            case Event.ValuePut put -> text(put.value().value()) + " v" + put.value().version() + " since "
+            case StateEvent.ValuePut put -> text(put.value().value()) + " v" + put.value()
+                    .version() + " since "
                     + put.value().createRevision() + " of " + put.value().session();
-            case Event.ValueDeleted deleted -> "deleted";
+            case StateEvent.ValueDeleted deleted -> "deleted";
         };
     }
 

@@ -371,8 +371,8 @@ final class CoordinationMember
         }
     }
 
-    private static byte[] bytes(dev.synod.state.Snapshot state) {
-        var writer = new dev.synod.paxos.ByteWriter(dev.synod.state.Snapshot.CHUNK_BYTES);
+    private static byte[] bytes(dev.synod.state.StateSnapshot state) {
+        var writer = new dev.synod.paxos.ByteWriter(dev.synod.state.StateSnapshot.CHUNK_BYTES);
         state.writeTo(writer::writeBytes);
         return writer.toArray();
     }

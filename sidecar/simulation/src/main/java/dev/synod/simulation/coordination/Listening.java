@@ -5,7 +5,7 @@ import dev.synod.member.MemberEffects.WatchNotice;
 import dev.synod.member.WatchTarget;
 import dev.synod.simulation.check.WatchStream.Change;
 import dev.synod.simulation.coordination.Told.Notice;
-import dev.synod.state.Event;
+import dev.synod.state.StateEvent;
 import dev.synod.state.StateMachine;
 import java.util.ArrayList;
 import java.util.List;
@@ -108,15 +108,15 @@ final class Listening {
         };
     }
 
-    private static List<Change> inWords(List<Event> events) {
+    private static List<Change> inWords(List<StateEvent> events) {
         return events.stream().map(event -> new Change(0, "", event.toString())).toList();
     }
 
     /** The events of values: revision, key and new value. */
-    static List<Change> changes(List<Event> events) {
+    static List<Change> changes(List<StateEvent> events) {
         List<Change> changes = new ArrayList<>();
-        for (Event event : events) {
-            if (event instanceof Event.OfValue value) {
+        for (StateEvent event : events) {
+            if (event instanceof StateEvent.OfValue value) {
                 changes.add(new Change(value.revision(), value.key(), AppCommands.text(value)));
             }
         }

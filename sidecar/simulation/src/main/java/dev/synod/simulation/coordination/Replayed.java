@@ -11,9 +11,9 @@ import dev.synod.state.Applied;
 import dev.synod.state.Claimant;
 import dev.synod.state.Command;
 import dev.synod.state.CommandCodec;
-import dev.synod.state.Event;
 import dev.synod.state.Reply;
 import dev.synod.state.Request;
+import dev.synod.state.StateEvent;
 import dev.synod.state.StateMachine;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -93,18 +93,19 @@ final class Replayed {
             byRequest.computeIfAbsent(key, any -> new ArrayList<>(1))
                     .add(new Occurrence(index, ofClient, applied.revision(), applied.reply()));
         }
-        for (Event event : applied.events()) {
+        for (StateEvent event : applied.events()) {
             switch (event) {
-                case Event.SessionAttached e -> opened.putIfAbsent(e.session(), index);
-                case Event.SessionEnded e -> ended.put(e.session(), index);
-                case Event.LockGranted e -> grants.add(new Grant(index, e.name(), e.holder().claimant(),
+                case StateEvent.SessionAttached e -> opened.putIfAbsent(e.session(), index);
+                case StateEvent.SessionEnded e -> ended.put(e.session(), index);
+                case StateEvent.LockGranted e -> grants.add(new Grant(index, e.name(), e.holder().claimant(),
                         e.holder().token()));
-                case Event.LeaderElected e -> grants.add(new Grant(index, e.name(), e.leader().claimant(),
-                        e.leader().token()));
-                case Event.LockLeft e -> left(index, e.name(), e.claimant(), e.token());
-                case Event.ElectionLeft e -> left(index, e.name(), e.claimant(), e.token());
-                case Event.ValuePut e -> put(index, e, AppCommands.text(e.value().value()));
-                case Event.ValueDeleted e -> puts.add(new Put(index, e.revision(), e.key(), ""));
+                case StateEvent.LeaderElected e ->
+                        grants.add(new Grant(index, e.name(), e.leader().claimant(),
+                                e.leader().token()));
+                case StateEvent.LockLeft e -> left(index, e.name(), e.claimant(), e.token());
+                case StateEvent.ElectionLeft e -> left(index, e.name(), e.claimant(), e.token());
+                case StateEvent.ValuePut e -> put(index, e, AppCommands.text(e.value().value()));
+                case StateEvent.ValueDeleted e -> puts.add(new Put(index, e.revision(), e.key(), ""));
                 default -> {}
             }
         }
@@ -118,10 +119,10 @@ final class Replayed {
 
     private void noteSteps(long index, Applied applied) {
         TreeMap<String, List<String>> events = new TreeMap<>();
-        for (Event event : applied.events()) {
-            String name = event instanceof Event.OfLock lock
+        for (StateEvent event : applied.events()) {
+            String name = event instanceof StateEvent.OfLock lock
                     ? lock.name()
-                    : event instanceof Event.OfElection election ? election.name() : null;
+                    : event instanceof StateEvent.OfElection election ? election.name() : null;
             if (name != null) {
                 events.computeIfAbsent(name, any -> new ArrayList<>(2)).add(event.toString());
             }
@@ -134,7 +135,7 @@ final class Replayed {
         return name.startsWith(AppCommands.LOCK) ? state.lock(name) : state.election(name);
     }
 
-    private void put(long index, Event.ValuePut event, String tag) {
+    private void put(long index, StateEvent.ValuePut event, String tag) {
         once.effect(tag + " on " + event.key(), index);
         puts.add(new Put(index, event.revision(), event.key(), tag));
     }

@@ -9,7 +9,7 @@ import dev.synod.simulation.reference.Comparison;
 import dev.synod.state.Applied;
 import dev.synod.state.Command;
 import dev.synod.state.CommandCodec;
-import dev.synod.state.Event;
+import dev.synod.state.StateEvent;
 import dev.synod.state.StateMachine;
 import java.util.HashSet;
 import java.util.Set;
@@ -69,11 +69,11 @@ final class SecondLife {
         return applied;
     }
 
-    private void checkNew(Event event, long kept) {
+    private void checkNew(StateEvent event, long kept) {
         boolean known = switch (event) {
-            case Event.LockGranted granted -> tokens.contains(granted.holder().token());
-            case Event.LeaderElected elected -> tokens.contains(elected.leader().token());
-            case Event.SessionAttached attached ->
+            case StateEvent.LockGranted granted -> tokens.contains(granted.holder().token());
+            case StateEvent.LeaderElected elected -> tokens.contains(elected.leader().token());
+            case StateEvent.SessionAttached attached ->
                     attached.attachGeneration() == 1 && sessions.contains(attached.session());
             default -> false;
         };

@@ -2,7 +2,7 @@ package dev.synod.simulation.coordination;
 
 import dev.synod.simulation.check.TreeChanges;
 import dev.synod.state.Command;
-import dev.synod.state.Event;
+import dev.synod.state.StateEvent;
 import dev.synod.state.tree.TreeOperation;
 import dev.synod.state.tree.TreeOutcome;
 import java.util.ArrayList;
@@ -20,11 +20,11 @@ final class TreeLog {
     private final TreeChanges changes = new TreeChanges();
     private final Map<Attachment, List<Effect>> effects = new HashMap<>();
 
-    void note(Command command, List<Event> events) {
-        for (Event event : events) {
+    void note(Command command, List<StateEvent> events) {
+        for (StateEvent event : events) {
             switch (event) {
-                case Event.TreeChanged changed -> changes.add(changed.change());
-                case Event.TreeAnswered answered when command instanceof Command.ChangeTree change ->
+                case StateEvent.TreeChanged changed -> changes.add(changed.change());
+                case StateEvent.TreeAnswered answered when command instanceof Command.ChangeTree change ->
                         effects.computeIfAbsent(
                                 new Attachment(answered.session(), answered.attachGeneration()),
                                 any -> new ArrayList<>())

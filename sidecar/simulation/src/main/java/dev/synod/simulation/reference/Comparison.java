@@ -4,11 +4,11 @@ import dev.synod.paxos.Payload;
 import dev.synod.simulation.check.Violation;
 import dev.synod.state.Applied;
 import dev.synod.state.Command;
-import dev.synod.state.Event;
 import dev.synod.state.KeyRange;
 import dev.synod.state.Operation;
 import dev.synod.state.Refusal;
 import dev.synod.state.Reply;
+import dev.synod.state.StateEvent;
 import dev.synod.state.StateMachine;
 import dev.synod.state.tree.ErrorCode;
 import dev.synod.state.tree.TreeNode;
@@ -60,14 +60,14 @@ public final class Comparison {
                 hadNoRoom ? (Reply.Refused) withoutText(applied.reply()) : null);
         same("the reply", withoutText(applied.reply()), expected);
         same("the revision", applied.revision(), plain.revision());
-        List<Event> changes =
-                applied.events().stream().filter(event -> event instanceof Event.OfValue).toList();
+        List<StateEvent> changes =
+                applied.events().stream().filter(event -> event instanceof StateEvent.OfValue).toList();
         if (!changes.isEmpty()) {
-            long revision = ((Event.OfValue) changes.getFirst()).revision();
+            long revision = ((StateEvent.OfValue) changes.getFirst()).revision();
             same("the events of values", changes, plain.changesAt(revision));
         }
         same("the events of the tree",
-                applied.events().stream().filter(event -> event instanceof Event.OfTree).toList(),
+                applied.events().stream().filter(event -> event instanceof StateEvent.OfTree).toList(),
                 plain.takeTreeEvents());
         boolean everything = applied.index() % EVERYTHING_EVERY == 0;
         switch (command) {
@@ -91,10 +91,10 @@ public final class Comparison {
     }
 
     /** The transactions that found the state full, each with the operation that failed. */
-    private static Map<Integer, Integer> fullAt(List<Event> events) {
+    private static Map<Integer, Integer> fullAt(List<StateEvent> events) {
         Map<Integer, Integer> full = new TreeMap<>();
-        for (Event event : events) {
-            if (event instanceof Event.TreeAnswered answered
+        for (StateEvent event : events) {
+            if (event instanceof StateEvent.TreeAnswered answered
                     && answered.outcome() instanceof TreeOutcome.Failed failed
                     && failed.error() == ErrorCode.SYSTEM_ERROR) {
                 full.put(answered.transaction(), failed.operation());

@@ -7,7 +7,6 @@ import dev.synod.state.Command;
 import dev.synod.state.CommandCodec;
 import dev.synod.state.Domain;
 import dev.synod.state.ElectionView;
-import dev.synod.state.Event;
 import dev.synod.state.Fence;
 import dev.synod.state.Label;
 import dev.synod.state.Limits;
@@ -19,6 +18,7 @@ import dev.synod.state.Reply;
 import dev.synod.state.Request;
 import dev.synod.state.Session;
 import dev.synod.state.SessionKey;
+import dev.synod.state.StateEvent;
 import dev.synod.state.tree.TreeImport;
 import dev.synod.state.tree.TreeOperation;
 import dev.synod.state.tree.TreeOutcome;
@@ -73,7 +73,7 @@ public final class PlainState {
     private final PlainClaims elections = new PlainClaims(this::advance);
     private final PlainValues values = new PlainValues();
     private final PlainTree tree = new PlainTree();
-    private final List<Event.OfTree> treeEvents = new ArrayList<>();
+    private final List<StateEvent.OfTree> treeEvents = new ArrayList<>();
     private final TreeMap<Integer, Integer> treeFullAt = new TreeMap<>();
     private UUID cluster;
     private Ballot term = Ballot.BOTTOM;
@@ -314,8 +314,9 @@ public final class PlainState {
             boolean changes = operations.stream().anyMatch(each -> !(each instanceof TreeOperation.Check));
             revision += changes && outcome instanceof TreeOutcome.Done ? 1 : 0;
             tellTree();
-            treeEvents.add(new Event.TreeAnswered(c.session(), c.attachGeneration(), c.number(), i, revision,
-                    outcome));
+            treeEvents.add(
+                    new StateEvent.TreeAnswered(c.session(), c.attachGeneration(), c.number(), i, revision,
+                            outcome));
         }
         return new Reply.Done(true);
     }
@@ -355,12 +356,12 @@ public final class PlainState {
     }
 
     private void tellTree() {
-        tree.takeEvents().forEach(change -> treeEvents.add(new Event.TreeChanged(change)));
+        tree.takeEvents().forEach(change -> treeEvents.add(new StateEvent.TreeChanged(change)));
     }
 
     /** What happened to the tree since the last call. */
-    List<Event.OfTree> takeTreeEvents() {
-        List<Event.OfTree> taken = List.copyOf(treeEvents);
+    List<StateEvent.OfTree> takeTreeEvents() {
+        List<StateEvent.OfTree> taken = List.copyOf(treeEvents);
         treeEvents.clear();
         return taken;
     }
@@ -471,7 +472,7 @@ public final class PlainState {
     }
 
     /** The values that changed at a revision, by key. */
-    public List<Event.OfValue> changesAt(long when) {
+    public List<StateEvent.OfValue> changesAt(long when) {
         return values.changesAt(when);
     }
 }

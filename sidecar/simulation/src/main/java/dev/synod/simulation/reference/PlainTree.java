@@ -2,8 +2,8 @@ package dev.synod.simulation.reference;
 
 import dev.synod.paxos.Bytes;
 import dev.synod.state.tree.Acl;
+import dev.synod.state.tree.AuthId;
 import dev.synod.state.tree.ErrorCode;
-import dev.synod.state.tree.Identity;
 import dev.synod.state.tree.Lifetime;
 import dev.synod.state.tree.Stat;
 import dev.synod.state.tree.TreeElement;
@@ -118,7 +118,7 @@ final class PlainTree {
      * @param next revision if it changes something
      * @param fullAt the operation for which the production code had no room; -1 for none
      */
-    TreeOutcome change(long next, long session, List<Identity> client, List<TreeOperation> operations,
+    TreeOutcome change(long next, long session, List<AuthId> client, List<TreeOperation> operations,
             int fullAt) {
         TreeMap<String, Node> before = new TreeMap<>();
         if (operations.size() > 1 || fullAt >= 0) {
@@ -142,7 +142,7 @@ final class PlainTree {
         return new TreeOutcome.Done(results);
     }
 
-    private TreeOutcome.Result change(long session, List<Identity> client, TreeOperation operation) {
+    private TreeOutcome.Result change(long session, List<AuthId> client, TreeOperation operation) {
         return switch (operation) {
             case TreeOperation.Create o -> create(session, client, o);
             case TreeOperation.Delete o -> delete(client, o.path(), o.version());
@@ -173,7 +173,7 @@ final class PlainTree {
         };
     }
 
-    private TreeOutcome.Result delete(List<Identity> client, String path, int version) {
+    private TreeOutcome.Result delete(List<AuthId> client, String path, int version) {
         int slash = path.lastIndexOf('/');
         check(slash != -1 && path.indexOf(0) == -1, ErrorCode.BAD_ARGUMENTS);
         check(!RESERVED.contains(path), ErrorCode.BAD_ARGUMENTS);
@@ -185,7 +185,7 @@ final class PlainTree {
         return new TreeOutcome.Result(path, null);
     }
 
-    private TreeOutcome.Result create(long session, List<Identity> client, TreeOperation.Create o) {
+    private TreeOutcome.Result create(long session, List<AuthId> client, TreeOperation.Create o) {
         check(o.flags() >= 0 && o.flags() <= TTL_SEQUENTIAL, ErrorCode.BAD_ARGUMENTS);
         check(o.flags() >= TTL ? o.ttlMillis() > 0 && o.ttlMillis() < 1L << 40 : o.ttlMillis() < 0,
                 ErrorCode.BAD_ARGUMENTS);
@@ -426,21 +426,21 @@ final class PlainTree {
         return Objects.requireNonNull(node);
     }
 
-    private Node get(String path, int permission, List<Identity> client) {
+    private Node get(String path, int permission, List<AuthId> client) {
         check(VALID.matcher(path).matches(), ErrorCode.BAD_ARGUMENTS);
         Node node = get(path);
         check(may(node, permission, client), ErrorCode.NO_AUTH);
         return node;
     }
 
-    private static boolean may(Node node, int permission, List<Identity> client) {
+    private static boolean may(Node node, int permission, List<AuthId> client) {
         return client.stream().anyMatch(identity -> identity.scheme().equals("super"))
                 || node.acl.stream().filter(entry -> (entry.permissions() & permission) != 0).anyMatch(
                         entry -> entry.scheme().equals("world")
-                                || client.contains(new Identity(entry.scheme(), entry.id())));
+                                || client.contains(new AuthId(entry.scheme(), entry.id())));
     }
 
-    private static List<Acl> settled(List<Acl> wanted, List<Identity> client) {
+    private static List<Acl> settled(List<Acl> wanted, List<AuthId> client) {
         List<Acl> settled = new ArrayList<>();
         for (Acl entry : wanted.stream().distinct().toList()) {
             List<Acl> more = switch (entry.scheme()) {

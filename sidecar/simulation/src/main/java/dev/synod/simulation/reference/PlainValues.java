@@ -2,11 +2,11 @@ package dev.synod.simulation.reference;
 
 import dev.synod.paxos.Bytes;
 import dev.synod.state.Compare;
-import dev.synod.state.Event;
 import dev.synod.state.KeyValue;
 import dev.synod.state.Limits;
 import dev.synod.state.Operation;
 import dev.synod.state.Outcome;
+import dev.synod.state.StateEvent;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -142,14 +142,14 @@ final class PlainValues {
     }
 
     /** The changes at a revision, by key. */
-    List<Event.OfValue> changesAt(long revision) {
-        List<Event.OfValue> changes = new ArrayList<>();
+    List<StateEvent.OfValue> changesAt(long revision) {
+        List<StateEvent.OfValue> changes = new ArrayList<>();
         rows.forEach((key, all) -> {
             Row last = all.getLast();
             if (last.revision == revision) {
                 changes.add(last.value == null
-                        ? new Event.ValueDeleted(key, revision)
-                        : new Event.ValuePut(last.value));
+                        ? new StateEvent.ValueDeleted(key, revision)
+                        : new StateEvent.ValuePut(last.value));
             }
         });
         return changes;

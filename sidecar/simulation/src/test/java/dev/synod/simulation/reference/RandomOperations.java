@@ -4,7 +4,7 @@ import dev.synod.paxos.Bytes;
 import dev.synod.paxos.SeededRandom;
 import dev.synod.state.tree.Acl;
 import dev.synod.state.tree.Acls;
-import dev.synod.state.tree.Identity;
+import dev.synod.state.tree.AuthId;
 import dev.synod.state.tree.TreeOperation;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Transactions by seed, over so few paths that they meet, with a share of everything that is not valid. */
 final class RandomOperations {
-    static final List<Identity> ANNA = List.of(new Identity("digest", "anna:x"));
-    static final List<Identity> BOTH = List.of(new Identity("ip", "10.0.0.1"),
-            new Identity("digest", "anna:x"), new Identity("digest", "ben:y"));
-    private static final List<List<Identity>> CLIENTS = List.of(List.of(), List.of(), ANNA, BOTH,
-            List.of(new Identity(Identity.SUPER, "")));
+    static final List<AuthId> ANNA = List.of(new AuthId("digest", "anna:x"));
+    static final List<AuthId> BOTH = List.of(new AuthId("ip", "10.0.0.1"),
+            new AuthId("digest", "anna:x"), new AuthId("digest", "ben:y"));
+    private static final List<List<AuthId>> CLIENTS = List.of(List.of(), List.of(), ANNA, BOTH,
+            List.of(new AuthId(AuthId.SUPER, "")));
 
     private static final List<String> PATHS = List.of("/a", "/a", "/a/b", "/a/b", "/a/b/c", "/a/b/c/d", "/b",
             "/b/é€", "/b/..a", "/a-b", "/", "/zookeeper", "/zookeeper/config", "/zookeeper/quota/a");
@@ -38,7 +38,7 @@ final class RandomOperations {
         this.random = random;
     }
 
-    List<Identity> client() {
+    List<AuthId> client() {
         return pick(CLIENTS);
     }
 

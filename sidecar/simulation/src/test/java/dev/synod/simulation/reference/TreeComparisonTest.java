@@ -15,7 +15,6 @@ import dev.synod.simulation.mutants.MutantLoader;
 import dev.synod.state.Applied;
 import dev.synod.state.Command;
 import dev.synod.state.CommandCodec;
-import dev.synod.state.Event;
 import dev.synod.state.KeyRange;
 import dev.synod.state.Level;
 import dev.synod.state.Limits;
@@ -23,6 +22,7 @@ import dev.synod.state.Operation;
 import dev.synod.state.Reply;
 import dev.synod.state.Request;
 import dev.synod.state.Restore;
+import dev.synod.state.StateEvent;
 import dev.synod.state.StateMachine;
 import dev.synod.state.tree.Acls;
 import dev.synod.state.tree.TreeElement;
@@ -178,8 +178,8 @@ final class TreeComparisonTest {
             return;
         }
         numbers.put(session, number);
-        for (Event event : applied.events()) {
-            if (event instanceof Event.TreeAnswered answered) {
+        for (StateEvent event : applied.events()) {
+            if (event instanceof StateEvent.TreeAnswered answered) {
                 note(transactions.get(answered.transaction()), answered.outcome(), kinds);
             }
         }

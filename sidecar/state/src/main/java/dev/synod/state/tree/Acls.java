@@ -16,14 +16,14 @@ public final class Acls {
     private Acls() {}
 
     /** Whether {@code acl} gives a client with these identities one of {@code permissions}. */
-    public static boolean permits(List<Acl> acl, int permissions, List<Identity> client) {
+    public static boolean permits(List<Acl> acl, int permissions, List<AuthId> client) {
         for (Acl entry : acl) {
             if ((entry.permissions() & permissions) != 0 && isWorld(entry)) {
                 return true;
             }
         }
-        for (Identity identity : client) {
-            if (identity.scheme().equals(Identity.SUPER)) {
+        for (AuthId identity : client) {
+            if (identity.scheme().equals(AuthId.SUPER)) {
                 return true;
             }
             for (Acl entry : acl) {
@@ -39,7 +39,7 @@ public final class Acls {
         return entry.scheme().equals("world") && entry.id().equals("anyone");
     }
 
-    private static boolean matches(Acl entry, Identity identity) {
+    private static boolean matches(Acl entry, AuthId identity) {
         return entry.scheme().equals(identity.scheme())
                 && (entry.id().equals(identity.id())
                         || entry.scheme().equals("ip") && Addresses.contains(entry.id(), identity.id()));
@@ -51,7 +51,7 @@ public final class Acls {
      *
      * @return null when the list is not valid
      */
-    static @Nullable List<Acl> settled(List<Acl> acl, List<Identity> client) {
+    static @Nullable List<Acl> settled(List<Acl> acl, List<AuthId> client) {
         if (acl.equals(OPEN)) {
             return OPEN;
         }
@@ -63,7 +63,7 @@ public final class Acls {
             }
             if (entry.scheme().equals("auth")) {
                 int before = settled.size();
-                for (Identity identity : client) {
+                for (AuthId identity : client) {
                     if (identity.scheme().equals("digest")) {
                         settled.add(new Acl(entry.permissions(), identity.scheme(), identity.id()));
                     }

@@ -19,7 +19,7 @@ public final class Memory {
     /** An entry of a tree. */
     private static final int ENTRY_BYTES = 32;
 
-    /** {@link Weighed}, and the object that a snapshot under way holds for the element. */
+    /** {@link Counted}, and the object that a snapshot under way holds for the element. */
     private static final int WEIGHED_BYTES = 24 + 24;
 
     /** {@link TreeNode} and {@link TreeElement.OfNode} in the tree of their parent. */

@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
  * back what was not kept, so that a failed transaction leaves no trace.
  */
 final class Nodes {
-    private final Books books;
+    private final Accounting books;
     private final List<Runnable> undo = new ArrayList<>();
     private final TreeMap<Long, TreeMap<String, TreeNode>> bySession = new TreeMap<>();
     private final TreeMap<String, TreeNode> prunable = new TreeMap<>();
     private @Nullable TreeNode root;
 
-    Nodes(Books books) {
+    Nodes(Accounting books) {
         this.books = books;
     }
 
@@ -77,7 +77,7 @@ final class Nodes {
     void remove(TreeNode node) {
         unlink(node);
         books.remove(node.self);
-        Weighed<TreeElement.OfFamily> family = node.family;
+        Counted<TreeElement.OfFamily> family = node.family;
         if (family != null) {
             books.remove(family);
         }

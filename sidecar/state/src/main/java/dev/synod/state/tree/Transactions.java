@@ -28,11 +28,11 @@ final class Transactions {
             List.of(Paths.ROOT, "/zookeeper", "/zookeeper/quota", "/zookeeper/config");
 
     private final TreeHost host;
-    private final Books books;
+    private final Accounting books;
     private final Nodes nodes;
     private final List<TreeEvent> events = new ArrayList<>();
 
-    Transactions(TreeHost host, Books books, Nodes nodes) {
+    Transactions(TreeHost host, Accounting books, Nodes nodes) {
         this.host = host;
         this.books = books;
         this.nodes = nodes;
@@ -52,7 +52,7 @@ final class Transactions {
         nodes.keep();
     }
 
-    TreeOutcome carryOut(long session, List<Identity> client, List<TreeOperation> operations, long millis) {
+    TreeOutcome carryOut(long session, List<AuthId> client, List<TreeOperation> operations, long millis) {
         List<Result> results = new ArrayList<>(operations.size());
         long weightBefore = books.weight();
         try {
@@ -69,7 +69,7 @@ final class Transactions {
         return new TreeOutcome.Done(results);
     }
 
-    private Result carryOut(long session, List<Identity> client, TreeOperation operation, long millis)
+    private Result carryOut(long session, List<AuthId> client, TreeOperation operation, long millis)
             throws FailedException {
         return switch (operation) {
             case TreeOperation.Create o -> create(session, client, o, millis);
@@ -101,7 +101,7 @@ final class Transactions {
         events.clear();
     }
 
-    private Result create(long session, List<Identity> client, TreeOperation.Create wanted, long millis)
+    private Result create(long session, List<AuthId> client, TreeOperation.Create wanted, long millis)
             throws FailedException {
         CreateMode mode = given(CreateMode.of(wanted.flags()), ErrorCode.BAD_ARGUMENTS);
         require(hasTimeToLive(mode, wanted.ttlMillis()), ErrorCode.BAD_ARGUMENTS);
@@ -134,7 +134,7 @@ final class Transactions {
                 : ttlMillis < 0;
     }
 
-    private Result delete(List<Identity> client, TreeOperation.Delete wanted) throws FailedException {
+    private Result delete(List<AuthId> client, TreeOperation.Delete wanted) throws FailedException {
         String path = wanted.path();
         int slash = slashOf(path);
         require(!RESERVED.contains(path), ErrorCode.BAD_ARGUMENTS);
@@ -158,7 +158,7 @@ final class Transactions {
         events.add(new TreeEvent(TreeEvent.Kind.DELETED, node.path(), revision, node.acl(), parent.acl()));
     }
 
-    private Result setData(List<Identity> client, TreeOperation.SetData wanted, long millis)
+    private Result setData(List<AuthId> client, TreeOperation.SetData wanted, long millis)
             throws FailedException {
         require(Paths.isValid(wanted.path()), ErrorCode.BAD_ARGUMENTS);
         TreeNode node = existing(wanted.path());
@@ -170,7 +170,7 @@ final class Transactions {
         return new Result(wanted.path(), node.stat());
     }
 
-    private Result setAcl(List<Identity> client, TreeOperation.SetAcl wanted) throws FailedException {
+    private Result setAcl(List<AuthId> client, TreeOperation.SetAcl wanted) throws FailedException {
         require(Paths.isValid(wanted.path()), ErrorCode.BAD_ARGUMENTS);
         List<Acl> acl = given(Acls.settled(wanted.acl(), client), ErrorCode.INVALID_ACL);
         TreeNode node = existing(wanted.path());
@@ -180,7 +180,7 @@ final class Transactions {
         return new Result(wanted.path(), node.stat());
     }
 
-    private Result check(List<Identity> client, TreeOperation.Check wanted) throws FailedException {
+    private Result check(List<AuthId> client, TreeOperation.Check wanted) throws FailedException {
         require(Paths.isValid(wanted.path()), ErrorCode.BAD_ARGUMENTS);
         TreeNode node = existing(wanted.path());
         require(Acls.permits(node.acl(), Acl.READ, client), ErrorCode.NO_AUTH);

@@ -21,19 +21,19 @@ public final class Tree {
     /** Imports are counted like the writes of a session with this number, which no session has. */
     private static final long IMPORTS = 0;
 
-    private final Books books;
+    private final Accounting books;
     private final Nodes nodes;
     private final Transactions transactions;
-    private final Planting planting;
-    private final TreeMap<Long, Weighed<TreeElement.OfStream>> streams = new TreeMap<>();
-    private @Nullable Weighed<TreeElement.OfClock> clock;
+    private final NodeImport planting;
+    private final TreeMap<Long, Counted<TreeElement.OfStream>> streams = new TreeMap<>();
+    private @Nullable Counted<TreeElement.OfClock> clock;
 
     /** A tree without any node, which {@link #plant()} or {@link #restore} fills. */
     public Tree(TreeHost host) {
-        books = new Books(host);
+        books = new Accounting(host);
         nodes = new Nodes(books);
         transactions = new Transactions(host, books, nodes);
-        planting = new Planting(host, books, nodes, transactions);
+        planting = new NodeImport(host, books, nodes, transactions);
     }
 
     // Changing.
@@ -70,7 +70,7 @@ public final class Tree {
     }
 
     private void count(TreeElement.OfStream write) {
-        Weighed<TreeElement.OfStream> last = streams.put(write.session(), books.add(write));
+        Counted<TreeElement.OfStream> last = streams.put(write.session(), books.add(write));
         if (last != null) {
             books.remove(last);
         }
@@ -82,13 +82,13 @@ public final class Tree {
      * @param session owns the ephemeral nodes
      * @param client what the client has proved about itself
      */
-    public TreeOutcome change(long session, List<Identity> client, List<TreeOperation> operations) {
+    public TreeOutcome change(long session, List<AuthId> client, List<TreeOperation> operations) {
         return transactions.carryOut(session, client, operations, clockMillis());
     }
 
     /** Deletes the nodes of a session that ended, all at one revision, and forgets its writes. */
     public void end(long session) {
-        Weighed<TreeElement.OfStream> last = streams.remove(session);
+        Counted<TreeElement.OfStream> last = streams.remove(session);
         if (last != null) {
             books.remove(last);
         }
@@ -125,7 +125,7 @@ public final class Tree {
      * same revision and the next number.
      */
     public boolean isCurrent(TreeImport imported) {
-        Weighed<TreeElement.OfStream> last = streams.get(IMPORTS);
+        Counted<TreeElement.OfStream> last = streams.get(IMPORTS);
         boolean isLate = last != null && imported.revision() < last.element().attachment();
         return !isLate && imported.number() == nextImport(imported.revision())
                 && planting.isCurrent(imported);
@@ -177,7 +177,7 @@ public final class Tree {
 
     /** The last write of a session that was carried out in this attachment; 0 for none. */
     public long lastWrite(long session, long attachment) {
-        Weighed<TreeElement.OfStream> last = streams.get(session);
+        Counted<TreeElement.OfStream> last = streams.get(session);
         return last != null && last.element().attachment() == attachment ? last.element().number() : 0;
     }
 

@@ -251,14 +251,14 @@ public final class TreeForms {
     // Parts.
 
     /** Writes something that a client has proved about itself. */
-    public static void writeIdentity(ByteWriter w, Identity identity) {
+    public static void writeIdentity(ByteWriter w, AuthId identity) {
         w.writeText(identity.scheme(), TreeLimits.ACL_TEXT_BYTES_MAX);
         w.writeText(identity.id(), TreeLimits.ACL_TEXT_BYTES_MAX);
     }
 
     /** Reads something that a client has proved about itself. */
-    public static Identity readIdentity(ByteReader r) {
-        return new Identity(r.readText(TreeLimits.ACL_TEXT_BYTES_MAX),
+    public static AuthId readIdentity(ByteReader r) {
+        return new AuthId(r.readText(TreeLimits.ACL_TEXT_BYTES_MAX),
                 r.readText(TreeLimits.ACL_TEXT_BYTES_MAX));
     }
 

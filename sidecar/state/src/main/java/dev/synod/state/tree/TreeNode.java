@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
 /** A node as it is now. It must not be used any more when the tree has changed. */
 public final class TreeNode {
     final @Nullable TreeNode parent;
-    Weighed<TreeElement.OfNode> self;
-    @Nullable Weighed<TreeElement.OfFamily> family;
+    Counted<TreeElement.OfNode> self;
+    @Nullable Counted<TreeElement.OfFamily> family;
     private @Nullable TreeMap<String, TreeNode> children;
     private int descendants;
 
-    TreeNode(@Nullable TreeNode parent, Weighed<TreeElement.OfNode> self) {
+    TreeNode(@Nullable TreeNode parent, Counted<TreeElement.OfNode> self) {
         this.parent = parent;
         this.self = self;
     }

@@ -102,7 +102,7 @@ final class TreeTest {
     void anEventCarriesTheListsThatTheNodeAndItsParentHadThen() {
         List<Acl> secret = List.of(new Acl(Acl.ALL, "digest", "anna:x"));
         change(new Create("/a", null, secret, 0, -1));
-        tree.change(SESSION, List.of(new Identity("digest", "anna:x")),
+        tree.change(SESSION, List.of(new AuthId("digest", "anna:x")),
                 List.of(new Create("/a/b", null, Acls.OPEN, 0, -1)));
         assertThat(host.takeEvents()).containsExactly(
                 new TreeEvent(TreeEvent.Kind.CREATED, "/a", 2, secret, Acls.OPEN),

@@ -1,0 +1,86 @@
+package dev.synod.cli.values;
+
+import dev.synod.cli.CommandException;
+import dev.synod.cli.ExitStatus;
+import dev.synod.cli.output.OutputOption;
+import dev.synod.cli.output.Tree;
+import dev.synod.cli.sidecar.Sidecar;
+import dev.synod.cli.sidecar.SidecarOptions;
+import dev.synod.coordination.v1.DeleteRangeRequest;
+import dev.synod.coordination.v1.DeleteRangeResponse;
+import dev.synod.coordination.v1.DeleteValueRequest;
+import dev.synod.coordination.v1.DeleteValueResponse;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Deletes values. */
+@Command(name = "del",
+        description = {"Delete a key, or all keys with a prefix.",
+            "",
+            "All keys are deleted at one revision.",
+            ""},
+        exitCodeListHeading = "Exit status:%n",
+        exitCodeList = {"0:at least one key was deleted",
+            "1:there was no such key, or a condition does not hold"},
+        footer = {"", "Examples:",
+            "  synodctl kv del config/level",
+            "  synodctl kv del config/ --prefix"})
+final class KvDelete implements Callable<Integer> {
+    @Mixin private SidecarOptions options = new SidecarOptions();
+
+    @Mixin private OutputOption output = new OutputOption();
+
+    @Mixin private Fences fences = new Fences();
+
+    // spotless:off
+    @Parameters(paramLabel = "KEY", description = "The key, or with --prefix the beginning of the keys.")
+    private String key = "";
+
+    @Option(names = "--prefix",
+            description = "Delete every key that begins with KEY, which must not be empty.")
+    private boolean prefix;
+
+    @Option(names = "--if-revision", paramLabel = "REVISION",
+            description = "Delete the key only if it was last changed at this revision.")
+    private @Nullable Long ifRevision;
+    // spotless:on
+
+    @Override
+    public Integer call() {
+        try (Sidecar sidecar = options.open()) {
+            return prefix ? deleteRange(sidecar) : deleteOne(sidecar);
+        }
+    }
+
+    private int deleteOne(Sidecar sidecar) {
+        DeleteValueRequest.Builder request = DeleteValueRequest.newBuilder()
+                .setNamespace(options.namespace()).setKey(key).addAllFences(fences.parsed());
+        if (ifRevision != null) {
+            request.setIfModRevision(ifRevision);
+        }
+        DeleteValueResponse response = sidecar.values().deleteValue(request.build());
+        return print(response.getDeleted() ? 1 : 0, response.getRevision());
+    }
+
+    private int deleteRange(Sidecar sidecar) {
+        if (ifRevision != null || key.isEmpty()) {
+            throw new CommandException(ExitStatus.USAGE, ifRevision != null
+                    ? "--if-revision cannot be used with --prefix"
+                    : "the prefix is empty, which would delete all keys of the namespace; give a longer one");
+        }
+        DeleteRangeResponse response = sidecar.values().deleteRange(DeleteRangeRequest.newBuilder()
+                .setNamespace(options.namespace()).setRange(Values.range(key, true))
+                .addAllFences(fences.parsed()).build());
+        return print(response.getDeleted(), response.getRevision());
+    }
+
+    private int print(int count, long revision) {
+        output.print(new Tree().with("deleted", count).with("revision", revision),
+                () -> "deleted " + count + (count == 1 ? " key" : " keys") + ", revision " + revision + "\n");
+        return (count > 0 ? ExitStatus.OK : ExitStatus.NO).status();
+    }
+}

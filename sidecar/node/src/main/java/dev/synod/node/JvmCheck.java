@@ -1,0 +1,47 @@
+package dev.synod.node;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import java.lang.management.ManagementFactory;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Refuses a JVM that can corrupt data silently. On JDK 25 the C2 compiler can write wrong bytes into arrays
+ * when compact object headers are on (JDK-8380060). The sidecar uses only C1 by default, so this affects only
+ * processes with changed JVM options.
+ */
+final class JvmCheck {
+    /** The first JDK release that is not affected. */
+    private static final int FIXED_IN = 27;
+
+    /** The JVM includes this word in its description if C1 is its only compiler. */
+    private static final String C1_ALONE = "emulated-client";
+
+    private JvmCheck() {}
+
+    /**
+     * Checks the current JVM.
+     *
+     * @throws StartException if it can corrupt data; the message names the options to change
+     */
+    static void check() throws StartException {
+        check(Runtime.version().feature(), System.getProperty("java.vm.info", ""), JvmCheck::compactHeaders);
+    }
+
+    /** Calls {@code compactHeaders} only if C2 is enabled, because the call is slow. */
+    static void check(int feature, String info, BooleanSupplier compactHeaders) throws StartException {
+        if (feature >= FIXED_IN || info.contains(C1_ALONE) || info.startsWith("interpreted")
+                || !compactHeaders.getAsBoolean()) {
+            return;
+        }
+        throw new StartException(ExitCode.USAGE, """
+                the JVM runs with compact object headers and the C2 compiler, which together can corrupt \
+                data on JDK %d (JDK-8380060): remove -XX:TieredStopAtLevel or -XX:-TieredCompilation from \
+                SYNOD_JAVA_OPTIONS, JDK_JAVA_OPTIONS and _JAVA_OPTIONS, or add \
+                -XX:-UseCompactObjectHeaders there""".formatted(feature));
+    }
+
+    private static boolean compactHeaders() {
+        return Boolean.parseBoolean(ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
+                .getVMOption("UseCompactObjectHeaders").getValue());
+    }
+}

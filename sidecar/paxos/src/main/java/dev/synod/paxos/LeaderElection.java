@@ -1,0 +1,573 @@
+package dev.synod.paxos;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a voter becomes leader.
+ *
+ * <ol>
+ *   <li>When the voter has heard no leader for a random time that depends on {@link Punctuality}, or the
+ *   leader closed its connection, it asks the other voters whether they would promise ({@link Role#PROBING}).
+ *   No ballot is used for that, so an isolated member does not disturb the others.
+ *   <li>When q1 voters have granted the probe, it takes a ballot above every round seen, makes it durable,
+ *   and sends Prepare for the whole open log ({@link Role#PREPARING}).
+ *   <li>When q1 voters have promised and its own promise is durable, it adopts the one log with the greatest
+ *   (accepted ballot, last index), never a merge of several. If that log begins above the last entry of this
+ *   member, the member fetches its snapshot first.
+ *   <li>It writes the adopted log and LeaderStart in one batch, and leads ({@link Role#LEADER}).
+ * </ol>
+ */
+final class LeaderElection {
+    /**
+     * Pieces of a log that an earlier candidacy fetched before it timed out. Two logs with the same accepted
+     * ballot agree up to the end of the shorter one (I7), so the pieces can be used with every voter that has
+     * accepted this ballot.
+     */
+    private record Pieces(Ballot accepted, List<Entry> entries) {}
+
+    private static final int RETRY_DOUBLINGS_MAX = 4;
+    /** Voters that start together probe within this part of a heartbeat. */
+    private static final int START_PART = 4;
+    /** First entry of the requested suffix when no entries are wanted. */
+    private static final long BEYOND_EVERY_LOG = Plausible.NATURAL_MAX;
+
+    private final Core core;
+    private @Nullable Pieces unfinished;
+    /** The first entry of the piece that was requested last; 0 for none. */
+    private long askedFrom;
+    private @Nullable UUID askedOf;
+    private long askedNanos;
+    private long askAgainNanos;
+    private int askedAgain;
+    /** Time from the last request to the arrival of its piece. */
+    private long pieceNanos;
+    private long deadlineNanos;
+    private long probeId;
+    private List<UUID> granted = new ArrayList<>();
+    private boolean waitedForSnapshot;
+    /** Whether this member, whose disk is full, has let others try first. */
+    private boolean gaveWay;
+    private boolean behind;
+    private Ballot ballot = Ballot.BOTTOM;
+    private @Nullable Ballot transferredBy;
+    private long ballotSequence;
+    private List<Vote> votes = new ArrayList<>();
+    private long resendNanos;
+
+    LeaderElection(Core core) {
+        this.core = core;
+    }
+
+    LeaderElection copy(Core copied) {
+        LeaderElection copy = new LeaderElection(copied);
+        copy.deadlineNanos = deadlineNanos;
+        copy.probeId = probeId;
+        copy.granted = new ArrayList<>(granted);
+        copy.waitedForSnapshot = waitedForSnapshot;
+        copy.gaveWay = gaveWay;
+        copy.behind = behind;
+        copy.ballot = ballot;
+        copy.transferredBy = transferredBy;
+        copy.ballotSequence = ballotSequence;
+        copy.resendNanos = resendNanos;
+        copy.unfinished = unfinished;
+        copy.askedFrom = askedFrom;
+        copy.askedOf = askedOf;
+        copy.askedNanos = askedNanos;
+        copy.askAgainNanos = askAgainNanos;
+        copy.askedAgain = askedAgain;
+        copy.pieceNanos = pieceNanos;
+        for (Vote vote : votes) {
+            copy.votes.add(vote.copy());
+        }
+        return copy;
+    }
+
+    // ---- timers -------------------------------------------------------------------------------------------
+
+    private long timeout() {
+        return core.options.electionTimeoutNanos();
+    }
+
+    /**
+     * A member that starts or was activated has heard no leader, so it probes without waiting for a timeout.
+     * If there is a leader, it answers the probe with a heartbeat. The random time only makes it rare that
+     * voters prepare at the same moment; a single voter does not wait at all.
+     */
+    void startUp() {
+        boolean alone = core.configuration.voters().size() == 1 && core.configuration.isVoter(core.self);
+        deadlineNanos = alone
+                ? core.nowNanos
+                : core.nowNanos + jitter(core.options.heartbeatNanos() / START_PART);
+    }
+
+    /** The leader was heard: the voter probes when it has been silent for longer than is usual here. */
+    void follow() {
+        gaveWay = false;
+        Punctuality punctuality = core.punctuality;
+        deadlineNanos = core.nowNanos + punctuality.silenceNanos() + jitter(punctuality.spreadNanos());
+    }
+
+    /** Leaves others time for an election: a random time between one and two election timeouts. */
+    void postpone() {
+        gaveWay = false;
+        deadlineNanos = core.nowNanos + timeout() + jitter(timeout());
+    }
+
+    private long jitter(long spanNanos) {
+        if (spanNanos <= 0) {
+            return 0;
+        }
+        return core.random.below(spanNanos);
+    }
+
+    /** The leader's connection closed: probe within a heartbeat instead of after a timeout. */
+    void hurry() {
+        deadlineNanos = Math.min(deadlineNanos, core.nowNanos + jitter(core.options.heartbeatNanos()));
+    }
+
+    long nextDeadlineNanos() {
+        return switch (core.role) {
+            case FOLLOWER -> core.enteringEpoch() ? Long.MAX_VALUE : deadlineNanos;
+            case PROBING, PREPARING -> Math.min(deadlineNanos, resendNanos);
+            case LEADER, OBSERVER, FAULTY -> Long.MAX_VALUE;
+        };
+    }
+
+    void tick() {
+        if (core.options.timersOff()) {
+            return;
+        }
+        switch (core.role) {
+            case FOLLOWER, PROBING -> {
+                if (core.enteringEpoch()) {
+                    return; // it probes as soon as its epoch or activation is durable
+                }
+                if (core.nowNanos >= deadlineNanos) {
+                    probe();
+                } else if (core.role == Role.PROBING && core.nowNanos >= resendNanos) {
+                    sendProbes();
+                }
+            }
+            case PREPARING -> {
+                if (core.nowNanos >= deadlineNanos) {
+                    core.stepDown();
+                    probe();
+                } else if (core.nowNanos >= resendNanos) {
+                    resend();
+                }
+            }
+            case LEADER, OBSERVER, FAULTY -> {}
+        }
+    }
+
+    void clear() {
+        granted.clear();
+        clearVotes();
+        ballotSequence = 0;
+        transferredBy = null;
+        if (!core.options.timersOff()) {
+            postpone();
+        }
+    }
+
+    /** Forgets the votes, but keeps pieces of log that the next candidacy would otherwise fetch again. */
+    private void clearVotes() {
+        for (Vote vote : votes) {
+            Pieces kept = unfinished;
+            if (vote.isPartial() && (kept == null || !vote.promise.accepted().isBelow(kept.accepted()))) {
+                unfinished = new Pieces(vote.promise.accepted(), vote.suffix);
+            }
+        }
+        votes.clear();
+        askedFrom = 0;
+    }
+
+    /** Called when another log was adopted, which makes the pieces useless. */
+    void forgetPieces() {
+        unfinished = null;
+    }
+
+    /**
+     * Called when an epoch was entered: the leader that decided its StopSign campaigns at once, without probe
+     * or timer.
+     */
+    void entered(boolean decidedAsLeader) {
+        clear();
+        forgetPieces();
+        ballot = Ballot.bottomOf(core.epoch());
+        waitedForSnapshot = false;
+        boolean handedOver = core.learner.takesOver(core.epoch());
+        if ((decidedAsLeader || handedOver) && core.role == Role.FOLLOWER) {
+            campaign(null);
+        }
+    }
+
+    // ---- probing ------------------------------------------------------------------------------------------
+
+    private void probe() {
+        core.forgetLeaderIfSilent();
+        deadlineNanos = core.nowNanos + core.options.heartbeatNanos() * 2 + jitter(timeout());
+        resendNanos = Long.MAX_VALUE;
+        if (core.diskStuck() || core.room.diskShut() || core.enteringEpoch()) {
+            return;
+        }
+        if (core.room.diskFull() && !gaveWay && core.electorate().size() > 1) {
+            gaveWay = true; // only once, so that a voter with room can become leader
+            deadlineNanos = core.nowNanos + timeout() + jitter(timeout());
+            return;
+        }
+        core.role = Role.PROBING;
+        probeId++;
+        behind = false;
+        granted.clear();
+        sendProbes();
+        grantedBy(core.self);
+    }
+
+    /**
+     * Asks the voters that have not granted the probe. When a cluster starts, the first probes are lost,
+     * because the other members do not listen yet.
+     */
+    private void sendProbes() {
+        resendNanos = core.nowNanos + core.options.heartbeatNanos();
+        for (MemberRef voter : core.electorate()) {
+            if (!granted.contains(voter.uuid())) {
+                core.send(voter.uuid(), new Message.Probe(probeId));
+            }
+        }
+    }
+
+    void onProbe(UUID from, Message.Probe probe) {
+        if (!core.mayVote() || !core.isElector(from)) {
+            return;
+        }
+        boolean steppedDown = from.equals(core.leader);
+        boolean grant = !core.hearsLeader() || steppedDown;
+        core.send(from, new Message.ProbeReply(probe.id(), grant, core.log.base()));
+        if (!grant && core.role == Role.LEADER) {
+            core.leadership.greet(from);
+        }
+    }
+
+    void onProbeReply(UUID from, Message.ProbeReply reply) {
+        if (core.role != Role.PROBING || reply.id() != probeId || !reply.granted() || !core.isElector(from)) {
+            return;
+        }
+        behind |= reply.base() > core.log.last();
+        grantedBy(from);
+    }
+
+    private void grantedBy(UUID voter) {
+        if (granted.contains(voter)) {
+            return;
+        }
+        granted.add(voter);
+        if (granted.size() < core.prepareQuorum()) {
+            return;
+        }
+        if (behind && !waitedForSnapshot) {
+            // It would have to fetch a snapshot before it could lead: let a more caught-up voter try first,
+            // but only once.
+            waitedForSnapshot = true;
+            core.role = Role.FOLLOWER;
+            deadlineNanos = core.nowNanos + timeout() + jitter(timeout());
+            return;
+        }
+        campaign(null);
+    }
+
+    // ---- preparing ----------------------------------------------------------------------------------------
+
+    /**
+     * Takes a new ballot and asks for promises.
+     *
+     * @param handedOverBy ballot of the leader that handed over, or null
+     */
+    void campaign(@Nullable Ballot handedOverBy) {
+        int number = core.ownNumber();
+        if (!core.mayVote() || number == 0) {
+            return;
+        }
+        core.leadership.clear();
+        granted.clear();
+        clearVotes();
+        long rounds = Math.max(core.roundSeen, core.promised.round());
+        if (rounds >= ByteWriter.NATURAL_MAX) {
+            return; // real rounds stay far below this limit, and a higher one could not be sent
+        }
+        ballot = new Ballot(core.epoch(), rounds + 1, number);
+        core.roundSeen = ballot.round();
+        transferredBy = handedOverBy;
+        core.role = Role.PREPARING;
+        core.forgetLeader();
+        core.acceptor.clear();
+        core.promised = Ballot.max(core.promised, ballot);
+        core.write(new WalRecord.Promised(ballot));
+        ballotSequence = core.appendedSequence;
+        deadlineNanos = core.nowNanos + timeout() + jitter(timeout());
+        resendNanos = core.nowNanos + core.options.heartbeatNanos();
+        for (MemberRef voter : core.electorate()) {
+            sendPrepare(voter.uuid(), 0);
+        }
+        tryAdopt();
+    }
+
+    private void sendPrepare(UUID to, long suffixFrom) {
+        Message.Prepare prepare = new Message.Prepare(
+                ballot, core.accepted, core.log.last(), core.decided, suffixFrom, transferredBy);
+        core.sendDurable(to, prepare); // I4: own ballot before Prepare
+    }
+
+    /**
+     * Sends Prepare again to a voter that missed it. The leader does so too, without requesting a suffix,
+     * because its log has grown since.
+     */
+    void prepareAgain(UUID to) {
+        sendPrepare(to, core.log.last() + 1);
+    }
+
+    private void resend() {
+        resendNanos = core.nowNanos + core.options.heartbeatNanos();
+        for (MemberRef voter : core.electorate()) {
+            if (vote(voter.uuid()) == null) {
+                // The answer to the first Prepare may be on its way, full of entries: do not request them
+                // twice.
+                sendPrepare(voter.uuid(), BEYOND_EVERY_LOG);
+            } else {
+                // Keeps the voters that promised from campaigning while a snapshot is being fetched.
+                core.send(voter.uuid(), new Message.Heartbeat(ballot, 0, 0, 0, 0));
+            }
+        }
+        tryAdopt();
+    }
+
+    void onPromise(UUID from, Message.Promise promise) {
+        if (!core.isElector(from) || !promise.ballot().equals(ballot)) {
+            return;
+        }
+        if (!Plausible.promise(core, promise)) {
+            return;
+        }
+        core.peers.promised(from, promise);
+        if (core.role == Role.LEADER) {
+            core.leadership.onPromise(from, promise);
+            return;
+        }
+        if (core.role != Role.PREPARING) {
+            return;
+        }
+        Vote vote = vote(from);
+        if (vote == null) {
+            votes.add(voteOf(from, promise));
+        } else {
+            vote.extend(promise);
+        }
+        tryAdopt();
+    }
+
+    private Vote voteOf(UUID from, Message.Promise promise) {
+        Vote vote = new Vote(from, promise);
+        Pieces kept = unfinished;
+        if (kept != null && kept.accepted().equals(promise.accepted())) {
+            vote.suffix = new ArrayList<>(kept.entries());
+            vote.extend(promise.suffix());
+        }
+        return vote;
+    }
+
+    private @Nullable Vote vote(UUID from) {
+        for (int i = 0; i < votes.size(); i++) {
+            if (votes.get(i).from.equals(from)) {
+                return votes.get(i);
+            }
+        }
+        return null;
+    }
+
+    /** Another voter has promised a higher ballot. */
+    void onNack(UUID from, Message.Nack nack) {
+        core.seeBallot(from, nack.promised());
+        if (!core.isElector(from) || !nack.promised().epochIs(core.epoch())
+                || !ballot.isBelow(nack.promised())) {
+            return;
+        }
+        if (core.role == Role.PREPARING && nack.refused().equals(ballot)) {
+            core.stepDown();
+        } else if (core.role == Role.LEADER && nack.refused().equals(ballot)) {
+            // Either this process did not run for a while and there is another leader, which must not be
+            // disturbed, or one voter promised a candidate that never became leader. Its old followers grant
+            // the probe, and a higher ballot brings that voter back without an election by timer. Not done
+            // against a voter that this leader handed over to, nor with a full disk, on which it could not
+            // adopt a log.
+            boolean leaves = core.handover.underWay() || core.room.diskFull();
+            core.stepDown();
+            if (!leaves && core.options.timersOff()) {
+                campaign(null);
+            } else if (!leaves) {
+                probe();
+            }
+        }
+    }
+
+    // ---- adopting -----------------------------------------------------------------------------------------
+
+    void durable() {
+        if (core.role == Role.PREPARING) {
+            tryAdopt();
+        }
+    }
+
+    private boolean ownPromiseDurable() {
+        return core.durableSequence >= ballotSequence;
+    }
+
+    void tryAdopt() {
+        if (core.role != Role.PREPARING
+                || !ownPromiseDurable()
+                || core.room.diskShut()
+                || 1 + votes.size() < core.prepareQuorum()) {
+            return;
+        }
+        Vote best = null;
+        Ballot bestAccepted = core.accepted;
+        long bestLast = core.log.last();
+        for (Vote vote : votes) {
+            if (Peers.isBelow(bestAccepted, bestLast, vote.promise.accepted(), vote.promise.last())) {
+                best = vote;
+                bestAccepted = vote.promise.accepted();
+                bestLast = vote.promise.last();
+            }
+        }
+        if (best == null) {
+            adopt(null, core.log.last(), List.of(), core.accepted);
+        } else {
+            adoptFrom(best);
+        }
+    }
+
+    private void adoptFrom(Vote best) {
+        long from = best.promise.accepted().equals(core.accepted) ? core.log.last() : core.decided;
+        Snapshot staged = null;
+        if (from < best.promise.base()) {
+            SnapshotRef snapshot = best.promise.snapshot();
+            if (snapshot == null) {
+                return;
+            }
+            staged = core.transfer.stagedOrBegin(snapshot, best.from);
+            if (staged == null) {
+                return;
+            }
+            if (staged.index() <= core.decided || staged.configuration().epoch() != core.epoch()) {
+                votes.remove(best);
+                return;
+            }
+            from = staged.index();
+        }
+        List<Entry> suffix = piecesFrom(best, from + 1);
+        if (from + suffix.size() < best.promise.last()) {
+            askForPiece(best.from, from + suffix.size() + 1);
+            return;
+        }
+        if (!core.room.holds(suffix)) {
+            deadlineNanos = core.nowNanos; // ends this candidacy: a voter with room must lead
+            return;
+        }
+        boolean followsStop = !suffix.isEmpty() && staged == null && core.acceptor.isStop(from);
+        if (followsStop || !Plausible.entries(core, suffix, best.promise.accepted())) {
+            votes.remove(best);
+            forgetPieces();
+            return;
+        }
+        adopt(staged, from, suffix, best.promise.accepted());
+    }
+
+    /**
+     * Requests the next piece of a log, and repeats the request only when the piece is probably lost: each
+     * request is answered with a frame full of entries, and on a slow link several would delay each other.
+     * Each new piece extends the candidacy.
+     */
+    private void askForPiece(UUID voter, long first) {
+        boolean asked = first == askedFrom && voter.equals(askedOf);
+        if (asked && core.nowNanos < askAgainNanos && !core.options.timersOff()) {
+            return;
+        }
+        if (asked) {
+            askedAgain = Math.min(askedAgain + 1, RETRY_DOUBLINGS_MAX);
+        } else {
+            pieceNanos = askedFrom == 0 ? pieceNanos : core.nowNanos - askedNanos;
+            askedFrom = first;
+            askedOf = voter;
+            askedNanos = core.nowNanos;
+            askedAgain = 0;
+            deadlineNanos = Math.max(deadlineNanos, core.nowNanos + timeout());
+        }
+        long patience = 2 * Math.max(core.options.heartbeatNanos(), pieceNanos);
+        askAgainNanos = core.nowNanos + (patience << askedAgain);
+        sendPrepare(voter, first);
+    }
+
+    private static List<Entry> piecesFrom(Vote best, long first) {
+        List<Entry> pieces = new ArrayList<>();
+        for (Entry entry : best.suffix) {
+            if (entry.index() == first + pieces.size() && entry.index() <= best.promise.last()) {
+                pieces.add(entry);
+            }
+        }
+        return pieces;
+    }
+
+    /**
+     * Writes one batch: the snapshot if there is one, the adopted log, LeaderStart, and the accepted ballot.
+     */
+    private void adopt(@Nullable Snapshot staged, long from, List<Entry> suffix, Ballot adoptedBallot) {
+        if (staged != null) {
+            core.install(staged);
+        }
+        core.log.truncate(from);
+        long adoptedLast = from + suffix.size();
+        boolean stopped = suffix.isEmpty()
+                ? core.log.endsInStopSign() && core.log.last() > core.seal.index()
+                : suffix.getLast().payload() instanceof Payload.StopSign;
+        boolean leaderStart = !stopped;
+        core.write(new WalRecord.Adopted(ballot, from, leaderStart ? adoptedLast + 1 : adoptedLast));
+        for (Entry entry : suffix) {
+            core.append(entry);
+        }
+        core.accepted = ballot;
+        if (leaderStart) {
+            core.append(new Entry(adoptedLast + 1, ballot, Payload.LeaderStart.INSTANCE));
+        }
+        core.role = Role.LEADER;
+        core.leader = core.self;
+        waitedForSnapshot = false;
+        core.leadership.begin(ballot, adoptedBallot, adoptedLast, leaderStart);
+        for (Vote vote : votes) {
+            core.leadership.onPromise(vote.from, vote.promise);
+        }
+        votes.clear();
+        forgetPieces();
+        core.leadership.tick(); // heartbeats after the Syncs, so that no follower treats its Sync as lost
+    }
+
+    long fingerprint(long hash) {
+        long h = Fingerprint.add(Fingerprint.add(hash, ballot), core.unfinished(ballotSequence));
+        h = Fingerprint.add(Fingerprint.add(h, transferredBy), probeId);
+        h = Fingerprint.add(h, (waitedForSnapshot ? 1 : 0) + (behind ? 2 : 0) + (gaveWay ? 4 : 0));
+        for (UUID voter : granted) {
+            h = Fingerprint.add(h, voter);
+        }
+        h = Fingerprint.add(h, granted.size());
+        for (Vote vote : votes) {
+            h = vote.fingerprint(h);
+        }
+        Pieces kept = unfinished;
+        if (kept != null) {
+            h = Fingerprint.add(Fingerprint.add(h, kept.accepted()), kept.entries());
+        }
+        return Fingerprint.add(h, votes.size());
+    }
+}

@@ -1,0 +1,106 @@
+package dev.synod.state;
+
+import dev.synod.paxos.ByteWriter;
+import dev.synod.paxos.Bytes;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * The state at one index, which can be written as a stream of bytes. Equal states have equal streams with
+ * equal chunks.
+ *
+ * <p>The stream is a sequence of frames, each with a length of four bytes and a body. It contains the header,
+ * all elements in the order of their places, and an end with their number and the digest. {@link Restore}
+ * reads it.
+ *
+ * <p>It refers to immutable elements of the state, so later commands do not change it. Not thread-safe, but
+ * it may be used by another thread than the state machine.
+ */
+public final class StateSnapshot {
+    /**
+     * Minimum size of all chunks except the last. A chunk exceeds it by less than the size of the largest
+     * element.
+     */
+    public static final int CHUNK_BYTES = 64 << 10;
+
+    /** Replaces the type of an element at the end of the stream. */
+    static final int END = 0xFF;
+
+    private final Element.Header header;
+    private final List<Element> elements;
+    private final long elementBytes;
+    private final long digest;
+    private int written = -1;
+    private boolean ended;
+
+    /** @param elementBytes total size of all encoded elements */
+    StateSnapshot(Element.Header header, List<Element> elements, long elementBytes, long digest) {
+        this.header = header;
+        this.elements = elements;
+        this.elementBytes = elementBytes;
+        this.digest = digest;
+    }
+
+    /** The index of the last entry that the state contains. */
+    public long index() {
+        return header.index();
+    }
+
+    /** The digest of the state; see {@link StateMachine#digest()}. */
+    public long digest() {
+        return digest;
+    }
+
+    /** The length of the whole stream. */
+    public long lengthBytes() {
+        var first = new ByteWriter(128);
+        ElementCodec.write(first, header);
+        long frames = elements.size() + 2L;
+        return frames * Integer.BYTES + first.size() + elementBytes + 1 + 2 * Long.BYTES;
+    }
+
+    /** Whether there are more chunks. */
+    public boolean hasNext() {
+        return !ended;
+    }
+
+    /**
+     * Returns the next chunk of the stream.
+     *
+     * @throws IllegalStateException if there are no more chunks
+     */
+    public Bytes next() {
+        if (ended) {
+            throw new IllegalStateException("the snapshot at " + index() + " is written out");
+        }
+        var writer = new ByteWriter(CHUNK_BYTES + 1_024);
+        while (!ended && writer.size() < CHUNK_BYTES) {
+            writeFrame(writer);
+        }
+        return Bytes.of(writer.toArray());
+    }
+
+    /** Passes all remaining chunks to {@code sink}. */
+    public void writeTo(Consumer<Bytes> sink) {
+        while (hasNext()) {
+            sink.accept(next());
+        }
+    }
+
+    private void writeFrame(ByteWriter writer) {
+        int at = writer.size();
+        writer.writeInt(0);
+        if (written < 0) {
+            ElementCodec.write(writer, header);
+        } else if (written < elements.size()) {
+            ElementCodec.write(writer, elements.get(written));
+        } else {
+            writer.writeByte(END);
+            writer.writeLong(elements.size());
+            writer.writeLong(digest);
+            ended = true;
+        }
+        written++;
+        writer.setInt(at, writer.size() - at - Integer.BYTES);
+    }
+}
