@@ -4,7 +4,6 @@ import dev.synod.crd.Storage.Retention;
 import dev.synod.operator.model.DesiredObjects;
 import dev.synod.operator.observe.ObservedObjects;
 import dev.synod.operator.plan.Slot;
-import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
@@ -13,8 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Makes the cluster an owner of its claims if they are to be deleted with it. The StatefulSet does not own
- * them, so they remain if somebody deletes it to restart its pods.
+ * Makes the cluster an owner of its claims, so that Kubernetes deletes them with it. The StatefulSet does not
+ * own them, so they remain if somebody deletes it to restart its pods.
  */
 final class ClaimOwners {
     private final Patches patches;
@@ -23,29 +22,35 @@ final class ClaimOwners {
         this.patches = new Patches(client);
     }
 
-    void keep(DesiredObjects desired, ObservedObjects objects) {
-        boolean deleted = desired.spec().storage().retention() == Retention.Delete;
-        OwnerReference cluster = new OwnerReferenceBuilder(desired.owner()).withController(null)
-                .withBlockOwnerDeletion(null).build();
+    /** Adds the owner if the retention is Delete. */
+    void add(DesiredObjects desired, ObservedObjects objects) {
+        if (desired.spec().storage().retention() != Retention.Delete) {
+            return;
+        }
         for (PersistentVolumeClaim claim : objects.claims()) {
-            ObjectMeta meta = claim.getMetadata();
-            Slot slot = desired.names().slotOfClaim(meta.getName());
+            Slot slot = desired.names().slotOfClaim(claim.getMetadata().getName());
             // Without its StatefulSet, the claim may belong to an earlier cluster.
-            if (slot == null || objects.set(slot.set()) == null || meta.getDeletionTimestamp() != null) {
-                continue;
+            if (slot != null && objects.set(slot.set()) != null && !claim.isMarkedForDeletion()
+                    && !claim.hasOwnerReferenceFor(desired.owner().getUid())) {
+                List<OwnerReference> owners = new ArrayList<>(claim.getMetadata().getOwnerReferences());
+                owners.add(new OwnerReferenceBuilder(desired.owner()).withController(null)
+                        .withBlockOwnerDeletion(null).build());
+                patches.owners(claim, owners);
             }
-            boolean owned =
-                    meta.getOwnerReferences().stream().anyMatch(it -> it.getUid().equals(cluster.getUid()));
-            if (owned == deleted) {
-                continue;
+        }
+    }
+
+    /** Removes the owner if the retention is Retain. */
+    void remove(DesiredObjects desired, ObservedObjects objects) {
+        if (desired.spec().storage().retention() != Retention.Retain) {
+            return;
+        }
+        String cluster = desired.owner().getUid();
+        for (PersistentVolumeClaim claim : objects.claims()) {
+            if (!claim.isMarkedForDeletion() && claim.hasOwnerReferenceFor(cluster)) {
+                patches.owners(claim, claim.getMetadata().getOwnerReferences().stream()
+                        .filter(owner -> !owner.getUid().equals(cluster)).toList());
             }
-            List<OwnerReference> owners = new ArrayList<>(meta.getOwnerReferences());
-            if (deleted) {
-                owners.add(cluster);
-            } else {
-                owners.removeIf(it -> it.getUid().equals(cluster.getUid()));
-            }
-            patches.owners(claim, owners);
         }
     }
 }

@@ -21,7 +21,7 @@ public final class ObjectKeeper {
     private final AccessKeeper access;
     private final ClaimOwners claims;
 
-    /** With the client of the process; tokens are drawn from {@code random}. */
+    /** Creates a keeper that draws tokens from {@code random}. */
     public ObjectKeeper(KubernetesClient client, SecureRandom random) {
         this.client = client;
         this.applier = new Applier(client);
@@ -29,7 +29,12 @@ public final class ObjectKeeper {
         this.claims = new ClaimOwners(client);
     }
 
-    /** Writes what differs. */
+    /** With the retention Retain, makes sure that no claim is deleted with the cluster. */
+    public void retainClaims(DesiredObjects desired, ObservedObjects objects) {
+        claims.remove(desired, objects);
+    }
+
+    /** Writes the objects that differ from the desired ones. */
     public void keep(DesiredObjects desired, ObservedObjects objects) {
         String namespace = desired.names().namespace();
         HasMetadata peers = desired.peers();
@@ -40,7 +45,7 @@ public final class ObjectKeeper {
                 .withName(policy.getMetadata().getName()), policy);
         budget(desired, objects);
         access.keep(desired, objects);
-        claims.keep(desired, objects);
+        claims.add(desired, objects);
         for (PodSet set : PodSet.values()) {
             StatefulSet live = objects.set(set);
             if (live != null && live.getMetadata().getDeletionTimestamp() == null) {

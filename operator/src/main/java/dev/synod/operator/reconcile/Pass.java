@@ -52,7 +52,8 @@ import org.slf4j.LoggerFactory;
  * One pass over one cluster:
  *
  * <ol>
- *   <li>The operator reads the objects of the cluster, and makes sure that it owns them.
+ *   <li>The operator reads the objects of the cluster. With the retention Retain, it removes the cluster from
+ *   the owners of the claims. It makes sure that the cluster owns the other objects.
  *   <li>It checks the spec and the annotations. If they are invalid, it reports that, and only renews
  *   certificates.
  *   <li>It applies Secrets, Services and other objects that need no step of the plan.
@@ -155,6 +156,11 @@ final class Pass {
     private PassResult outcome() {
         long begun = System.nanoTime();
         ObservedObjects objects = tools.reader().read(names);
+        // First, and also during a pause: a user may delete a cluster because it fails, and expects to keep
+        // its volumes.
+        if (TolerantReading.isRead(cluster, "spec.storage.retention")) {
+            attempt(() -> tools.objects().retainClaims(desiredObjects, objects));
+        }
         objects.owned().forEach(object -> Ownership.check(desiredObjects, object));
         desiredObjects = DesiredObjects.of(cluster, recordedImage(objects), tools.settings())
                 .provisionedFor(provisionedBytes(objects));

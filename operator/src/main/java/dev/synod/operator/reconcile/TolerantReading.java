@@ -60,7 +60,8 @@ public final class TolerantReading {
     static boolean isRead(CoordinationCluster cluster, String part) {
         List<String> problems = problems(cluster);
         return problems.size() <= PROBLEMS_MAX && problems.stream()
-                .noneMatch(problem -> problem.startsWith("spec is ") || problem.startsWith(part));
+                .map(problem -> problem.substring(0, problem.indexOf(" is ")))
+                .noneMatch(field -> field.startsWith(part) || part.startsWith(field + "."));
     }
 
     private static final class Modifier extends BeanDeserializerModifier {

@@ -167,16 +167,56 @@ final class PassTest {
     @Test
     void volumesOfAnEarlierClusterAreNotDeletedWithANewOneThatDoesNotUseThem() {
         CoordinationCluster cluster = read("spec: {storage: {retention: Delete}}");
-        String path = "/api/v1/namespaces/shop/persistentvolumeclaims/synod-orders-0";
-        api.has(path, new PersistentVolumeClaimBuilder().withNewMetadata().withName("synod-orders-0")
-                .withNamespace("shop").withUid("claim-0").withResourceVersion("1").endMetadata()
-                .withNewSpec().withNewResources().addToRequests("storage", new Quantity("1Gi"))
-                .endResources().endSpec().build());
+        hasClaim();
         decision(cluster);
         assertThat(ownersOfTheClaim()).isEmpty();
         api.has(SETS + "orders", desired(cluster).set(PodSet.VOTERS, 3, "1Gi"));
         decision(cluster);
         assertThat(ownersOfTheClaim()).containsExactly("cluster-1");
+    }
+
+    @Test
+    void theRetentionRetainAppliesWhenNothingElseIsChanged() {
+        for (CoordinationCluster cluster : List.of(
+                read("spec: {storage: {encryptionKeySecret: missing}}"),
+                read("spec: {storage: {size: [1]}}"),
+                cluster(4),
+                held(cluster(3)),
+                cluster(3))) { // valid, but it has no StatefulSet
+            hasClaim("cluster-1", "another-owner");
+            outcome(api, cluster);
+            assertThat(ownersOfTheClaim()).as("%s", cluster).containsExactly("another-owner");
+        }
+    }
+
+    @Test
+    void theRetentionRetainAppliesIfTheNameOfTheStatefulSetIsTaken() {
+        StatefulSet foreign = desired(cluster(3)).set(PodSet.VOTERS, 3, "1Gi");
+        foreign.getMetadata().getOwnerReferences().getFirst().setUid("cluster-0");
+        api.has(SETS + "orders", foreign);
+        hasClaim("cluster-1");
+        assertThat(outcome(api, cluster(3))).isInstanceOf(PassResult.Failed.class);
+        assertThat(ownersOfTheClaim()).isEmpty();
+    }
+
+    @Test
+    void anUnreadableRetentionIsNotTreatedAsRetain() {
+        hasClaim("cluster-1");
+        for (String spec : List.of("spec: {storage: {retention: Archive}}", "spec: {storage: [1]}")) {
+            outcome(api, read(spec));
+            assertThat(ownersOfTheClaim()).as(spec).containsExactly("cluster-1");
+        }
+    }
+
+    private void hasClaim(String... owners) {
+        PersistentVolumeClaimBuilder claim = new PersistentVolumeClaimBuilder().withNewMetadata()
+                .withName("synod-orders-0").withNamespace("shop").withUid("claim-0").withResourceVersion("1")
+                .endMetadata().withNewSpec().withNewResources().addToRequests("storage", new Quantity("1Gi"))
+                .endResources().endSpec();
+        for (String owner : owners) {
+            claim.editMetadata().addNewOwnerReference().withUid(owner).endOwnerReference().endMetadata();
+        }
+        api.has("/api/v1/namespaces/shop/persistentvolumeclaims/synod-orders-0", claim.build());
     }
 
     private List<String> ownersOfTheClaim() {
