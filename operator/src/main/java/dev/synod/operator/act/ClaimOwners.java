@@ -24,7 +24,8 @@ final class ClaimOwners {
 
     /** Adds the owner if the retention is Delete. */
     void add(DesiredObjects desired, ObservedObjects objects) {
-        if (desired.spec().storage().retention() != Retention.Delete) {
+        // Without a record, the volumes are not adopted yet, and may belong to several clusters.
+        if (desired.spec().storage().retention() != Retention.Delete || objects.bootstrap() == null) {
             return;
         }
         for (PersistentVolumeClaim claim : objects.claims()) {

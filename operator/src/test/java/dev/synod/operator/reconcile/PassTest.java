@@ -165,14 +165,25 @@ final class PassTest {
     }
 
     @Test
-    void volumesOfAnEarlierClusterAreNotDeletedWithANewOneThatDoesNotUseThem() {
-        CoordinationCluster cluster = read("spec: {storage: {retention: Delete}}");
+    void claimsGetTheirOwnerOnlyAfterTheyAreAdopted() {
+        CoordinationCluster cluster = read("spec: {storage: {retention: Delete, existing: Adopt}}");
         hasClaim();
         decision(cluster);
+        assertThat(api.stored()).containsKey(SETS + "orders");
+        decision(cluster);
         assertThat(ownersOfTheClaim()).isEmpty();
-        api.has(SETS + "orders", desired(cluster).set(PodSet.VOTERS, 3, "1Gi"));
+        api.has("/api/v1/namespaces/shop/configmaps/orders-bootstrap",
+                new BootstrapRecord(new Latch(new UUID(1, 2), List.of(), true), "synod/sidecar:2", 16 << 20)
+                        .toConfigMap(desired(cluster)));
         decision(cluster);
         assertThat(ownersOfTheClaim()).containsExactly("cluster-1");
+    }
+
+    @Test
+    void volumesOfAnEarlierClusterAreNotDeletedWithANewOneThatDoesNotUseThem() {
+        hasClaim();
+        decision(read("spec: {storage: {retention: Delete}}"));
+        assertThat(ownersOfTheClaim()).isEmpty();
     }
 
     @Test
