@@ -58,7 +58,7 @@ final class Bootstrap {
                     volumes of an earlier cluster with this name are being deleted. If this does not end, a \
                     pod still uses them""");
         }
-        if (observed.voters() != null && !desired.adopt()) {
+        if (desired.adopt() ? isStoppedForRecovery(observed) : observed.voters() != null) {
             return withLatchLost(observed);
         }
         if (!desired.adopt() || claims.isEmpty()) {
@@ -74,6 +74,16 @@ final class Bootstrap {
                     "pods for the existing volumes are created");
         }
         return adoption(observed, claims.keySet());
+    }
+
+    /**
+     * A cluster that adopts volumes has a StatefulSet before it has a record. But it never has a recovery
+     * Job, or a StatefulSet without replicas, so these show that its record was lost.
+     */
+    private static boolean isStoppedForRecovery(Observed observed) {
+        Replicas voters = observed.voters();
+        return voters != null && observed.confirmed() == null
+                && (observed.recoveryJob() != null || voters.count() == 0);
     }
 
     /**

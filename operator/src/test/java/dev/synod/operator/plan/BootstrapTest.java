@@ -97,6 +97,20 @@ final class BootstrapTest {
     }
 
     @Test
+    void aRecordLostDuringARecoveryIsAlsoReportedForAnAdoptedCluster() {
+        Scene scene = Scene.of(3, 0).wantsAdoption().withoutQuorum();
+        scene.latch = null;
+        scene.pods.clear();
+        scene.members.clear();
+        scene.voters = new Replicas(0, Scene.SIZE);
+        assertBlocked(scene, Reason.LatchLost, "If a recovery was in progress");
+        scene.job = new Observed.RecoveryJob("job", new UUID(8, 8), Observed.JobState.RUNNING, false);
+        assertBlocked(scene, Reason.LatchLost, "complete the recovery by hand");
+        scene.voters = new Replicas(3, Scene.SIZE);
+        assertBlocked(scene, Reason.LatchLost, "complete the recovery by hand");
+    }
+
+    @Test
     void aRecoveryByHandRestoresALostRecord() {
         Scene scene = Scene.of(3, 0).says(Slot.voter(0), Scene.empty()).says(Slot.voter(1), Scene.empty());
         scene.latch = null;
