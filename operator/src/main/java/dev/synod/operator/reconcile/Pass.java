@@ -123,6 +123,7 @@ final class Pass {
         this.cluster = cluster;
         this.names = Names.of(cluster);
         this.desiredObjects = DesiredObjects.of(cluster, Optional.ofNullable(cluster.getStatus())
+                .filter(status -> status.clusterId() != null || status.epoch() != null)
                 .map(CoordinationClusterStatus::image), tools.settings());
     }
 
@@ -202,8 +203,8 @@ final class Pass {
 
     /**
      * The image that the members keep. It is empty until the cluster is created, so that a user can correct a
-     * default image that does not start. If the record is missing, the status still names the members' image.
-     * Another image would restart all members.
+     * default image that does not start. If the record is missing, the image in the status is kept if the
+     * status shows that the cluster has existed, because another image would restart all members.
      */
     private Optional<String> recordedImage(ObservedObjects objects) {
         Optional<BootstrapRecord> record = objects.record();

@@ -155,8 +155,8 @@ final class PassTest {
                         .withNewSpec().withNewResources().addToRequests("storage",
                                 new Quantity("1Gi"))
                         .endResources().endSpec().build());
-        cluster.setStatus(new CoordinationClusterStatus(1L, null, "synod/sidecar:1", null, null, null, 0,
-                null, new State("64Mi", "40Mi", "64Mi"), null, List.of(), List.of()));
+        cluster.setStatus(new CoordinationClusterStatus(1L, new UUID(1, 2).toString(), "synod/sidecar:1",
+                null, null, null, 0, null, new State("64Mi", "40Mi", "64Mi"), null, null, null));
         assertThat(decision(cluster).reason()).isEqualTo(Reason.LatchLost);
         Container sidecar = api.client.apps().statefulSets().inNamespace("shop").withName("orders").get()
                 .getSpec().getTemplate().getSpec().getContainers().getFirst();
@@ -250,6 +250,18 @@ final class PassTest {
                     .getTemplate().getSpec().getContainers().getFirst().getImage())
                     .as("created: %s", created).isEqualTo(created ? "wrong/sidecar:1" : "synod/sidecar:2");
         }
+    }
+
+    @Test
+    void anotherDefaultImageReachesARestoredClusterThatHasNeverRun() {
+        CoordinationCluster cluster = read("spec: {storage: {existing: Adopt}}");
+        hasClaim();
+        api.has(SETS + "orders", desired(cluster).keeping("wrong/sidecar:1").set(PodSet.VOTERS, 1, "1Gi"));
+        cluster.setStatus(new CoordinationClusterStatus(1L, null, "wrong/sidecar:1", null, null, null, 0,
+                null, null, null, null, null));
+        decision(cluster);
+        assertThat(String.valueOf(api.stored().get(SETS + "orders"))).contains("synod/sidecar:2")
+                .doesNotContain("wrong/sidecar:1");
     }
 
     @Test
