@@ -48,7 +48,9 @@ spec:
             - /backups
             - --into=/var/lib/synod
             - --address=minimal-0.minimal-peers.$(NAMESPACE).svc:7401
-            - --era=1 # 2 if this is the second cluster from any backup or volume of the same old one
+            # After an earlier restore or recovery, raise the era until the new revision, which the Job prints
+            # also without --yes, is at least 10^9 above that of every earlier cluster (docs/operate/recovery.md).
+            - --era=1
             - --yes
           env:
             - name: NAMESPACE
