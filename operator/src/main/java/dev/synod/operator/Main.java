@@ -33,7 +33,7 @@ public final class Main {
         if (arguments.length > 0) {
             end(USAGE, """
                     unknown argument '%s'; allowed: --version or no argument. Settings are environment \
-                    variables, see docs/internals/operator.md""".formatted(arguments[0]));
+                    variables, see docs/operate/install.md""".formatted(arguments[0]));
         }
         OperatorConfig config;
         try {
