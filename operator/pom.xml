@@ -92,7 +92,7 @@
             <artifactId>synod-node</artifactId>
             <scope>test</scope>
         </dependency>
-        <!-- An API server that answers as it is told to: conflicts, refusals, lost answers, cut watches. -->
+        <!-- A mock API server for conflicts, refusals, lost responses and interrupted watches. -->
         <dependency>
             <groupId>io.fabric8</groupId>
             <artifactId>kubernetes-server-mock</artifactId>

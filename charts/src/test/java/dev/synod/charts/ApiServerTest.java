@@ -73,7 +73,7 @@ final class ApiServerTest {
     }
 
     @Test
-    void theChartIsTaken() {
+    void theChartIsAccepted() {
         taken(rendered());
     }
 
@@ -115,7 +115,7 @@ final class ApiServerTest {
 
     @ParameterizedTest
     @MethodSource("examples")
-    void everyExampleIsTaken(Path example) throws IOException {
+    void everyExampleIsAccepted(Path example) throws IOException {
         taken(Files.readString(example));
     }
 

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** The chart, and helm at work on it. */
+/** Runs helm on the chart. */
 final class Chart {
     /** Names helm; without it the tests that need it are left out, and {@code charts/check} fails. */
     static final String HELM = "synod.helm";

@@ -95,7 +95,7 @@ final class ExamplesTest {
     }
 
     @Test
-    void everyContainerSaysWhatItNeeds() {
+    void everyContainerDeclaresItsResources() {
         assertThat(files()).allSatisfy(file -> assertThat(pods(read(file))).allSatisfy(pod -> pod
                 .path("containers").forEach(container -> {
                     assertThat(container.at("/resources/requests/cpu").isMissingNode()).isFalse();

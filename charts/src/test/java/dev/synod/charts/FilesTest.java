@@ -19,7 +19,7 @@ final class FilesTest {
             Serialization.unmarshal(Chart.text("charts/synod/values.schema.json"), JsonNode.class);
 
     @Test
-    void theVersionIsTheTrees() {
+    void theChartHasTheVersionOfTheProject() {
         JsonNode chart = Serialization.unmarshal(Chart.text("charts/synod/Chart.yaml"), JsonNode.class);
         String version = Chart.text("pom.xml").replaceFirst("(?s).*?<version>([^<]*)</version>.*", "$1");
         assertThat(chart.get("version").asText()).isEqualTo(version);
@@ -27,7 +27,7 @@ final class FilesTest {
     }
 
     @Test
-    void theSchemaIsClosedWhereverItNamesWhatMayBeThere() {
+    void theSchemaRejectsUnknownProperties() {
         List<String> open = new ArrayList<>();
         findOpen("", SCHEMA, open);
         assertThat(open).isEmpty();
@@ -79,13 +79,13 @@ final class FilesTest {
     }
 
     @Test
-    void everyValueSaysWhatItIs() {
+    void everyValueHasADescription() {
         assertThat(ValueTable.of(Chart.text("charts/synod/values.yaml"))).isNotEmpty()
                 .allSatisfy(row -> assertThat(row.meaning()).as(row.path()).isNotBlank());
     }
 
     @Test
-    void thePageOnInstallingHasTheValuesAsTheyAre() {
+    void theInstallationPageListsTheCurrentValues() {
         String page = Chart.text("docs/operate/install.md");
         StringBuilder table = new StringBuilder("| Value | Default | What it is |\n|---|---|---|\n");
         for (ValueTable.Row row : ValueTable.of(Chart.text("charts/synod/values.yaml"))) {

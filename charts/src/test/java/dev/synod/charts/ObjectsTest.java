@@ -40,7 +40,7 @@ final class ObjectsTest {
     }
 
     @Test
-    void namesFitHoweverLongTheReleasesIs() {
+    void namesFitTheLimitWithALongReleaseName() {
         assertThat(Chart.renderedAs("r" + "-long".repeat(10)).objects())
                 .filteredOn(object -> !(object instanceof CustomResourceDefinition))
                 .extracting(object -> object.getMetadata().getName())
@@ -49,7 +49,7 @@ final class ObjectsTest {
     }
 
     @Test
-    void nothingIsMadeTwice() {
+    void noObjectIsRenderedTwice() {
         for (Rendered rendered : List.of(Chart.rendered(),
                 Chart.rendered("--set", "watch.namespaces={a,synod-system}"))) {
             assertThat(rendered.objects())
@@ -60,14 +60,14 @@ final class ObjectsTest {
     }
 
     @Test
-    void monitorsAreThereOnRequestAlone() {
+    void monitorsAreCreatedOnlyOnRequest() {
         assertThat(Chart.rendered().ofKind("PodMonitor")).isEmpty();
         assertThat(Chart.rendered("--set", "podMonitor.operator.enabled=true").ofKind("PodMonitor"))
                 .hasSize(1);
     }
 
     @Test
-    void membersAreScrapedAtTheirProbesPortWhereTheyAreLookedAfter() {
+    void membersInWatchedNamespacesAreScrapedAtTheirProbesPort() {
         List<HasMetadata> some = Chart.rendered("--set", "podMonitor.members.enabled=true",
                 "--set", "watch.namespaces={shop}").ofKind("PodMonitor");
         assertThat(some).singleElement().asString()
@@ -77,7 +77,7 @@ final class ObjectsTest {
     }
 
     @Test
-    void lintHasNothingToSay() {
+    void lintReportsNoProblem() {
         Program lint = Chart.helm("lint", "--strict", Chart.folder().toString());
         assertThat(lint.out()).as(lint.err()).contains("1 chart(s) linted, 0 chart(s) failed")
                 .doesNotContain("[WARNING]", "[ERROR]");

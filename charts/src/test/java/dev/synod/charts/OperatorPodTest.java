@@ -26,7 +26,7 @@ final class OperatorPodTest {
     }
 
     @Test
-    void theyFitTheRestrictedLevelWhateverTheValues() {
+    void podsMeetTheRestrictedLevelWithAnyValues() {
         for (String values : ODD_VALUES) {
             var pod = Chart.rendered("--set", values).pod();
             assertThat(pod.getSecurityContext().getRunAsNonRoot()).isTrue();
@@ -75,7 +75,7 @@ final class OperatorPodTest {
      * Members' pods have app.kubernetes.io/name synod too, and may be of a cluster called as the release is.
      */
     @Test
-    void nothingThatIsOfTheOperatorSelectsMembersPods() {
+    void noSelectorOfTheOperatorMatchesPodsOfMembers() {
         Rendered rendered = Chart.rendered();
         Map<String, String> member = Map.of("app.kubernetes.io/name", "synod",
                 "app.kubernetes.io/instance", "synod", "app.kubernetes.io/component", "coordination",
@@ -134,7 +134,7 @@ final class OperatorPodTest {
      * The operator refuses settings that it does not know, and the Service's variables would look like some.
      */
     @Test
-    void variablesOfServicesAreNoSettings() {
+    void variablesOfServicesAreNotTreatedAsSettings() {
         Rendered rendered = Chart.rendered();
         assertThat(rendered.the(Service.class).getMetadata().getName().toUpperCase(Locale.ROOT).replace('-',
                 '_'))
@@ -176,7 +176,7 @@ final class OperatorPodTest {
     }
 
     @Test
-    void whereItMayRunIsUpToTheValues() {
+    void theValuesControlScheduling() {
         var pod = Chart.rendered("--set", "nodeSelector.disk=ssd", "--set", "priorityClassName=high",
                 "--set-json", "tolerations=[{\"key\":\"infra\",\"operator\":\"Exists\"}]",
                 "--set-json", "affinity={\"nodeAffinity\":{}}",

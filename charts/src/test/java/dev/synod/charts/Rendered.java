@@ -13,7 +13,7 @@ import java.util.List;
  * Objects as they would be applied.
  *
  * @param text as helm wrote it
- * @param objects in it, in order
+ * @param objects the objects in it, in order
  */
 record Rendered(String text, List<HasMetadata> objects) {
     private static final KubernetesSerialization YAML = new KubernetesSerialization();

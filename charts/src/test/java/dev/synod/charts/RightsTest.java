@@ -25,7 +25,7 @@ final class RightsTest {
         return Chart.rendered("--set", "watch.namespaces={shop,stock}");
     }
 
-    /** With all that can be asked for. */
+    /** Renders the chart with all optional permissions. */
     private static Rendered listedWithAll() {
         return Chart.rendered("--set", "watch.namespaces={shop,stock}", "--set", CERT_MANAGER);
     }
@@ -82,7 +82,7 @@ final class RightsTest {
 
     /** Where a reader meets the default. */
     @Test
-    void whatAllNamespacesMeanForSecretsIsSaidWithTheCommandForSome() {
+    void theDocsWarnAboutSecretsAndShowHowToLimitNamespaces() {
         for (String page : List.of("charts/synod/templates/NOTES.txt", "docs/operate/install.md",
                 "docs/operate/rbac.md")) {
             assertThat(Chart.text(page)).as(page).contains("may read and change every Secret",
@@ -120,7 +120,7 @@ final class RightsTest {
     }
 
     @Test
-    void everyBindingIsOfTheOperatorsAccountAlone() {
+    void everyBindingNamesOnlyTheOperatorsAccount() {
         for (Rendered rendered : List.of(Chart.rendered(), listed())) {
             var subjects = Stream.concat(
                     rendered.all(RoleBinding.class).stream().map(RoleBinding::getSubjects),
@@ -147,7 +147,7 @@ final class RightsTest {
 
     /** The cluster's own object is the user's: the operator neither makes, changes nor deletes it. */
     @Test
-    void theOperatorNeitherMakesNorChangesNorDeletesClusters() {
+    void theOperatorCannotCreateChangeOrDeleteClusters() {
         assertThat(ofTheOperator(Chart.rendered()).getFirst().getRules())
                 .filteredOn(rule -> rule.getResources().contains("coordinationclusters"))
                 .singleElement().satisfies(rule -> assertThat(rule.getVerbs())
@@ -155,7 +155,7 @@ final class RightsTest {
     }
 
     @Test
-    void theLeaseIsTheOneThatTheOperatorIsToldOf() {
+    void theRoleAllowsOnlyTheConfiguredLease() {
         Rendered rendered = Chart.rendered();
         List<String> names = rendered.all(Role.class).getFirst().getRules().stream()
                 .flatMap(rule -> rule.getResourceNames().stream()).distinct().toList();
@@ -163,7 +163,7 @@ final class RightsTest {
     }
 
     @Test
-    void peoplesRolesAreOfTheseClustersAlone() {
+    void rolesForUsersCoverOnlyCoordinationClusters() {
         List<ClusterRole> people = Chart.rendered().all(ClusterRole.class).stream()
                 .filter(role -> role.getMetadata().getName().contains("coordinationclusters")).toList();
         assertThat(people).hasSize(2).allSatisfy(role -> assertThat(role.getRules()).allSatisfy(
@@ -174,7 +174,7 @@ final class RightsTest {
     }
 
     @Test
-    void whoeverKeepsTheRolesGetsNone() {
+    void noRolesAreCreatedIfTheyAreDisabled() {
         Rendered rendered = Chart.rendered("--set", "rbac.create=false,rbac.aggregate=false");
         assertThat(rendered.objects()).extracting(HasMetadata::getKind)
                 .doesNotContain("Role", "RoleBinding", "ClusterRole", "ClusterRoleBinding");

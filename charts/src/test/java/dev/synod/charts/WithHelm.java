@@ -10,5 +10,5 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 @EnabledIfSystemProperty(named = Chart.HELM, matches = ".+",
-        disabledReason = "charts/check runs it, and says where helm is")
+        disabledReason = "needs helm; run charts/check")
 @interface WithHelm {}

@@ -23,7 +23,7 @@ public record Access(
     /** Maximum number of rules. */
     static final int RULES_MAX = 64;
 
-    /** For a spec without this part. */
+    /** The defaults for a spec without this part. */
     public static final Access DEFAULT = new Access(null);
 
     /**
@@ -45,8 +45,8 @@ public record Access(
      *
      * @param clients to which the rule applies
      * @param verbs what they may do
-     * @param namespace of Synod, or * for all
-     * @param prefixes of names in that namespace; empty for all names
+     * @param namespace the namespace of Synod, or * for all
+     * @param prefixes the prefixes of names in that namespace; empty for all names
      */
     @ValidationRule(value = "self.namespace != '*' || size(self.prefixes) == 0",
             reason = "FieldValueInvalid",

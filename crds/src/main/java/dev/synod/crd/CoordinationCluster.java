@@ -58,7 +58,7 @@ public final class CoordinationCluster
 
     @Serial private static final long serialVersionUID = 1L;
 
-    /** For Jackson. */
+    /** Creates an empty object, as Jackson requires. */
     public CoordinationCluster() {}
 
     /** Everything has a default, so the spec is never null. */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param voters members that vote
  * @param observers members that only learn decisions
- * @param image of the sidecar; null if the operator chooses it
+ * @param image the image of the sidecar; null if the operator chooses it
  * @param storage volumes of the members
  * @param template the application beside the members; null for a cluster without one
  * @param sidecar the member's container
@@ -73,7 +73,7 @@ public record CoordinationClusterSpec(
                 cannot go back to the previous release.""") Upgrade upgrade,
         @JsonPropertyDescription("""
                 Access rules for clients. If not set, every client may do everything.""") Access access) {
-    /** For an empty spec. */
+    /** The defaults for an empty spec. */
     public static final CoordinationClusterSpec DEFAULT =
             new CoordinationClusterSpec(null, null, null, null, null, null, null, null, null, null, null);
 

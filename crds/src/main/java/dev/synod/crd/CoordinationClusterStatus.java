@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param image desired image of the sidecar; null before the first pass
  * @param voters number of ready and of desired voters, such as 3/3
  * @param leader name of the leader's pod; null if none is known
- * @param epoch of the newest known configuration; null before the first one
+ * @param epoch the epoch of the newest known configuration; null before the first one
  * @param observerReplicas number of observer pods
  * @param observerSelector label selector of the observers' pods, as text
  * @param state size of the replicated state; null before it is known
@@ -94,7 +94,7 @@ public record CoordinationClusterStatus(
     /**
      * Levels of the data formats that members share.
      *
-     * @param level in use
+     * @param level the level in use
      * @param supported the highest one that all members support
      * @param raisesAt when the operator raises the level automatically; null if it does not
      * @param message whether the cluster can go back to its previous release, and until when
@@ -117,7 +117,7 @@ public record CoordinationClusterStatus(
      * @param type such as Ready
      * @param status True, False or Unknown
      * @param reason one word of letters
-     * @param message for people
+     * @param message a human-readable explanation
      * @param lastTransitionTime when the status last changed, RFC 3339
      * @param observedGeneration generation of the spec
      */
@@ -155,11 +155,11 @@ public record CoordinationClusterStatus(
     /**
      * A pod, and the member in it.
      *
-     * @param name of the pod
+     * @param name the name of the pod
      * @param id UUID of the member; null while it has none
-     * @param role of the member in the configuration
-     * @param health of the member, as it reports it
-     * @param version of the program; null if the member does not respond
+     * @param role the role of the member in the configuration
+     * @param health the health of the member, as it reports it
+     * @param version the version of the program; null if the member does not respond
      * @param message problem of the member; null if there is none
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reference to an issuer of cert-manager, with the same fields as in cert-manager's own resources.
  *
- * @param name of the issuer
- * @param kind of the issuer
+ * @param name the name of the issuer
+ * @param kind the kind of the issuer
  * @param group API group of that kind
  */
 public record IssuerRef(

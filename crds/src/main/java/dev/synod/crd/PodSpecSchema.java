@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * @param hostPID must not be true
  * @param hostIPC must not be true
  * @param shareProcessNamespace must not be true
- * @param containers of the application
- * @param initContainers of the application
- * @param volumes of the application
+ * @param containers the containers of the application
+ * @param initContainers the init containers of the application
+ * @param volumes the volumes of the application
  */
 @PreserveUnknownFields
 @ValidationRule(value = "!has(self.hostNetwork) || !self.hostNetwork", fieldPath = ".hostNetwork",

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The application in the members' pods.
  *
  * @param metadata labels and annotations of the pods
- * @param spec of the pods, to which the sidecar is added
+ * @param spec the spec of the pods, to which the sidecar is added
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record PodTemplate(
@@ -34,8 +34,8 @@ public record PodTemplate(
     /**
      * Labels and annotations.
      *
-     * @param labels by name
-     * @param annotations by name
+     * @param labels the labels by name
+     * @param annotations the annotations by name
      */
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     public record Metadata(

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param nodeSelector labels that a node must have
  * @param affinity null for the default
- * @param tolerations of taints
+ * @param tolerations the taints that the pods tolerate
  * @param topologySpreadConstraints null for the default
  * @param priorityClassName null for none
  */
@@ -35,7 +35,7 @@ public record Scheduling(
                 max = 16) @Nullable List<TopologySpreadConstraint> topologySpreadConstraints,
         @JsonPropertyDescription("Priority class of the pods.") @Size(min = 1,
                 max = 253) @Nullable String priorityClassName) {
-    /** For a spec without this part. */
+    /** The defaults for a spec without this part. */
     public static final Scheduling DEFAULT = new Scheduling(null, null, null, null, null);
 
     public Scheduling(@Nullable Map<String, String> nodeSelector, @Nullable Affinity affinity,

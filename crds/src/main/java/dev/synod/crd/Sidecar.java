@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param stateSize a quantity of bytes: the maximum size of the replicated state
  * @param resources requests and limits
  * @param ports on which it listens
- * @param namespace of names, for the application's containers
+ * @param namespace the Synod namespace for the application's containers
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @ValidationRule(
@@ -51,7 +51,7 @@ public record Sidecar(
     /** The largest size of a state. */
     public static final String STATE_SIZE_MAX = "256Mi";
 
-    /** For a spec without this part. */
+    /** The defaults for a spec without this part. */
     public static final Sidecar DEFAULT = new Sidecar(null, null, null, null);
 
     public Sidecar(@Nullable String stateSize, @Nullable Resources resources, @Nullable Ports ports,
@@ -122,13 +122,13 @@ public record Sidecar(
             this.limits = limits == null ? Map.of("memory", MEMORY_LIMIT) : Map.copyOf(limits);
         }
 
-        /** In a fixed order. */
+        /** Returns the entries in a fixed order. */
         @Override
         public Map<String, String> requests() {
             return new TreeMap<>(requests);
         }
 
-        /** In a fixed order. */
+        /** Returns the entries in a fixed order. */
         @Override
         public Map<String, String> limits() {
             return new TreeMap<>(limits);
@@ -140,9 +140,9 @@ public record Sidecar(
      *
      * @param api native gRPC, on loopback
      * @param http HTTP and JSON, on loopback
-     * @param peers for members and agents
-     * @param admin for the operator
-     * @param probes for metrics and health
+     * @param peers the port for members and agents
+     * @param admin the port for the operator
+     * @param probes the port for metrics and health
      * @param zookeeper ZooKeeper's protocol, on loopback; null if the sidecar does not serve it
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -211,7 +211,7 @@ public record Sidecar(
                 " must stay as it was when the cluster was created: members connect through these ports";
         private static final String WAS_AND_IS = "'was: ' + port(oldSelf) + ', given: ' + port(self)";
 
-        /** For a spec without this part. */
+        /** The defaults for a spec without this part. */
         public static final Ports DEFAULT = new Ports(null, null, null, null, null, null);
 
         public Ports(@Nullable Integer api, @Nullable Integer http, @Nullable Integer peers,

@@ -68,7 +68,7 @@ public record Storage(
                 What to do if volumes of an earlier cluster with the same name exist when this cluster is \
                 created: Refuse reports an error, Adopt continues the cluster on these volumes. Cannot be \
                 changed.""") @Default("Refuse") Existing existing) {
-    /** For a spec without this part. */
+    /** The defaults for a spec without this part. */
     public static final Storage DEFAULT = new Storage(null, null, null, null, null);
 
     public Storage(@Nullable String size, @Nullable String storageClassName,

@@ -55,7 +55,7 @@ public record Tuning(
     private static final String HEARTBEAT = "100ms";
     private static final String ELECTION_TIMEOUT = "1s";
 
-    /** For a spec without this part. */
+    /** The defaults for a spec without this part. */
     public static final Tuning DEFAULT = new Tuning(null, null);
 
     public Tuning(@Nullable String heartbeat, @Nullable String electionTimeout) {

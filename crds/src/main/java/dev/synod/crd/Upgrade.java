@@ -37,7 +37,7 @@ public record Upgrade(
 
     private static final String AFTER = "10m";
 
-    /** For a spec without this part. */
+    /** The defaults for a spec without this part. */
     public static final Upgrade DEFAULT = new Upgrade(null, null);
 
     public Upgrade(@Nullable String after, @Nullable Integer level) {

@@ -17,7 +17,7 @@ public final class RuleCases {
      * One object, created or changed.
      *
      * @param what a sentence about the rule
-     * @param name of the object
+     * @param name the name of the object
      * @param before its previous spec; null on creation
      * @param spec YAML
      * @param refusal the parts of the message: field, value, and what is allowed; empty if the object is

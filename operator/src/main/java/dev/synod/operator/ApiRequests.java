@@ -28,7 +28,7 @@ final class ApiRequests implements Interceptor {
 
     private final MeterRegistry registry;
     private final Counter warnings;
-    private final Set<String> told = ConcurrentHashMap.newKeySet();
+    private final Set<String> logged = ConcurrentHashMap.newKeySet();
 
     ApiRequests(MeterRegistry registry) {
         this.registry = registry;
@@ -48,7 +48,7 @@ final class ApiRequests implements Interceptor {
             AsyncBody.Consumer<List<ByteBuffer>> consumer) {
         for (String warning : response.headers("Warning")) {
             warnings.increment();
-            if (told.size() < TEXTS_MAX && told.add(warning)) {
+            if (logged.size() < TEXTS_MAX && logged.add(warning)) {
                 LOG.warn("the API server warns about {} {}: {}", request.method(), request.uri().getPath(),
                         warning);
             }

@@ -13,7 +13,7 @@ import org.slf4j.event.Level;
 /**
  * The settings of the operator, from environment variables.
  *
- * @param namespace in which the operator runs
+ * @param namespace the namespace in which the operator runs
  * @param pod name of its pod, which identifies the operator in the election
  * @param podLabels labels of its pods, which the network policies of members admit
  * @param watched namespaces; empty for all
@@ -46,7 +46,7 @@ record OperatorConfig(
     /**
      * Reads the settings.
      *
-     * @param hostName of this machine; in a pod, this is the name of the pod
+     * @param hostName the host name of this machine; in a pod, this is the name of the pod
      * @throws IllegalArgumentException with the variable, its value and what is allowed
      */
     static OperatorConfig of(Map<String, String> environment, String hostName) {
@@ -107,8 +107,9 @@ record OperatorConfig(
 
     private static String image(String value) {
         if (value.isEmpty()) {
-            throw new IllegalArgumentException(IMAGE
-                    + " is not set. Set it to the default image of the sidecar, such as synod/sidecar:1.0.0");
+            throw new IllegalArgumentException(
+                    "%s is not set. Set it to the default image of the sidecar, such as synod/sidecar:1.0.0"
+                            .formatted(IMAGE));
         }
         return value;
     }

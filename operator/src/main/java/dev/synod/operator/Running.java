@@ -63,7 +63,7 @@ final class Running {
     private final Operator operator;
     private final ProbeServer probes;
     private final PrometheusMeterRegistry registry;
-    private final @Nullable OperatorLease leadership;
+    private final @Nullable OperatorLease lease;
     private final CoordinationClusterReconciler reconciler;
     private final Phase phase;
 
@@ -77,14 +77,14 @@ final class Running {
     }
 
     private Running(KubernetesClient client, MemberAdmin members, Operator operator, ProbeServer probes,
-            PrometheusMeterRegistry registry, @Nullable OperatorLease leadership,
+            PrometheusMeterRegistry registry, @Nullable OperatorLease lease,
             CoordinationClusterReconciler reconciler, Phase phase) {
         this.client = client;
         this.members = members;
         this.operator = operator;
         this.probes = probes;
         this.registry = registry;
-        this.leadership = leadership;
+        this.lease = lease;
         this.reconciler = reconciler;
         this.phase = phase;
     }
@@ -112,7 +112,7 @@ final class Running {
                 .build();
         MemberAdmin members = new MemberAdmin();
         Phase phase = new Phase();
-        OperatorLease leadership = config.lease().isEmpty()
+        OperatorLease lease = config.lease().isEmpty()
                 ? null
                 : new OperatorLease(client, config.namespace(), config.lease(), config.pod(), () -> {
                     if (!phase.stopping) {
@@ -126,20 +126,20 @@ final class Running {
             overrider.withInformerStoppedHandler((informer, why) -> ended(informer, why, phase, end));
         });
         CoordinationClusterReconciler reconciler = new CoordinationClusterReconciler(client, members,
-                config.settings(), config.pod(), leadership == null ? () -> true : leadership::holds,
+                config.settings(), config.pod(), lease == null ? () -> true : lease::holds,
                 InstantSource.system(), new SecureRandom());
         operator.register(reconciler, overrider -> watch(overrider, config));
-        ProbeServer probes = ProbeServer.start(config.listen(), () -> notLive(passes, leadership),
-                () -> phase.started ? notLive(passes, leadership) : "the operator is starting",
+        ProbeServer probes = ProbeServer.start(config.listen(), () -> notLive(passes, lease),
+                () -> phase.started ? notLive(passes, lease) : "the operator is starting",
                 new ClusterMetrics(registry, reconciler::available)::scrape);
         LOG.info("probes and metrics are served on {}:{}", probes.address().getHostString(),
                 probes.address().getPort());
         operator.start();
         phase.started = true;
-        if (leadership != null) {
-            leadership.start();
+        if (lease != null) {
+            lease.start();
         }
-        return new Running(client, members, operator, probes, registry, leadership, reconciler, phase);
+        return new Running(client, members, operator, probes, registry, lease, reconciler, phase);
     }
 
     private static PrometheusMeterRegistry registry() {
@@ -195,9 +195,10 @@ final class Running {
             return;
         }
         LOG.error("""
-                the watch of every {} has ended for good, so the operator restarts. If this happens again, \
-                the operator cannot read one of these objects, and the cause names it. Correct or delete \
-                that object, and report the problem""", informer.getApiTypeClass().getSimpleName(), why);
+                the watch of every {} has ended permanently, so the operator restarts. If this happens \
+                again, the operator cannot read one of these objects, and the cause names it. Correct or \
+                delete that object, and report the problem""",
+                informer.getApiTypeClass().getSimpleName(), why);
         end.run();
     }
 
@@ -206,9 +207,9 @@ final class Running {
      * themselves, and a watch that ended permanently ends the process ({@link #ended}). A restart does not
      * help if the API server is not available.
      */
-    private static String notLive(PassThreads passes, @Nullable OperatorLease leadership) {
+    private static String notLive(PassThreads passes, @Nullable OperatorLease lease) {
         String stuck = passes.problem();
-        return leadership == null || !stuck.isEmpty() ? stuck : leadership.problem();
+        return lease == null || !stuck.isEmpty() ? stuck : lease.problem();
     }
 
     /** The number of passes so far, over all clusters. */
@@ -222,11 +223,11 @@ final class Running {
         LOG.info("the operator is stopping");
         phase.stopping = true;
         operator.stop();
-        if (leadership != null) {
+        if (lease != null) {
             if (reconciler.isIdle()) { // another operator may become active from now on
-                leadership.release();
+                lease.release();
             }
-            leadership.close();
+            lease.close();
         }
         members.close();
         probes.close();

@@ -67,7 +67,7 @@ final class OperatorLife implements AutoCloseable {
      * A write to the API server or to a member.
      *
      * @param what verb and object, or the member's command
-     * @param change of the voters; null for any other write
+     * @param change the change of the voters; null for any other write
      */
     record Write(String what, @Nullable ReconfigureRequest change) {
         /** Whether it changes the cluster, and is not only a report. */

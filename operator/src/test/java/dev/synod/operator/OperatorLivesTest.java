@@ -176,7 +176,7 @@ final class OperatorLivesTest {
     }
 
     @Test
-    void volumesThatGrowWhenTheyAreMountedGetOneStartEach() {
+    void podsRestartOnceIfVolumesGrowOnlyWhenMounted() {
         create("storage: {size: 1Gi, storageClassName: " + PodsInJvm.GROWS_WHEN_MOUNTED + "}");
         try (OperatorLife operator = operator(write -> false, write -> {})) {
             settle(operator, () -> isReady(3));

@@ -49,7 +49,7 @@ public record Findings(int runs, int cutRuns, int operations, int acknowledged, 
         return longest;
     }
 
-    /** For the table at the end, in order. */
+    /** Returns the figures for the final table, in order. */
     public Map<String, String> figures() {
         Map<String, String> figures = new TreeMap<>();
         figures.put("operations", Integer.toString(operations));

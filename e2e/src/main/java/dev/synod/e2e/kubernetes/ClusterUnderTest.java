@@ -173,8 +173,8 @@ public final class ClusterUnderTest implements AutoCloseable {
 
     /** The replicated state in its status; empty if there is none yet. */
     public State state() {
-        State told = status().state();
-        return told == null ? new State(null, null, null) : told;
+        State state = status().state();
+        return state == null ? new State(null, null, null) : state;
     }
 
     /** Whether a condition has this status. */

@@ -88,12 +88,12 @@ public final class HelmRelease implements AutoCloseable {
         List<String> arguments =
                 new ArrayList<>(List.of(verb, NAME, chart.toString(), "--wait", "--timeout=5m"));
         arguments.addAll(options);
-        ProgramResult ran = run(withValues(arguments, more));
-        if (ran.status() != 0) {
+        ProgramResult result = run(withValues(arguments, more));
+        if (result.status() != 0) {
             throw new AssertionError(
-                    "helm " + verb + " exited with status " + ran.status() + ": " + ran.err());
+                    "helm " + verb + " exited with status " + result.status() + ": " + result.err());
         }
-        return ran;
+        return result;
     }
 
     /** Runs an installation with these values as a dry run. */
@@ -113,9 +113,10 @@ public final class HelmRelease implements AutoCloseable {
 
     /** Uninstalls the release, and waits until its pods are deleted. */
     public void uninstall() {
-        ProgramResult ran = run(List.of("uninstall", NAME, "--wait", "--timeout=5m"));
-        if (ran.status() != 0) {
-            throw new AssertionError("helm uninstall exited with status " + ran.status() + ": " + ran.err());
+        ProgramResult result = run(List.of("uninstall", NAME, "--wait", "--timeout=5m"));
+        if (result.status() != 0) {
+            throw new AssertionError(
+                    "helm uninstall exited with status " + result.status() + ": " + result.err());
         }
         Waiting.until("the end of the operator's pods", PATIENCE, () -> pods().isEmpty(),
                 () -> pods().size() + " left");

@@ -43,9 +43,9 @@ public final class Sidecars {
         }
     }
 
-    private void compare(Pod pod, Optional<Instant> first, Optional<Instant> second, Set<String> told,
+    private void compare(Pod pod, Optional<Instant> first, Optional<Instant> second, Set<String> reported,
             String what) {
-        if (first.isPresent() && second.isPresent() && told.add(pod.getMetadata().getUid())
+        if (first.isPresent() && second.isPresent() && reported.add(pod.getMetadata().getUid())
                 && second.get().isBefore(first.get())) {
             found.add("in " + pod.getMetadata().getName() + " the containers " + what
                     + " in the wrong order: one at " + second.get() + ", before the other at " + first.get());

@@ -39,13 +39,13 @@ public final class Terminal implements AutoCloseable {
      * @throws AssertionError if its exit status is not 0
      */
     public String type(String line) {
-        ProgramResult ran = run(line);
-        if (ran.status() != 0) {
+        ProgramResult result = run(line);
+        if (result.status() != 0) {
             ProgramResult there = run("kubectl get coordinationclusters,pods --all-namespaces --output=wide");
-            throw new AssertionError("'" + line + "' exited with status " + ran.status() + ": " + ran.out()
-                    + ran.err() + "\nExisting objects:\n" + there.out() + there.err());
+            throw new AssertionError("'" + line + "' exited with status " + result.status() + ": "
+                    + result.out() + result.err() + "\nExisting objects:\n" + there.out() + there.err());
         }
-        return ran.out();
+        return result.out();
     }
 
     private ProgramResult run(String line) {

@@ -114,7 +114,7 @@ final class DayTwoScenario extends Scenario {
                 .toList();
         lost.forEach(secret -> stage().client().resource(secret).delete());
         figure("to others", Waiting.until("other Secrets", Duration.ofMinutes(2),
-                () -> lost.stream().allMatch(this::isIssuedAnew), cluster::described));
+                () -> lost.stream().allMatch(this::isReissued), cluster::described));
         cluster.awaitReady(3);
         assertThat(pods()).isEqualTo(pods);
         judge(cluster);
@@ -190,8 +190,8 @@ final class DayTwoScenario extends Scenario {
                         .allMatch(status -> status.getRestartCount() == 1 && status.getReady());
     }
 
-    /** The certificate authority. */
-    private boolean isIssuedAnew(Secret lost) {
+    /** Whether the Secret has a new certificate of the same authority. */
+    private boolean isReissued(Secret lost) {
         Secret now = secret(lost.getMetadata().getName());
         return !now.getMetadata().getUid().equals(lost.getMetadata().getUid())
                 && !Objects.equals(now.getData().get("tls.crt"), lost.getData().get("tls.crt"))

@@ -63,18 +63,18 @@ final class ExamplesScenario extends Scenario {
         examples().awaitReady("scheduler");
         Waiting.until("a leader that sees a job", PATIENCE, () -> {
             examples().synodctl("scheduler-0", "kv", "put", "jobs/1", "nightly-report");
-            return told("jobs/1").size() == 1;
-        }, () -> told("jobs/1") + " have seen it");
-        List<String> leads = told("jobs/1");
+            return podsWith("jobs/1").size() == 1;
+        }, () -> podsWith("jobs/1") + " have seen it");
+        List<String> leads = podsWith("jobs/1");
         examples().synodctl("scheduler-0", "kv", "put", "jobs/2", "weekly-report");
-        Waiting.until("the same leader to see another job", PATIENCE, () -> told("jobs/2").equals(leads),
-                () -> told("jobs/2") + " have seen it, and of the first " + leads);
-        assertThat(told("jobs/1")).as("the instance that saw the first job").isEqualTo(leads);
+        Waiting.until("the same leader to see another job", PATIENCE, () -> podsWith("jobs/2").equals(leads),
+                () -> podsWith("jobs/2") + " have seen it, and of the first " + leads);
+        assertThat(podsWith("jobs/1")).as("the instance that saw the first job").isEqualTo(leads);
         examples().delete(ELECTION);
     }
 
     /** The pods whose application has seen a job. */
-    private List<String> told(String job) {
+    private List<String> podsWith(String job) {
         return Stream.of("scheduler-0", "scheduler-1", "scheduler-2")
                 .filter(pod -> examples().logOfApp(pod).contains(job)).toList();
     }

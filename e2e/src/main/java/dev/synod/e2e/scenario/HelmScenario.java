@@ -95,7 +95,7 @@ final class HelmScenario extends Scenario {
                 "sidecar.image.tag=" + HelmRelease.tag(Stage.sidecarImageAgain()));
         assertThat(upgraded.warnings()).isEmpty();
         figure("to another operator, by a roll", release.awaitHolderOtherThan(worked));
-        figure("to its first word", awaitTheOperatorsWord());
+        figure("to its first status update", awaitStatusUpdate());
         cluster.awaitReady(3);
         assertThat(lives()).isEqualTo(before);
         assertThat(cluster.status().image()).isEqualTo(pinned).isEqualTo(Stage.sidecarImage());
@@ -122,8 +122,8 @@ final class HelmScenario extends Scenario {
 
         String works = release.holder();
         release.deletePod(works, false);
-        figure("to another operator, after a good-bye", release.awaitHolderOtherThan(works));
-        figure("to its first word", awaitTheOperatorsWord());
+        figure("to another operator, after a shutdown", release.awaitHolderOtherThan(works));
+        figure("to its first status update", awaitStatusUpdate());
         judgeAll();
     }
 
@@ -144,7 +144,7 @@ final class HelmScenario extends Scenario {
         assertThat(definition.uid()).isEqualTo(made);
 
         release.apply("install", HelmRelease.chart());
-        figure("to its first word", awaitTheOperatorsWord());
+        figure("to its first status update", awaitStatusUpdate());
         cluster.awaitReady(3);
         assertThat(lives()).isEqualTo(before);
         assertThat(cluster.status().clusterId()).isEqualTo(id);
@@ -154,7 +154,7 @@ final class HelmScenario extends Scenario {
     /**
      * Pauses the cluster, because only an active operator reports this, and because it changes nothing else.
      */
-    private Duration awaitTheOperatorsWord() {
+    private Duration awaitStatusUpdate() {
         cluster.annotate(Annotations.PAUSED, "true");
         Duration took = Waiting.until("the pause to be reported", Duration.ofMinutes(3),
                 () -> cluster.is("ReconciliationPaused", Truth.True), cluster::described);

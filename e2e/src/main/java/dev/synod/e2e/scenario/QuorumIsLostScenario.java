@@ -43,7 +43,7 @@ final class QuorumIsLostScenario extends Scenario {
         List<String> gone = Stream.of("lost-0", "lost-1", "lost-2")
                 .filter(pod -> !pod.equals(survivor)).toList();
         gone.forEach(cluster::deleteVolume);
-        figure("told", Waiting.until("the loss to be reported", Duration.ofMinutes(3),
+        figure("reported", Waiting.until("the loss to be reported", Duration.ofMinutes(3),
                 () -> cluster.is("Available", Truth.False)
                         && cluster.why("Available").startsWith("QuorumLost"),
                 () -> cluster.described() + cluster.why("Available")));

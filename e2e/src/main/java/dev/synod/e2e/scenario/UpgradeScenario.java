@@ -76,8 +76,8 @@ final class UpgradeScenario extends Scenario {
 
     private Duration awaitLevels(int inUse, int supported) {
         return Waiting.until("level " + inUse + " in use and " + supported + " supported", PATIENCE, () -> {
-            Upgrade told = cluster.status().upgrade();
-            return told != null && told.level() == inUse && told.supported() == supported;
+            Upgrade upgrade = cluster.status().upgrade();
+            return upgrade != null && upgrade.level() == inUse && upgrade.supported() == supported;
         }, () -> cluster.status().upgrade() + " " + cluster.described());
     }
 }

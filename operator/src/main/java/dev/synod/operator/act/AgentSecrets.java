@@ -92,8 +92,8 @@ final class AgentSecrets {
     static Obstacle refused(String agent, String secret, Obstacle why) {
         return why.reason().equals(Ownership.NAME_TAKEN)
                 ? new Obstacle(why.reason(), """
-                        Secret %s is not this cluster's, and agent:%s in spec.access.rules needs that name: \
-                        delete the Secret, or give the agent another name"""
+                        Secret %s does not belong to this cluster, and agent:%s in spec.access.rules needs \
+                        that name: delete the Secret, or give the agent another name"""
                         .formatted(secret, agent))
                 : why;
     }

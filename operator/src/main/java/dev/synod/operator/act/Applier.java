@@ -41,7 +41,7 @@ public final class Applier {
 
     private final KubernetesClient client;
 
-    /** With the client of the process. */
+    /** Creates an applier that uses this client. */
     public Applier(KubernetesClient client) {
         this.client = client;
     }

@@ -63,7 +63,7 @@ public final class CertificateRequests {
      * Returns the answer to a request, which is created if it does not exist; empty until there is a valid
      * answer.
      *
-     * @param name of the request
+     * @param name the name of the request
      * @param key the key of the certificate
      * @param subject the content of the certificate
      * @param request returns the PKCS#10 request as PEM

@@ -136,7 +136,7 @@ public final class Steps {
                 .map(Confirmed.Configured::id).toList();
     }
 
-    /** By all members. */
+    /** The level that all members support. */
     private static int supportedLevel(StepInput now) {
         return Objects.requireNonNull(now.observed().confirmed(), "no quorum").levels().supported();
     }

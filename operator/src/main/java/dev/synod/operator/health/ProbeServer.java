@@ -29,7 +29,7 @@ public final class ProbeServer implements AutoCloseable {
      *
      * @param live a problem that only a restart solves; empty if there is none
      * @param ready a temporary problem; empty if there is none
-     * @param metrics in Prometheus' text format
+     * @param metrics the metrics in Prometheus' text format
      * @throws IOException if the address is not available
      */
     public static ProbeServer start(InetSocketAddress address, Supplier<String> live, Supplier<String> ready,

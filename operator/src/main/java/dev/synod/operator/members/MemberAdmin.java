@@ -43,11 +43,11 @@ public final class MemberAdmin implements AutoCloseable {
     /**
      * What the operator needs to reach the members of one cluster.
      *
-     * @param names of the cluster
+     * @param names the names of the cluster
      * @param cluster its identity in the bootstrap record, so that members of another cluster are ignored;
      *     null if there is no record, and then every member counts
-     * @param adminPort of all members
-     * @param peerPort of all members
+     * @param adminPort the administration port of all members
+     * @param peerPort the peer port of all members
      * @param operator certificate and key of the operator
      * @param trusted PEM of the authorities that may have issued the members' certificates
      * @param hosts IP addresses of pods by place; names are never resolved
@@ -91,7 +91,7 @@ public final class MemberAdmin implements AutoCloseable {
     }
 
     /**
-     * @param interceptors for all calls to members
+     * @param interceptors the interceptors for all calls to members
      */
     public MemberAdmin(List<ClientInterceptor> interceptors) {
         this.interceptors = List.copyOf(interceptors);
@@ -121,7 +121,7 @@ public final class MemberAdmin implements AutoCloseable {
     /**
      * Formats an empty volume for a first voter or a new member. Returns when this is durable.
      *
-     * @param initialVoters by ordinal of their places; empty for a new member
+     * @param initialVoters the initial voters in the order of their pods; empty for a new member
      */
     public void format(Target target, Slot slot, UUID cluster, UUID member, List<UUID> initialVoters) {
         FormatRequest.Builder request = FormatRequest.newBuilder()

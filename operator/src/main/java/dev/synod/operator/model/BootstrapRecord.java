@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
  * a cluster may be lost, but this record must not be.
  *
  * @param latch identity, first voters and whether they may vote
- * @param image of the sidecar: the last desired image that all members ran; before that, the default image
- *     when the cluster was created
+ * @param image the image of the sidecar: the last desired image that all members ran; before that, the
+ *     default image when the cluster was created
  * @param provisionedBytes size of the state for which members need memory
- * @param levels of the data formats: in use, and supported by images
+ * @param levels the levels of the data formats: in use, and supported by images
  */
 public record BootstrapRecord(
         Latch latch, String image, long provisionedBytes, NotedLevels levels) {
@@ -45,7 +45,7 @@ public record BootstrapRecord(
     private static final String AWAY_SINCE = "noQuorumSince";
     private static final String AWAY_SEEN = "noQuorumSeen";
 
-    /** For a new cluster. */
+    /** Creates the record of a new cluster. */
     public BootstrapRecord(Latch latch, String image, long provisionedBytes) {
         this(latch, image, provisionedBytes, NotedLevels.NONE);
     }
@@ -58,7 +58,7 @@ public record BootstrapRecord(
     /**
      * Returns the record of the created cluster, whose first voters may vote.
      *
-     * @param defaultImage of the operator at this time, which may have changed since the first pass
+     * @param defaultImage the operator's default image, which may have changed since the first pass
      */
     public BootstrapRecord initialisedWith(String defaultImage) {
         return new BootstrapRecord(

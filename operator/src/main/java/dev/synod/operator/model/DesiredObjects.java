@@ -23,14 +23,14 @@ import java.util.TreeMap;
 /**
  * The common input of all builders, with a method for each object that they build.
  *
- * @param names of all objects
+ * @param names the names of all objects
  * @param owner the cluster's object, with which all others are deleted
  * @param spec the desired state
- * @param image of the sidecar, as recorded for the cluster
+ * @param image the image of the sidecar, as recorded for the cluster
  * @param restart value of the annotation that requests a restart; empty if there is none
  * @param noted size in bytes of the state for which members need memory, as recorded for the cluster; empty
  *     before the cluster is created, and then the spec counts
- * @param settings of the operator
+ * @param settings the settings of the operator
  */
 public record DesiredObjects(
         Names names, OwnerReference owner, CoordinationClusterSpec spec, String image, String restart,
@@ -142,8 +142,7 @@ public record DesiredObjects(
      * The StatefulSet of a set of pods.
      *
      * @param replicas as decided by the plan, never directly from the spec
-     * @param claimSize in its claim template: the size at its creation, because the template cannot be
-     *     changed
+     * @param claimSize the size in its claim template, which cannot be changed after its creation
      */
     public StatefulSet set(PodSet set, int replicas, String claimSize) {
         return MemberSet.of(this, set, replicas, claimSize);

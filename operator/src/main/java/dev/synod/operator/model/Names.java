@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * a sorted list (etcd-operator#443).
  *
  * @param cluster name of the cluster
- * @param namespace of the cluster
+ * @param namespace the namespace of the cluster
  */
 public record Names(String cluster, String namespace) {
     /** Name of the volume in a pod, and prefix of the claims' names. */

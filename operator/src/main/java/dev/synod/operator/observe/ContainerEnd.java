@@ -51,7 +51,7 @@ final class ContainerEnd {
                         : SIGNALS.getOrDefault(status - SIGNAL, "");
         String said = lastMessage(end.getMessage() == null ? "" : end.getMessage());
         return container + " ended with status " + status + (why.isEmpty() ? "" : ", " + why)
-                + (said.isEmpty() ? "" : "; it said: " + said);
+                + (said.isEmpty() ? "" : "; last message: " + said);
     }
 
     /** The last line of a log that is not part of a stack trace, without its time. */

@@ -61,9 +61,9 @@ public final class DesiredReader {
      * none.
      */
     public static OptionalLong provisionedBytes(@Nullable CoordinationClusterStatus status) {
-        String told = status == null || status.state() == null ? null : status.state().provisioned();
+        String text = status == null || status.state() == null ? null : status.state().provisioned();
         try {
-            return told == null ? OptionalLong.empty() : OptionalLong.of(bytes(Quantity.parse(told)));
+            return text == null ? OptionalLong.empty() : OptionalLong.of(bytes(Quantity.parse(text)));
         } catch (IllegalArgumentException | ArithmeticException e) {
             return OptionalLong.empty(); // another program wrote it
         }

@@ -48,7 +48,7 @@ public final class ObjectReader {
 
     private final Names names;
 
-    /** For one cluster. */
+    /** Creates a reader for one cluster. */
     public ObjectReader(Names names) {
         this.names = names;
     }
@@ -70,7 +70,7 @@ public final class ObjectReader {
      * Pods by place. Containers that others add to pods, such as the proxy of a service mesh, are not treated
      * as the application's.
      *
-     * @param template of the pods of a set; null if there is none, and then all containers count
+     * @param template the template of the pods of a set; null if there is none, and then all containers count
      */
     public SortedMap<Slot, Observed.Pod> pods(Collection<Pod> pods,
             Function<PodSet, @Nullable StatefulSet> template) {

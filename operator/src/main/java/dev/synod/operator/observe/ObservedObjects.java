@@ -30,11 +30,11 @@ import org.jspecify.annotations.Nullable;
  * @param bootstrap the ConfigMap with the bootstrap record; null if there is none
  * @param voters their StatefulSet; null if there is none
  * @param observers their StatefulSet; null if there is none
- * @param pods with the cluster's label
- * @param claims with the cluster's label
+ * @param pods the pods with the cluster's label
+ * @param claims the claims with the cluster's label
  * @param recoveryJob the Job of a recovery; null if there is none
  * @param recoveryPods pods of such a Job, also of a deleted one
- * @param events of the object that {@link #unexplained} names
+ * @param events the events of the object that {@link #unexplained} names
  * @param at when the objects were read
  */
 public record ObservedObjects(
@@ -56,9 +56,9 @@ public record ObservedObjects(
     }
 
     /** Returns the same with events. */
-    public ObservedObjects with(List<Event> told) {
+    public ObservedObjects with(List<Event> reported) {
         return new ObservedObjects(bootstrap, voters, observers, pods, claims, recoveryJob, recoveryPods,
-                told, at);
+                reported, at);
     }
 
     /**

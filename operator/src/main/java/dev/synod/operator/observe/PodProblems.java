@@ -114,7 +114,7 @@ final class PodProblems {
     /**
      * The problem of an existing pod.
      *
-     * @param claim of its volume; null if unknown
+     * @param claim the claim of its volume; null if unknown
      * @param silence why its member did not respond; null if it did, or if the pod has no member
      */
     private Optional<String> of(Pod pod, @Nullable PersistentVolumeClaim claim, @Nullable String silence) {

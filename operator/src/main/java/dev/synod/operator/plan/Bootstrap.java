@@ -90,14 +90,14 @@ final class Bootstrap {
      * Volumes of two clusters may exist, each with a quorum, if not all claims were deleted before a restore.
      * So each volume has to report its cluster before any of them is adopted.
      */
-    private static Decision adoption(Observed observed, Set<Slot> places) {
+    private static Decision adoption(Observed observed, Set<Slot> slots) {
         Map<Slot, UUID> clusters = new TreeMap<>();
         observed.members().forEach((slot, member) -> {
             if (member.cluster() != null) {
                 clusters.put(slot, member.cluster());
             }
         });
-        List<String> silent = places.stream().filter(slot -> !clusters.containsKey(slot))
+        List<String> silent = slots.stream().filter(slot -> !clusters.containsKey(slot))
                 .filter(slot -> {
                     ObservedMember member = observed.members().get(slot);
                     return member == null || member.phase() != Phase.EMPTY;
@@ -130,7 +130,7 @@ final class Bootstrap {
         UUID cluster = clusterOf(observed);
         if (observed.confirmed() != null && cluster != null) {
             return act(new Action.AdoptLatch(cluster),
-                    "the record of cluster %s was lost, and is written again as a quorum confirms it"
+                    "the record of cluster %s was lost, and is recreated from what a quorum confirms"
                             .formatted(cluster));
         }
         int running = observed.voters() == null ? 0 : observed.voters().count();
@@ -174,8 +174,8 @@ final class Bootstrap {
         Replicas voters = observed.voters();
         if (voters == null) {
             return act(new Action.CreateSet(PodSet.VOTERS, needed), latch.initialised()
-                    ? "the set of voters is recreated"
-                    : "the set of voters is created");
+                    ? "the StatefulSet of the voters is recreated"
+                    : "the StatefulSet of the voters is created");
         }
         if (voters.count() < needed) {
             // A user changed the number of replicas, or a recovery has set it to 0.
@@ -186,7 +186,7 @@ final class Bootstrap {
         if (observers == null && latch.initialised()) {
             return act(new Action.CreateSet(PodSet.OBSERVERS,
                     Math.min(observed.placesWithClaims(PodSet.OBSERVERS), desired.observers())),
-                    "the set of observers is created");
+                    "the StatefulSet of the observers is created");
         }
         int learning = observed.placesConfigured(PodSet.OBSERVERS);
         return observers != null && observers.count() < learning
@@ -226,7 +226,7 @@ final class Bootstrap {
             }
             if (member.phase() == Phase.EMPTY) {
                 return act(new Action.Format(slot, planned),
-                        "the volume of " + slot + " is formatted for a first voter");
+                        "the volume of " + slot + " is formatted for an initial voter");
             }
             if (!planned.equals(member.id()) || !latch.cluster().equals(member.cluster())) {
                 return new Decision.Blocked(Reason.VolumeTaken, """
@@ -246,13 +246,13 @@ final class Bootstrap {
             String fewer = desired.voters() >= first
                     ? ""
                     : """
-                            . The cluster is created with %d voters, and has %d only after that. To \
+                            . The cluster is created with %d voters, and is then scaled down to %d. To \
                             create it with %2$d, delete it and its volume claims, and create it again"""
                             .formatted(first, desired.voters());
             return new Decision.Await(Reason.Bootstrapping,
                     "the pod of " + missing + " does not respond yet" + fewer);
         }
-        return act(new Action.SetLatch(), "all first voters are formatted");
+        return act(new Action.SetLatch(), "all initial voters are formatted");
     }
 
     private static @Nullable Decision activation(Observed observed, Latch latch) {

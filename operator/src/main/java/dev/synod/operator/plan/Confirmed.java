@@ -8,13 +8,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a quorum of the voters confirmed after the pass began.
  *
- * @param epoch of the configuration
+ * @param epoch the epoch of the configuration
  * @param established whether a leader of that epoch has decided something, so that removed members may stop
- * @param members of the configuration
+ * @param members the members of the configuration
  * @param leader null if none is known
  * @param decided index of the last decided entry
  * @param state size of the replicated state
- * @param levels of the data formats
+ * @param levels the levels of the data formats
  */
 public record Confirmed(
         int epoch, boolean established, List<Configured> members, @Nullable UUID leader, long decided,
@@ -26,7 +26,7 @@ public record Confirmed(
     /**
      * A member in the configuration.
      *
-     * @param id from its volume
+     * @param id the ID from its volume
      * @param voter whether it votes
      * @param slot the place to which its address belongs; null if that is not a place of this cluster
      */

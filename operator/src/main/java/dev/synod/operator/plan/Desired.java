@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param voterHash hash of the desired pods of voters, without the application's images
  * @param observerHash the same for observers
  * @param appImages images of the application's containers, as one text
- * @param image of the sidecar
+ * @param image the image of the sidecar
  * @param paused whether the operator must not change anything
  * @param replace a member to replace by one with an empty volume and a new identity; done when the
  *     configuration no longer contains it

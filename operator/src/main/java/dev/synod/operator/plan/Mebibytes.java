@@ -16,7 +16,7 @@ public final class Mebibytes {
         return of(bytes) << SHIFT;
     }
 
-    /** As a quantity, such as 64Mi. */
+    /** Formats the size as a quantity, such as 64Mi. */
     public static String text(long bytes) {
         return of(bytes) + "Mi";
     }

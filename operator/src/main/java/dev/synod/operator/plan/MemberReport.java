@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  * The state of a member, as the status of the cluster shows it. Steps are decided by the same rules.
  *
  * @param slot the place
- * @param id of the member there, or of the one that the configuration expects; null if unknown
+ * @param id the ID of the member there, or of the one that the configuration expects; null if unknown
  * @param seat the role that the confirmed configuration gives to the member
- * @param state of the member there
- * @param version of its program; empty if unknown
+ * @param state the state of the member there
+ * @param version the version of its program; empty if unknown
  * @param fault why it is damaged; empty if it is not
  * @param full whether its volume is full
  */
@@ -79,7 +79,7 @@ public record MemberReport(
                 .filter(member -> member.voter() && member.slot() != null
                         && reports.stream().noneMatch(it -> member.id().equals(it.id())))
                 .map(voter -> new MemberReport(Objects.requireNonNull(voter.slot()), voter.id(), Seat.VOTER,
-                        State.UNREACHABLE, "", "another member is in its place", false))
+                        State.UNREACHABLE, "", "another member runs in its pod", false))
                 .toList();
     }
 

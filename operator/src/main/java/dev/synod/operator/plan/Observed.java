@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * from the API server itself and not from a cache.
  *
  * @param latch what the bootstrap record says about the creation of the cluster; null if there is no record
- * @param image of the sidecar, from the bootstrap record; null if there is none
+ * @param image the image of the sidecar, from the bootstrap record; null if there is none
  * @param provisionedBytes size of the state for which members need memory, from that record; 0 if it has none
  * @param voters the set of voters; null if it does not exist
  * @param observers the set of observers; null if it does not exist
@@ -57,9 +57,9 @@ public record Observed(
     /**
      * The Job that writes the new cluster's volume.
      *
-     * @param uid of this Job
+     * @param uid the UID of this Job
      * @param cluster the new cluster for which it was created
-     * @param state of the Job
+     * @param state the state of the Job
      * @param terminating whether it is being deleted
      */
     public record RecoveryJob(String uid, UUID cluster, JobState state, boolean terminating) {}
@@ -101,8 +101,8 @@ public record Observed(
     /**
      * A pod.
      *
-     * @param uid of this pod, which no other pod of the same name has
-     * @param hash of the template from which it was created
+     * @param uid the UID of this pod, which no other pod of the same name has
+     * @param hash the hash of the template from which it was created
      * @param appImages desired images of the application's containers
      * @param sidecar state of the sidecar's process
      * @param appRunning whether all containers of the application run with their desired images
@@ -120,7 +120,7 @@ public record Observed(
     /**
      * A persistent volume claim.
      *
-     * @param uid of this claim
+     * @param uid the UID of this claim
      * @param bytes requested size
      * @param restartToGrow whether its file system grows only when the pod restarts, which has not happened
      *     yet

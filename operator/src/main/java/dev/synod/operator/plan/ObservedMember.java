@@ -9,15 +9,15 @@ import org.jspecify.annotations.Nullable;
  * A member, as it reports itself.
  *
  * @param phase state of its process
- * @param id from its volume; null if that is empty
- * @param cluster from its volume; null if that is empty
+ * @param id the ID from its volume; null if that is empty
+ * @param cluster the cluster ID from its volume; null if that is empty
  * @param activated whether it may vote
  * @param ready whether it serves requests
  * @param applied index of its last applied entry; low after a start, until it has read its log
  * @param log the end of its log
  * @param electorate the voters that it knows
  * @param diskFull whether it accepts no commands because its volume is full
- * @param version of its program; empty if unknown
+ * @param version the version of its program; empty if unknown
  * @param fault why it is FAULTY; empty if it is not
  */
 public record ObservedMember(
@@ -44,9 +44,9 @@ public record ObservedMember(
      * The end of a log. Of two survivors, the one with the greater ballot knows what the other may lack. If
      * the ballots are equal, the longer log does.
      *
-     * @param epoch of its ballot
-     * @param round of its ballot
-     * @param member of its ballot
+     * @param epoch the epoch of its ballot
+     * @param round the round of its ballot
+     * @param member the member of its ballot
      * @param last index of its last entry
      */
     public record Log(int epoch, long round, int member, long last) implements Comparable<Log> {
@@ -67,7 +67,7 @@ public record ObservedMember(
     /**
      * The voters of the newest configuration that a member knows, decided or not.
      *
-     * @param epoch of that configuration
+     * @param epoch the epoch of that configuration
      * @param voters empty if it knows none
      */
     public record Electorate(int epoch, List<UUID> voters) {

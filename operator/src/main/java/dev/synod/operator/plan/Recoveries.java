@@ -155,10 +155,11 @@ final class Recoveries {
             return slot + " is an observer: name a voter in synod.dev/recover-from";
         }
         if (survivor.phase() != Phase.RUNNING || !latch.cluster().equals(survivor.cluster())) {
-            return "the volume of " + slot + " is " + (survivor.phase() == Phase.FAULTY
+            String state = survivor.phase() == Phase.FAULTY
                     ? "damaged, " + survivor.fault()
-                    : survivor.phase() + ", of cluster " + survivor.cluster())
-                    + ": name another member, or see docs/operate/recovery.md";
+                    : survivor.phase() + ", of cluster " + survivor.cluster();
+            return "the volume of %s is %s: name another member, or see docs/operate/recovery.md"
+                    .formatted(slot, state);
         }
         Claim claim = observed.claims().get(slot);
         if (claim != null && claim.terminating()) {
@@ -285,10 +286,11 @@ final class Recoveries {
         RecoveryJob job = observed.recoveryJob();
         if (losesVolume(observed, recovery)) {
             boolean begun = recovery.writing() || job != null;
-            return new Decision.Blocked(Reason.RecoveryFailed, "the survivor's volume in " + recovery.slot()
-                    + " is lost: " + (begun
-                            ? "see docs/operate/recovery.md for how to name another member"
-                            : "remove the annotation synod.dev/recover-from, and name another member"));
+            String advice = begun
+                    ? "see docs/operate/recovery.md for how to name another member"
+                    : "remove the annotation synod.dev/recover-from, and name another member";
+            return new Decision.Blocked(Reason.RecoveryFailed,
+                    "the chosen volume in %s is lost: %s".formatted(recovery.slot(), advice));
         }
         if (job != null && job.terminating()) {
             return await("an earlier Job is being deleted");
@@ -301,13 +303,13 @@ final class Recoveries {
         }
         if (!recovery.writing()) {
             return act(new Action.NoteWriting(), """
-                    the survivor's volume will now belong to cluster %s, and the recovery can no longer be \
+                    the chosen volume will now belong to cluster %s, and the recovery can no longer be \
                     cancelled"""
                     .formatted(recovery.cluster()));
         }
         if (job == null) {
             return act(new Action.RunRecovery(recovery),
-                    "a Job writes the survivor's volume for cluster " + recovery.cluster());
+                    "a Job writes the chosen volume for cluster " + recovery.cluster());
         }
         return switch (job.state()) {
             case RUNNING -> await("""
@@ -316,8 +318,8 @@ final class Recoveries {
                     .formatted(recovery.cluster(),
                             observed.attempts().isEmpty() ? "" : ", in pod " + attempts(observed)));
             case SUCCEEDED -> observed.attempts().isEmpty()
-                    ? act(new Action.SwitchLatch(recovery.cluster()), "cluster " + recovery.cluster()
-                            + " is written")
+                    ? act(new Action.SwitchLatch(recovery.cluster()),
+                            "cluster %s is written".formatted(recovery.cluster()))
                     : await("pods of the Job are stopping: " + attempts(observed));
             case FAILED -> new Decision.Blocked(Reason.RecoveryFailed, """
                     the Job that writes the volume of the new cluster failed. The logs and events of its \

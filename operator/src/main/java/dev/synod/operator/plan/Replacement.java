@@ -31,7 +31,7 @@ final class Replacement implements Rule {
                     || there != null && there.phase() != Phase.BUSY && !observer.id().equals(there.id());
             if (elsewhere) {
                 return act(new Action.RemoveObserver(observer.id()), Reason.MemberGone,
-                        "observer " + observer.id() + " no longer exists in any place");
+                        "observer " + observer.id() + " no longer runs in any pod");
             }
         }
         for (Configured configured : health.confirmed().members()) {
@@ -57,7 +57,8 @@ final class Replacement implements Rule {
             Claim claim = member.slot() == null ? null : observed.claims().get(member.slot());
             if (claim != null && claim.terminating()) {
                 Decision going =
-                        giveUp(desired, observed, health, member, Reason.VolumeLost, "loses its claim");
+                        giveUp(desired, observed, health, member, Reason.VolumeLost,
+                                "has a claim that is being deleted");
                 if (going instanceof Decision.Act) {
                     return going; // the others may wait for this member, whose volume is full
                 }
@@ -70,7 +71,7 @@ final class Replacement implements Rule {
         Configured unwanted = health.configured(desired.replace());
         return unwanted == null
                 ? null
-                : giveUp(desired, observed, health, unwanted, Reason.ReplaceRequested, "is to be replaced");
+                : giveUp(desired, observed, health, unwanted, Reason.ReplaceRequested, "will be replaced");
     }
 
     private static @Nullable Decision swap(Observed observed, MemberHealth health, Configured voter) {
@@ -90,7 +91,7 @@ final class Replacement implements Rule {
         Claim claim = observed.claims().get(slot);
         Decision again = claim != null && claim.terminating() && !known.voter()
                 ? Newcomers.clear(observed, slot, Reason.VolumeLost,
-                        "the new member in " + slot + " loses its claim before it votes")
+                        "the claim of the new member in %s is being deleted before it votes".formatted(slot))
                 : null;
         if (again != null) {
             return again;
@@ -134,9 +135,8 @@ final class Replacement implements Rule {
             // failures as before.
             boolean isSpare = health.isFull(member) && health.hasQuorumWithout(member);
             if (!isSpare && !health.mayTakeDown(member)) {
-                return new Decision.Await(reason,
-                        what + ", but these voters must be healthy first: "
-                                + MemberHealth.names(health.unhealthyVoters()));
+                return new Decision.Await(reason, "%s, but these voters must be healthy first: %s"
+                        .formatted(what, MemberHealth.names(health.unhealthyVoters())));
             }
             Configured successor = health.successor(health.voters());
             if (health.isLeader(member) && successor != null) {

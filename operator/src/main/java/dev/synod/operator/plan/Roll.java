@@ -53,8 +53,9 @@ final class Roll implements Rule {
             }
             if (member == null || !health.isHealthy(member)) {
                 if (!newTemplateRuns(desired, observed)) {
-                    return await(slot
-                            + " is outdated and not healthy, but a pod of the new template does not run yet");
+                    return await("""
+                            %s is outdated and not healthy, but a pod of the new template does not run \
+                            yet""".formatted(slot));
                 }
                 return member == null || !member.voter() || health.hasQuorumWithout(member)
                         ? delete(observed, slot, slot + " is outdated and not healthy")

@@ -7,7 +7,7 @@ import java.util.Comparator;
  * identified by its UUID.
  *
  * @param set the set of pods
- * @param ordinal in the set, from 0
+ * @param ordinal the ordinal in the set, from 0
  */
 public record Slot(PodSet set, int ordinal) implements Comparable<Slot> {
     private static final Comparator<Slot> ORDER =

@@ -82,7 +82,7 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
     private static final Logger LOG = LoggerFactory.getLogger(CoordinationClusterReconciler.class);
 
     /** After this number of attempts, a refusal of the API server is treated as final. */
-    private static final int REFUSED_FOR_GOOD = 3;
+    private static final int ATTEMPTS_MAX = 3;
 
     /**
      * Status codes of an overloaded API server, or of a proxy before one that is not available. A missing
@@ -288,7 +288,7 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
         int code = answer.getCode();
         return code <= 0 || AWAY.contains(code) || code == HttpURLConnection.HTTP_NOT_FOUND
                 || code == HttpURLConnection.HTTP_CONFLICT || ExpectedFailures.isMissingRight(answer)
-                || context.getRetryInfo().map(RetryInfo::getAttemptCount).orElse(0) < REFUSED_FOR_GOOD;
+                || context.getRetryInfo().map(RetryInfo::getAttemptCount).orElse(0) < ATTEMPTS_MAX;
     }
 
     private static Optional<CoordinationClusterStatus> before(CoordinationCluster cluster) {

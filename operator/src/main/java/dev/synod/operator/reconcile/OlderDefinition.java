@@ -31,7 +31,7 @@ final class OlderDefinition {
 
     private final KubernetesSerialization json = TolerantReading.serialization();
     private final Set<String> missing = new TreeSet<>();
-    private final Set<String> told = new TreeSet<>();
+    private final Set<String> logged = new TreeSet<>();
     private @Nullable Instant learned;
 
     /** Whether a response of the API server names such fields. They are left out from now on. */
@@ -43,7 +43,7 @@ final class OlderDefinition {
             String path = fields.group(1).replaceAll("\\[[^\\]]*\\]", "");
             found = true;
             missing.add(path);
-            isNew |= told.add(path);
+            isNew |= logged.add(path);
         }
         if (found) {
             learned = now;

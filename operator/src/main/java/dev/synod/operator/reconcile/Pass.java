@@ -70,7 +70,7 @@ final class Pass {
      * suspended for longer may no longer be the active one, because its Lease expires 15 s after the last
      * renewal.
      */
-    static final Duration LOOK_AGE_MAX = Duration.ofSeconds(8);
+    static final Duration OBSERVATION_AGE_MAX = Duration.ofSeconds(8);
 
     private static final String NOT_YET = " (delayed, because an object has changed meanwhile)";
     private static final Logger LOG = LoggerFactory.getLogger(Pass.class);
@@ -90,26 +90,26 @@ final class Pass {
      * The parts that all passes use.
      *
      * @param reader reads objects from the API server
-     * @param secondLook checks again before a step that cannot be reversed
+     * @param recheck checks again before a step that cannot be reversed
      * @param secrets writes the Secrets of clusters
-     * @param problems with certificates, for the status
+     * @param problems the problems with certificates, for the status
      * @param issuer signs members' own certificates
      * @param requests requests these certificates if another issuer signs them
      * @param objects writes all objects that need no step
      * @param steps carries out steps of the plan
      * @param members connections to the members of all clusters
-     * @param settings of the operator
+     * @param settings the settings of the operator
      * @param leads whether this operator may act now
      */
     record Tools(
-            ApiReader reader, Recheck secondLook, SecretKeeper secrets, CertificateProblems problems,
+            ApiReader reader, Recheck recheck, SecretKeeper secrets, CertificateProblems problems,
             MemberIssuer issuer, MemberRequests requests, ObjectKeeper objects, Steps steps,
             MemberAdmin members, OperatorSettings settings, BooleanSupplier leads) {}
 
     /**
      * The result of a pass.
      *
-     * @param desiredObjects for the status
+     * @param desiredObjects the desired objects for the status
      * @param observed empty if the cluster could not be observed
      * @param outcome the decision, or the failure
      * @param silent why members did not respond
@@ -177,14 +177,14 @@ final class Pass {
             });
         }
         SecretKeeper.Keys keys = keys(objects, mayChange);
-        StepInput input = look(objects, keys);
+        StepInput input = observe(objects, keys);
         if (failure != null) {
-            RuntimeException told = failure;
-            if (told instanceof NotYet) {
+            RuntimeException first = failure;
+            if (first instanceof NotYet) {
                 return new PassResult.Decided(new Decision.Await(Reason.Bootstrapping,
-                        String.valueOf(told.getMessage())));
+                        String.valueOf(first.getMessage())));
             }
-            return ExpectedFailures.of(told).orElseThrow(() -> told);
+            return ExpectedFailures.of(first).orElseThrow(() -> first);
         }
         Observed seen = observed.orElseThrow();
         if (Objects.requireNonNull(desired).paused()) {
@@ -313,7 +313,7 @@ final class Pass {
         }
     }
 
-    private @Nullable StepInput look(ObservedObjects objects, SecretKeeper.@Nullable Keys keys) {
+    private @Nullable StepInput observe(ObservedObjects objects, SecretKeeper.@Nullable Keys keys) {
         if (keys == null) {
             observed = Optional.of(objects.observed(names, new TreeMap<>(), null));
             return null; // paused before it was created, so there are no members
@@ -353,12 +353,12 @@ final class Pass {
     /** Takes the step, or returns why it has to wait. */
     private Decision take(Decision.Act act, StepInput input, long begun) {
         Duration age = Duration.ofNanos(System.nanoTime() - begun);
-        if (age.compareTo(LOOK_AGE_MAX) > 0) {
+        if (age.compareTo(OBSERVATION_AGE_MAX) > 0) {
             return new Decision.Await(act.reason(), "%s (delayed, because it was decided %d s ago)"
                     .formatted(act.message(), age.toSeconds()));
         }
         try {
-            String changed = tools.secondLook().changed(act.action(), cluster, input);
+            String changed = tools.recheck().changed(act.action(), cluster, input);
             if (changed.isEmpty() && !tools.leads().getAsBoolean()) {
                 changed = "this operator has not renewed its Lease in time";
             }

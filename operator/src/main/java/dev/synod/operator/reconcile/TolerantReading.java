@@ -39,7 +39,7 @@ public final class TolerantReading {
 
     private TolerantReading() {}
 
-    /** For the client that reads clusters. */
+    /** Returns the serialization for the client that reads clusters. */
     public static KubernetesSerialization serialization() {
         ObjectMapper mapper = new ObjectMapper();
         mapper.registerModule(new SimpleModule("synod").setDeserializerModifier(new Modifier()));

@@ -25,24 +25,24 @@ final class StateSizeReport {
         if (provisioned == 0 && confirmed == null) {
             return before;
         }
-        State told = before == null ? new State(null, null, null) : before;
+        State reported = before == null ? new State(null, null, null) : before;
         return new State(
-                confirmed == null ? told.size() : Mebibytes.text(confirmed.state().sizeBytes()),
-                confirmed == null ? told.used() : used(confirmed.state(), told.used()),
-                provisioned == 0 ? told.provisioned() : Mebibytes.text(provisioned));
+                confirmed == null ? reported.size() : Mebibytes.text(confirmed.state().sizeBytes()),
+                confirmed == null ? reported.used() : used(confirmed.state(), reported.used()),
+                provisioned == 0 ? reported.provisioned() : Mebibytes.text(provisioned));
     }
 
-    private static String used(StateSize now, @Nullable String told) {
-        long difference = told == null ? Long.MAX_VALUE : Math.abs(bytes(told) - now.usedBytes());
-        return told != null && difference <= now.sizeBytes() / TOLERATED_PART
-                ? told
+    private static String used(StateSize now, @Nullable String reported) {
+        long difference = reported == null ? Long.MAX_VALUE : Math.abs(bytes(reported) - now.usedBytes());
+        return reported != null && difference <= now.sizeBytes() / TOLERATED_PART
+                ? reported
                 : Mebibytes.text(now.usedBytes());
     }
 
     /** Returns a value far from any real one if another program wrote the text. */
-    private static long bytes(String told) {
+    private static long bytes(String reported) {
         try {
-            return Quantity.getAmountInBytes(Quantity.parse(told)).longValue();
+            return Quantity.getAmountInBytes(Quantity.parse(reported)).longValue();
         } catch (IllegalArgumentException | ArithmeticException e) {
             return Long.MAX_VALUE / 2;
         }

@@ -51,7 +51,7 @@ public final class StatusBuilder {
     /**
      * Creates a builder for one pass.
      *
-     * @param generation of the object that the pass read; null if the object was never stored
+     * @param generation the generation of the object that the pass read; null if the object was never stored
      * @param before the current status of the object
      * @param paused whether the cluster is paused; empty if the annotation has an invalid value
      */
@@ -157,7 +157,7 @@ public final class StatusBuilder {
                 .filter(report -> report.seat() != Seat.NONE && report.state() != State.HEALTHY)
                 .map(report -> report.slot() + " is " + report.state().name().toLowerCase(Locale.ROOT)),
                 confirmed.members().stream().filter(member -> member.voter() && member.slot() == null)
-                        .map(voter -> "voter " + voter.id() + " is not in any place of this cluster"))
+                        .map(voter -> "voter " + voter.id() + " has no pod in this cluster"))
                 .toList();
         return sick.isEmpty()
                 ? new Fact(Truth.False, Reason.AsDesired.name(), "all members are healthy")
@@ -280,7 +280,7 @@ public final class StatusBuilder {
             MemberReport occupant = there.putIfAbsent(report.slot(), report);
             String word = occupant == null
                     ? report.fault()
-                    : "voter " + report.id() + " of this place: " + report.fault();
+                    : "voter " + report.id() + " of this pod: " + report.fault();
             if (!word.isEmpty()) {
                 words.computeIfAbsent(report.slot(), slot -> new ArrayList<>()).add(word);
             }

@@ -23,7 +23,7 @@ final class UpgradeReport {
     /**
      * Null before anything is known. What cannot be observed now keeps its previous content.
      *
-     * @param conditions of the same status
+     * @param conditions the conditions of the same status
      */
     static @Nullable Upgrade of(Optional<Observed> observed, @Nullable Upgrade before,
             CoordinationClusterSpec spec, List<Condition> conditions) {

@@ -4,7 +4,7 @@ package dev.synod.operator.tls;
  * The authority of a cluster, and the stage of its replacement.
  *
  * @param issuing the newest authority
- * @param stage of the replacement
+ * @param stage the stage of the replacement
  * @param previous PEM of other trusted authorities; empty if there are none
  * @param previousKey PEM of the previous authority's key while it still renews certificates; otherwise empty,
  *     also if the key is lost

@@ -29,16 +29,15 @@ public record Issued(String certificate, String authority) {
         try {
             signed = own.parsed().getPublicKey();
         } catch (IllegalArgumentException e) {
-            return "the certificate cannot be read, or lacks all names of the request" + ALLOW;
+            return "the certificate cannot be read, or contains none of the requested names" + ALLOW;
         }
         if (!signed.equals(key)) {
-            return "the certificate is for another key than the request";
+            return "the certificate is not for the key of the request";
         }
         Set<String> missing = new TreeSet<>(subject.names());
         missing.removeAll(own.names());
         if (!missing.isEmpty()) {
-            return "the certificate lacks names of the request: " + String.join(", ", missing)
-                    + ALLOW;
+            return "requested names are missing in the certificate: " + String.join(", ", missing) + ALLOW;
         }
         Set<String> added = new TreeSet<>(own.names());
         added.removeAll(subject.names());

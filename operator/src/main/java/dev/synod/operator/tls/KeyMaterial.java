@@ -62,7 +62,7 @@ public record KeyMaterial(String certificate, String key) {
         return !now.isBefore(renewal());
     }
 
-    /** From when on the certificate is due for renewal. */
+    /** The time at which the certificate is due for renewal. */
     Instant renewal() {
         X509Certificate parsed = parsed();
         Instant end = parsed.getNotAfter().toInstant();

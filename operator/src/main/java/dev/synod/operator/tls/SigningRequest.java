@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A certificate request (PKCS#10, RFC 2986) whose signature with its own key is valid.
  *
- * @param key for which the certificate is requested
+ * @param key the key for which the certificate is requested
  * @param names requested subject alternative names
  */
 record SigningRequest(PublicKey key, Set<String> names) {

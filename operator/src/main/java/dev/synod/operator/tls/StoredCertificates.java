@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * The stored certificates of a cluster.
  *
  * @param authorities null if there are none
- * @param credentials of each holder whose Secret can be read
+ * @param credentials the credentials of each holder whose Secret can be read
  */
 public record StoredCertificates(@Nullable Authorities authorities, Map<Holder, Credentials> credentials) {
     public StoredCertificates {

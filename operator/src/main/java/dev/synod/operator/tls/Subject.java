@@ -48,7 +48,7 @@ public record Subject(String text, Set<CertificateRole> roles, List<String> dnsN
         this(text, roles, dnsNames, List.of());
     }
 
-    /** For agents that members know as the client {@code agent:NAME}. */
+    /** Returns the subject for the client {@code agent:NAME}. */
     public static Subject client(String text, String name) {
         return new Subject(text, Set.of(CertificateRole.AGENT), List.of(), List.of(CLIENT + name));
     }

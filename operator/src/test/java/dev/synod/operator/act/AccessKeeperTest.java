@@ -138,9 +138,9 @@ final class AccessKeeperTest {
             DesiredObjects named = desired("'agent:billing'", "{name: app}");
             CertificateProblems problems = keepCertificates(api, named, begin.plus(Duration.ofDays(85)));
             assertThat(problems.first(named.names())).get().extracting(Obstacle::getMessage)
-                    .isEqualTo("Secret orders-client-billing is not this cluster's, and agent:billing in"
-                            + " spec.access.rules needs that name: delete the Secret, or give the agent"
-                            + " another name");
+                    .isEqualTo("Secret orders-client-billing does not belong to this cluster, and"
+                            + " agent:billing in spec.access.rules needs that name: delete the Secret, or"
+                            + " give the agent another name");
             assertThat(members(api).get("tls.crt")).isNotEqualTo(first.get("tls.crt"));
             assertThat(agent(api).getData()).isEqualTo(foreign.getData());
         }

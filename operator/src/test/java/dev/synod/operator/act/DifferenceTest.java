@@ -46,7 +46,7 @@ final class DifferenceTest {
     }
 
     @Test
-    void aTextThatLooksLikeAQuantityIsNone() {
+    void aTextIsNotComparedAsAQuantity() {
         assertThat(
                 first("{'env': [{'name': 'A', 'value': '1000m'}]}", "{'env': [{'name': 'A', 'value': '1'}]}"))
                 .isEqualTo(".env[0].value");
@@ -60,7 +60,7 @@ final class DifferenceTest {
     }
 
     @Test
-    void anElementMoreOrLessOfAListIsFound() {
+    void anAddedOrRemovedListElementIsADifference() {
         assertThat(first("{'a': [1]}", "{'a': [1, 2]}")).isEqualTo(".a");
         assertThat(first("{'a': [1, 2]}", "{'a': [1]}")).isEqualTo(".a");
         assertThat(first("{'a': [1]}", "{}")).isEqualTo(".a");

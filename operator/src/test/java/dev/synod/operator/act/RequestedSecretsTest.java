@@ -155,10 +155,10 @@ final class RequestedSecretsTest {
         keepsWaiting();
         answerAll(name -> !name.startsWith("urn:"));
         assertThatExceptionOfType(Obstacle.class).isThrownBy(this::keep)
-                .withMessageContaining("lacks names of the request: urn:synod:role:member")
+                .withMessageContaining("missing in the certificate: urn:synod:role:member")
                 .withMessageContaining("must allow URIs that begin with urn:synod:");
         assertThat(problems.first(DESIRED.names())).get().extracting(Obstacle::getMessage).asString()
-                .contains("Issuer orders-ca: the certificate cannot be read, or lacks all names",
+                .contains("Issuer orders-ca: the certificate cannot be read, or contains none",
                         "must allow URIs that begin with urn:synod:");
     }
 

@@ -19,7 +19,7 @@ final class SecretKeeperTest {
     private static final String MEMBERS = "/api/v1/namespaces/shop/secrets/orders-member-tls";
 
     @Test
-    void whatOthersWroteOnASecretStaysWhenItIsRenewed() throws IOException {
+    void aRenewalKeepsWhatOthersAddedToASecret() throws IOException {
         try (ScriptedApi api = new ScriptedApi()) {
             DesiredObjects desired = Clusters.desired("voters: {}");
             Instant now = Instant.parse("2026-11-23T12:00:00Z");

@@ -29,7 +29,7 @@ final class AppImagesTest {
     }
 
     @Test
-    void anImageThatAnotherProgramRewroteIsNoChange() {
+    void anImageThatAnotherProgramRewroteIsNotAChange() {
         Pod pod = pod(Map.of(AppImages.ANNOTATION, ASKED));
         assertThat(AppImages.askedOf(pod, pod.getSpec().getContainers())).isEqualTo(ASKED)
                 .isEqualTo(AppImages.text(WANTED));

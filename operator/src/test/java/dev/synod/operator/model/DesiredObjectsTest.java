@@ -178,7 +178,7 @@ final class DesiredObjectsTest {
     }
 
     @Test
-    void theApplicationGetsTheWayToItsSidecarUnlessItSaysOtherwise() {
+    void theApplicationGetsTheAddressOfItsSidecarUnlessItSetsOne() {
         Container app = pod(Clusters.COMPACT).getContainers().getFirst();
         assertThat(env(app)).containsEntry("SYNOD_ENDPOINT", "127.0.0.1:7400")
                 .containsEntry("SYNOD_NAMESPACE", "mine")

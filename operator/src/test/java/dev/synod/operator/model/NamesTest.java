@@ -35,7 +35,7 @@ final class NamesTest {
     }
 
     @Test
-    void anAddressElsewhereHasNoPlace() {
+    void anAddressOutsideTheClusterHasNoSlot() {
         assertThat(NAMES.slotOfAddress("orders-0.stock-peers.shop.svc:7401")).isNull();
         assertThat(NAMES.slotOfAddress("127.0.0.1:7401")).isNull();
     }

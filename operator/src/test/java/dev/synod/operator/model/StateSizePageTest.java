@@ -23,7 +23,7 @@ final class StateSizePageTest {
 
     @ParameterizedTest
     @ValueSource(longs = {16, 64, 128, 256})
-    void theTableIsWhatMembersGet(long mebibytes) throws IOException {
+    void theDocumentedTableMatchesTheResourcesOfMembers(long mebibytes) throws IOException {
         long state = mebibytes << 20;
         ResourceRequirements resources = Clusters.desired("sidecar: {stateSize: " + mebibytes + "Mi}")
                 .set(PodSet.VOTERS, 3, "1Gi").getSpec().getTemplate().getSpec().getContainers().getFirst()

@@ -148,7 +148,7 @@ final class PodProblemsTest {
     @Test
     void aSchedulerThatDoesNotExistIsNamed() {
         pod("reason: nowhere");
-        assertThat(problem()).contains("no scheduler has looked at the pod (own)");
+        assertThat(problem()).contains("no scheduler has processed the pod (own)");
     }
 
     @Test
@@ -195,8 +195,8 @@ final class PodProblemsTest {
                 """);
         assertThat(problem())
                 .contains("a container has ended and is started again (synod ended with status 74,"
-                        + " the disk failed or is full; check the volume, or raise spec.storage.size; it"
-                        + " said: the disk is full: \"/var\")");
+                        + " the disk failed or is full; check the volume, or raise spec.storage.size;"
+                        + " last message: the disk is full: \"/var\")");
     }
 
     @Test
@@ -206,7 +206,7 @@ final class PodProblemsTest {
                 {terminated: {exitCode: 1, message: "a\\n2026-11-23T11:59:00Z no database\\n\\tat Main\\n"}}}]
                 """
                 .formatted(RUNS));
-        assertThat(problem()).contains("(app ended with status 1; it said: no database)");
+        assertThat(problem()).contains("(app ended with status 1; last message: no database)");
     }
 
     @Test

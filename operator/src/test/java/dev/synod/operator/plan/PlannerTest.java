@@ -282,7 +282,7 @@ final class PlannerTest {
     }
 
     @Test
-    void aDeletedSetComesBackWithThePlaceOfItsLastVoter() {
+    void aDeletedSetIsRecreatedWithAPodForItsLastVoter() {
         Scene scene = Scene.of(3, 0);
         scene.configuration.removeIf(it -> !it.id().equals(V2));
         scene.voters = null;
@@ -317,7 +317,7 @@ final class PlannerTest {
     }
 
     @Test
-    void aFullVoterThatGrowsAtAStartGetsOne() {
+    void aFullVoterIsRestartedIfItsVolumeGrowsOnlyAtAStart() {
         Scene scene = Scene.of(3, 0).full(Slot.voter(1)).full(Slot.voter(2));
         scene.claims.put(Slot.voter(1), new Claim("claim of voter 1", Scene.SIZE, true, false));
         assertThat(scene.action()).isEqualTo(delete(Slot.voter(1)));
@@ -378,7 +378,7 @@ final class PlannerTest {
     }
 
     @Test
-    void aSoundMemberIsReplacedOnlyOnRequestAndOnlyWhileAllOthersAreHealthy() {
+    void aHealthyMemberIsReplacedOnlyOnRequestAndWhileAllOthersAreHealthy() {
         assertThat(Scene.of(3, 0).wantsReplaced(V1).action()).isEqualTo(deleteClaim(Slot.voter(1)));
         assertWaits(Scene.of(3, 0).wantsReplaced(V1).silent(Slot.voter(2)), Reason.ReplaceRequested);
         assertThat(Scene.of(3, 0).wantsReplaced(V0).action()).isEqualTo(new Action.TransferLeadership(V1));
@@ -500,7 +500,7 @@ final class PlannerTest {
     }
 
     @Test
-    void aFileSystemThatGrowsAtAStartGetsOne() {
+    void aPodIsRestartedIfItsFileSystemGrowsOnlyAtAStart() {
         Scene scene = Scene.of(3, 0);
         scene.claims.put(Slot.voter(2), new Claim("claim of voter 2", Scene.SIZE, true, false));
         assertThat(scene.action()).isEqualTo(delete(Slot.voter(2)));

@@ -80,7 +80,7 @@ final class RecoveryWalkTest {
         world.desired = desired(world.desired.voters(), world.desired.observers(), survivor);
         for (int i = 0; i < 200 && (world.latch.recovery() != null || world.latch.cluster().equals(old));
                 i++) {
-            mend(world);
+            repair(world);
             seen.add(world.pass().reason().name());
             world.tick();
         }
@@ -110,12 +110,12 @@ final class RecoveryWalkTest {
             }
             case 2 -> world.desired =
                     desired(1 + 2 * world.random.nextInt(3), world.random.nextInt(2), survivor);
-            default -> mend(world);
+            default -> repair(world);
         }
     }
 
     /** A user reads why it failed, and deletes it. */
-    private static void mend(World world) {
+    private static void repair(World world) {
         if (world.job != null && world.job.state == JobState.FAILED) {
             world.job = null;
         }
@@ -128,7 +128,7 @@ final class RecoveryWalkTest {
 
     @Test
     @Tag("long")
-    void whateverSurvivesBecomesTheClusterAndNothingOfTheOldOneEverRunsBesideIt() {
+    void aRecoveredClusterNeverRunsBesideMembersOfTheOldOne() {
         Set<String> seen = Lives.walk(SEEDS, (all, seed) -> walk(seed, all));
         assertThat(seen).contains("QuorumLost", "NoteRecovery", "RunRecovery", "SwitchLatch", "DeleteClaim",
                 "FinishRecovery", "DeleteRecoveryJob", "Reconfigure", "RecoveryFailed", "place voter 0",
@@ -211,7 +211,7 @@ final class RecoveryWalkTest {
                 if (world.random.nextInt(4) == 0) {
                     world.deleteJob();
                 }
-                mend(world);
+                repair(world);
                 world.pass();
                 world.tick();
             }

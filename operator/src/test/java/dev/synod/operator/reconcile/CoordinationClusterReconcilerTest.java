@@ -122,7 +122,7 @@ final class CoordinationClusterReconcilerTest {
     }
 
     @Test
-    void aStatusThatCannotBeWrittenNowIsTriedAgainAndIsNoDefect() {
+    void aFailedStatusUpdateIsRetriedWithoutAnError() {
         assertThat(List.of(0, 403, 404, 409, 422, 429, 500, 503))
                 .allSatisfy(code -> assertThat(told(code, 0)).isEmpty());
         assertThat(List.of(0, 404, 409, 429, 502, 503, 504))

@@ -12,7 +12,7 @@ final class NamedLeadersTest {
     private final NamedLeaders leaders = new NamedLeaders();
 
     @Test
-    void theSameLeaderAfterATimeWithoutAQuorumIsNoChange() {
+    void theSameLeaderAfterALostQuorumIsNotReportedAsAChange() {
         assertThat(leaders.isAnother(ORDERS, "orders-1", "orders-1")).isFalse();
         assertThat(leaders.isAnother(ORDERS, null, "orders-1")).isFalse();
     }
@@ -30,7 +30,7 @@ final class NamedLeadersTest {
     }
 
     @Test
-    void theFirstLeaderIsNoChange() {
+    void theFirstLeaderIsNotReportedAsAChange() {
         assertThat(leaders.isAnother(ORDERS, null, "orders-0")).isFalse();
         leaders.forget(ORDERS);
         assertThat(leaders.isAnother(ORDERS, null, "orders-1")).isFalse();

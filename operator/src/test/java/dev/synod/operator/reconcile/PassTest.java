@@ -107,7 +107,7 @@ final class PassTest {
     }
 
     @Test
-    void anAnswerThatBreaksOffIsNoDefectOfTheOperator() {
+    void aTruncatedResponseIsReportedAsAFailureOfTheApiServer() {
         api.breaksOff();
         assertThat(outcome(api, cluster(3))).isInstanceOfSatisfying(PassResult.Failed.class,
                 failed -> assertThat(failed.message()).contains("the API server"));
@@ -124,7 +124,7 @@ final class PassTest {
     }
 
     @Test
-    void aSecretThatAnotherOperatorMadeFirstIsNoDefect() {
+    void aSecretThatAnotherOperatorCreatedFirstIsNotAnError() {
         api.answers("POST", 409);
         Decision decision = decision(cluster(3));
         assertThat(decision).isInstanceOf(Decision.Await.class);

@@ -66,7 +66,7 @@ final class TolerantReadingTest {
     }
 
     @Test
-    void aPartIsReadUnlessItOrAllAroundItWasLeftOut() {
+    void aPartIsReadUnlessItOrAnEnclosingPartWasLeftOut() {
         assertThat(TolerantReading.isRead(read("spec: {storage: {retention: 7}}"), "spec.tls")).isTrue();
         for (String spec : List.of("{tls: {provider: Vault}}", "{tls: [1]}", "[1]", "{template: {spec:"
                 + " {containers: [" + "{name: a, tty: [1]}, ".repeat(100) + "]}}}")) {

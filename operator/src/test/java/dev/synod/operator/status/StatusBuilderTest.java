@@ -289,7 +289,7 @@ final class StatusBuilderTest {
         CoordinationClusterStatus.Member there = status.members().get(2);
         assertThat(there.id()).isEqualTo(new UUID(9, 9).toString());
         assertThat(there.message()).isEqualTo(
-                "voter " + new UUID(1, 2) + " of this place: another member is in its place");
+                "voter " + new UUID(1, 2) + " of this pod: another member runs in its pod");
     }
 
     @Test

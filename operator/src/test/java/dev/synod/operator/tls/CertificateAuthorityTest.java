@@ -162,7 +162,7 @@ final class CertificateAuthorityTest {
     }
 
     @Test
-    void keysStayOutOfTexts() {
+    void keysAreNotPrinted() {
         assertThat(members().toString()).doesNotContain("PRIVATE").contains("members of orders");
     }
 

@@ -68,7 +68,7 @@ final class CertificatesTest {
     }
 
     @Test
-    void aSecondLookWritesNothing() {
+    void aSecondPassWritesNothing() {
         go(Duration.ofSeconds(1));
         StoredCertificates before = held;
         assertThat(certificates.next(held, now, "", (shown, trusted) -> List.of()).wanted())
