@@ -9,6 +9,9 @@ public interface ValueListener {
     /**
      * Reports changes in order, each of them once. A call contains all changes of one or more revisions.
      *
+     * <p>If this method throws, the exception goes to the thread's handler for uncaught exceptions. The watch
+     * continues with the next changes, and does not deliver these again.
+     *
      * @param changes the changes, at least one
      * @param revision the watch has reported all changes of the range up to this revision
      */

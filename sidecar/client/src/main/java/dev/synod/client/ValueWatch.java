@@ -117,8 +117,11 @@ final class ValueWatch implements Watch {
         public void refused(CoordinationException failure) {
             if (failure.reason() == ErrorReason.ERROR_REASON_REVISION_COMPACTED) {
                 tell(() -> {
-                    listener.onCompacted(failure.current());
-                    ended.completeExceptionally(failure);
+                    try {
+                        listener.onCompacted(failure.current());
+                    } finally {
+                        ended.completeExceptionally(failure);
+                    }
                 }, () -> {});
             } else {
                 ended.completeExceptionally(failure);

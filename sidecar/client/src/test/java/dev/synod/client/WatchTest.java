@@ -158,6 +158,24 @@ class WatchTest {
     }
 
     @Test
+    void endsAlthoughOnCompactedThrows() throws Exception {
+        Watch watch = coordination.values().watch(KeyRange.prefix("a/"), 3, new ValueListener() {
+            @Override
+            public void onChanges(List<ValueChange> changes, long revision) {}
+
+            @Override
+            public void onCompacted(long lowestRevision) {
+                throw new IllegalStateException("the listener fails");
+            }
+        });
+
+        stream().onError(ScriptedSidecar.error(Status.Code.OUT_OF_RANGE, "REVISION_COMPACTED", false, 40));
+
+        assertThatThrownBy(() -> watch.ended().get(30, TimeUnit.SECONDS))
+                .hasCauseInstanceOf(CoordinationException.class);
+    }
+
+    @Test
     void opensASilentStreamAgain() throws Exception {
         coordination.values().watch(KeyRange.prefix("a/"), recorder);
         StreamObserver<WatchValuesResponse> first = stream();
