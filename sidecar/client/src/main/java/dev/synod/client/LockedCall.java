@@ -10,6 +10,9 @@ final class LockedCall {
 
     static <R, X extends Exception> R run(LockHandle handle, LockTask<R, X> task)
             throws X, InterruptedException {
+        if (Thread.interrupted()) { // acquire returns a lock that is granted at the moment of an interrupt
+            throw new InterruptedException();
+        }
         CompletableFuture<Outcome<R>> ended = new CompletableFuture<>();
         Thread thread = VirtualThreads.start(() -> ended.complete(outcome(handle, task)), "synod-locked");
         handle.onLost(loss -> thread.interrupt());

@@ -73,6 +73,9 @@ public final class NamedLock {
     /**
      * Acquires the lock, and waits for it at most {@code wait}.
      *
+     * <p>If the lock is granted at the moment of an interrupt, this method returns the handle, and the
+     * interrupt status of the thread stays set. The caller must close the handle as usual.
+     *
      * @throws LockTimeoutException if the lock could not be acquired in time
      * @throws SessionExpiredException if the session has ended
      * @throws InterruptedException if the thread was interrupted; the client then leaves the queue
@@ -82,14 +85,17 @@ public final class NamedLock {
     }
 
     /**
-     * Acquires the lock, and waits for it without a limit. It throws the exceptions of
+     * Acquires the lock, and waits for it without a limit. Exceptions and interrupts are as in
      * {@link #acquire(Duration)}.
      */
     public LockHandle acquire() throws InterruptedException {
         return Client.await(inner(LockClaim.Wait.FOR_EVER, Duration.ZERO)).orElseThrow(() -> noWait());
     }
 
-    /** Acquires the lock if it is free. The result is empty if others hold the lock or wait for it. */
+    /**
+     * Acquires the lock if it is free. The result is empty if others hold the lock or wait for it. Interrupts
+     * are handled as in {@link #acquire(Duration)}.
+     */
     public Optional<LockHandle> tryAcquire() throws InterruptedException {
         return Client.await(inner(LockClaim.Wait.NOT_AT_ALL, Duration.ZERO));
     }
@@ -119,6 +125,8 @@ public final class NamedLock {
      * @throws LockLostException if the lock was lost before the task ended, whatever the task returned or
      *     threw
      * @throws X the exception of the task
+     * @throws InterruptedException if the calling thread was interrupted. The task is then not started, or it
+     *     is interrupted and has ended before the lock is released
      */
     public <R, X extends Exception> R call(Duration wait, LockTask<R, X> task)
             throws X, InterruptedException {
