@@ -223,10 +223,19 @@ final class UserErrorsTest {
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = ';', quoteCharacter = '"', value = {
         "status --tls-cert {token} --tls-key {token} --tls-ca {token}; {token} contains no",
-        "status --tls-cert {folder}/none --tls-key a --tls-ca a; {folder}/none | does not exist",
     })
     void aCertificateThatCannotBeUsedExitsWith78(String line, String said) {
         assertSaid(line, 78, said);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = ';', quoteCharacter = '"', value = {
+        "status --tls-cert {folder}/none --tls-key a --tls-ca a; {folder}/none | does not exist",
+        "status --tls-cert {token} --tls-key {token} --tls-ca {folder}/none; {folder}/none | does not exist",
+        "status --tls-cert {token} --tls-key {folder} --tls-ca {token}; {folder} cannot be read",
+    })
+    void aCertificateThatCannotBeReadExitsWith74(String line, String said) {
+        assertSaid(line, 74, said);
     }
 
     @ParameterizedTest(name = "{0}")

@@ -34,12 +34,14 @@ import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The admin port of one member. Thread-safe. */
@@ -73,7 +75,7 @@ public final class AdminPort implements AutoCloseable {
      * Connects when it is first used, with mutual TLS.
      *
      * @param serverName the name that the member's certificate must contain; null for the host of the address
-     * @throws CommandException if a file cannot be used; the message names it
+     * @throws CommandException if a file cannot be read (74) or its content is invalid (78); the message names it
      */
     public static AdminPort withTls(String address, Path certificate, Path key, Path authorities,
             @Nullable String serverName) {
@@ -82,7 +84,10 @@ public final class AdminPort implements AutoCloseable {
                     new CertificateFiles(certificate, key, authorities).forClient();
             return new AdminPort(address, channel(address, credentials, serverName));
         } catch (StartException e) {
-            throw new CommandException(ExitStatus.CONFIGURATION, String.valueOf(e.getMessage()), e);
+            boolean readable = Stream.of(certificate, key, authorities)
+                    .allMatch(file -> Files.isReadable(file) && !Files.isDirectory(file));
+            throw new CommandException(readable ? ExitStatus.CONFIGURATION : ExitStatus.IO,
+                    String.valueOf(e.getMessage()), e);
         }
     }
 
