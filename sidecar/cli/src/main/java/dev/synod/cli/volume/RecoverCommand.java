@@ -5,6 +5,8 @@ import dev.synod.storage.LostCluster.Damage;
 import dev.synod.storage.ReadOnlyFileDisk;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -12,7 +14,7 @@ import picocli.CommandLine.Parameters;
 
 /** Starts a new cluster from a surviving volume. */
 @Command(name = "recover",
-        description = {"Start a new cluster from one surviving volume, after a quorum was lost for good.",
+        description = {"Start a new cluster from one surviving volume, after a permanent loss of quorum.",
             "",
             """
                     The new volume contains everything in the log of the old one, and belongs to the only \
@@ -40,6 +42,9 @@ final class RecoverCommand implements Callable<Integer> {
     @Mixin private Target target = new Target();
 
     // spotless:off
+    @ArgGroup(multiplicity = "1")
+    private Destination destination = new Destination();
+
     @Parameters(paramLabel = "DIR",
             description = "The folder of the surviving volume. It is changed only with --in-place.")
     private Path folder = Path.of("");
@@ -51,13 +56,28 @@ final class RecoverCommand implements Callable<Integer> {
     private boolean salvage;
     // spotless:on
 
+    /** The location of the new volume. */
+    private static final class Destination {
+        // spotless:off
+        @Option(names = "--into", paramLabel = "DIR", description = Target.INTO)
+        private @Nullable Path into;
+
+        @Option(names = "--in-place",
+                description = """
+                        Replace the old volume. Requires --cluster-id, so that an interrupted run can be \
+                        repeated.""")
+        private boolean inPlace;
+        // spotless:on
+    }
+
     @Override
     public Integer call() throws Exception {
         Damage damage = salvage ? Damage.SALVAGED : Damage.REFUSED;
         target.requireKey(folder);
-        if (target.isInPlace()) {
+        if (destination.inPlace) {
             return target.renew(folder, damage);
         }
-        return target.begin(LostCluster.ofVolume(ReadOnlyFileDisk.at(folder), target.keys(), damage));
+        return target.begin(LostCluster.ofVolume(ReadOnlyFileDisk.at(folder), target.keys(), damage),
+                destination.into);
     }
 }

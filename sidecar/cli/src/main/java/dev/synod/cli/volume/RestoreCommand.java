@@ -15,9 +15,12 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.SortedMap;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -47,11 +50,26 @@ final class RestoreCommand implements Callable<Integer> {
     @Mixin private Target target = new Target();
 
     // spotless:off
+    @ArgGroup(multiplicity = "1")
+    private Destination destination = new Destination();
+
     @Parameters(paramLabel = "FILE", description = """
-            The file that synodctl backup wrote; - for standard input. Of a folder, the newest backup that \
-            synodctl backup --into wrote there is used, if all are of one cluster.""")
+            The file that synodctl backup wrote; - for standard input. For a folder that synodctl backup \
+            --into wrote to, the newest backup is used; all backups in it must be of one cluster.""")
     private String file = "-";
     // spotless:on
+
+    /** The location of the new volume. */
+    private static final class Destination {
+        // spotless:off
+        @Option(names = "--into", paramLabel = "DIR", description = Target.INTO)
+        private @Nullable Path into;
+
+        @SuppressWarnings("UnusedVariable") // accepted only so that the error can say what to use instead
+        @Option(names = "--in-place", hidden = true)
+        private boolean inPlace;
+        // spotless:on
+    }
 
     @Override
     public Integer call() throws Exception {
@@ -73,7 +91,7 @@ final class RestoreCommand implements Callable<Integer> {
                     .formatted(Input.name(file)));
         }
         in.unread(first);
-        return target.begin(LostCluster.ofBackup(in));
+        return target.begin(LostCluster.ofBackup(in), destination.into);
     }
 
     private Path backup(Path asked) throws IOException {

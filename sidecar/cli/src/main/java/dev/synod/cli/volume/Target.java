@@ -23,12 +23,14 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options of recover and restore, and the steps that both take after reading the source. */
 final class Target {
+    /** The help of {@code --into}. */
+    static final String INTO = "The folder for the new volume, which must be empty or not exist yet.";
+
     /** The folder of the new volume. */
     private Path folder = Path.of("");
 
@@ -37,13 +39,8 @@ final class Target {
     @Mixin private KeyOption key = new KeyOption();
 
     // spotless:off
-    @ArgGroup(multiplicity = "1")
-    private Place place = new Place();
-
     @Option(names = "--cluster-id", paramLabel = "UUID",
-            description = """
-                    Id of the new cluster, which was never used before; default is a random one. Required \
-                    with --in-place, so that an interrupted run can be repeated.""")
+            description = "Id of the new cluster, which was never used before; default is a random one.")
     private @Nullable UUID clusterId;
 
     @Option(names = "--member-id", paramLabel = "UUID",
@@ -60,26 +57,15 @@ final class Target {
             description = """
                     How many clusters were started from volumes or backups of the old cluster, including \
                     this one and those started from such a cluster; default ${DEFAULT-VALUE}. Give 2 for \
-                    the second one, and so on: otherwise fencing tokens could be issued twice.""")
+                    the second one, and so on: otherwise fencing tokens could be issued twice. The \
+                    revision increases relative to the source, so check the plan: the new revision must be \
+                    at least 1,000,000,000 above that of every earlier cluster. If it is not, raise N.""")
     private int era = 1;
 
     @Option(names = "--yes",
             description = "Write the new volume. Without this option, only the plan is printed.")
     private boolean confirmed;
     // spotless:on
-
-    /** The place of the new volume. */
-    private static final class Place {
-        // spotless:off
-        @Option(names = "--into", paramLabel = "DIR",
-                description = "The folder for the new volume, which must be empty or not exist yet.")
-        private @Nullable Path into;
-
-        @Option(names = "--in-place",
-                description = "Replace the old volume. Only for volume recover.")
-        private boolean inPlace;
-        // spotless:on
-    }
 
     /** The keys of the old and the new volume. */
     VolumeKeys keys() {
@@ -89,11 +75,6 @@ final class Target {
     /** Ends the command if the old volume is encrypted with another key. */
     void requireKey(Path survivor) {
         key.decrypted(ReadOnlyFileDisk.at(survivor));
-    }
-
-    /** Whether the new volume replaces the old one. */
-    boolean isInPlace() {
-        return place.inPlace;
     }
 
     /** Replaces the surviving volume by the new one, or continues an interrupted replacement. */
@@ -145,14 +126,18 @@ final class Target {
         }
     }
 
-    /** Prints the plan, and with {@code --yes} also writes the new volume. */
-    int begin(LostCluster lost) throws IOException, NotRecoverableException {
+    /**
+     * Prints the plan, and with {@code --yes} also writes the new volume.
+     *
+     * @param into the folder for the new volume; null if the user gave {@code --in-place} instead
+     */
+    int begin(LostCluster lost, @Nullable Path into) throws IOException, NotRecoverableException {
         checkEra();
-        if (place.into == null) {
+        if (into == null) {
             throw new CommandException(ExitStatus.USAGE,
                     "--in-place cannot be used with a backup; use --into DIR");
         }
-        folder = place.into;
+        folder = into;
         refuseOccupied();
         String reached = address(lost);
         UUID cluster = clusterId == null ? UUID.randomUUID() : clusterId;

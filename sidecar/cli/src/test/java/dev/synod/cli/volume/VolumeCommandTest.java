@@ -8,11 +8,15 @@ import dev.synod.cli.Run;
 import dev.synod.state.Command;
 import dev.synod.state.StateMachine;
 import dev.synod.storage.FileDisk;
+import dev.synod.storage.FileDiskRenewal;
+import dev.synod.storage.LostCluster;
+import dev.synod.storage.VolumeKeys;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -188,6 +192,39 @@ final class VolumeCommandTest {
         assertThat(plan.status()).isEqualTo(64);
         assertThat(plan.out()).contains("revision");
         assertThat(content(old())).isEqualTo(before);
+    }
+
+    @Test
+    void anInterruptedRecoveryInPlaceIsNotReportedAsDoneWithoutYes() throws Exception {
+        new OldCluster().grant(20).writeTo(old(), 10);
+        UUID id = new UUID(9, 1);
+        try (FileDiskRenewal renewal = FileDiskRenewal.open(old(), VolumeKeys.NONE, id)) {
+            LostCluster lost = renewal.lostCluster(LostCluster.Damage.REFUSED);
+            renewal.write(lost, new UUID(9, 2), "here:9", NewEra.of(lost, id, 1).commands());
+        }
+        Run unconfirmed = Run.of("volume", "recover", old(), "--in-place", "--cluster-id", id);
+        assertThat(unconfirmed.status()).isEqualTo(64);
+        assertThat(unconfirmed.err()).contains("was interrupted", "--yes");
+        assertThat(Run.of("volume", "recover", old(), "--in-place", "--cluster-id", id, "--yes").status())
+                .isZero();
+        assertThat(OldCluster.start(old()).clusterId()).isEqualTo(id);
+    }
+
+    @Test
+    void restoreRefusesInPlaceAndDoesNotOfferIt() throws Exception {
+        assertThat(Run.of("volume", "restore", "--help").out()).contains("--into")
+                .doesNotContain("--in-place");
+        Path backup = folder.resolve("backup");
+        new OldCluster().grant(20).backUpTo(backup);
+        Run refused = Run.of("volume", "restore", backup, "--in-place");
+        assertThat(refused.status()).isEqualTo(64);
+        assertThat(refused.err()).contains("--in-place cannot be used with a backup");
+    }
+
+    @Test
+    void theHelpOfEraNamesTheDistanceToEarlierClusters() {
+        assertThat(Run.of("volume", "recover", "--help").out().replaceAll("\\s", ""))
+                .contains(String.format(Locale.ROOT, "%,d", Command.NewEra.LEAP));
     }
 
     @Test
