@@ -1,10 +1,13 @@
 package dev.synod.cli;
 
+import dev.synod.cli.cluster.WaitCommand;
 import dev.synod.cli.election.ElectionCommand;
 import dev.synod.cli.lock.LockCommand;
 import dev.synod.cli.output.Output;
 import dev.synod.cli.output.Printable;
 import dev.synod.cli.session.SessionCommand;
+import dev.synod.cli.values.KvCommand;
+import dev.synod.cli.zookeeper.ZkCommand;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.ByteBuffer;
@@ -86,7 +89,10 @@ public final class Main {
         CommandLine line = new CommandLine(new Synodctl());
         LockCommand.keepFormerForms(below(line, "lock"));
         SessionCommand.keepFormerForms(below(line, "session"));
+        KvCommand.keepFormerForms(below(line, "kv"));
+        ZkCommand.addUnlistedForms(below(line, "zk"));
         ElectionCommand.keepFormerForms(line);
+        WaitCommand.describeTimeout(below(line, "wait"));
         line.setOut(Output.ofProcess());
         line.setCaseInsensitiveEnumValuesAllowed(true);
         line.setExpandAtFiles(false); // lock run NAME -- curl -d @body.json passes @body.json to curl
@@ -99,7 +105,8 @@ public final class Main {
         for (CommandLine each : Synodctl.everyCommand(line)) {
             if (each.getCommandSpec().findOption("--help") == null) {
                 each.getCommandSpec().addOption(OptionSpec.builder("-h", "--help")
-                        .usageHelp(true).type(boolean.class).description("Show this text.").build());
+                        .usageHelp(true).type(boolean.class)
+                        .description("Show this help message and exit.").build());
             }
             each.getCommandSpec().exitCodeOnInvalidInput(ExitStatus.USAGE.status());
             each.getCommandSpec().exitCodeOnExecutionException(ExitStatus.SOFTWARE.status());

@@ -79,9 +79,20 @@ final class CommandLineDocumentTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"--help,elect", "lock --help,ls", "lock --help,--wait", "session --help,ls"})
+    @CsvSource({"--help,elect", "lock --help,ls", "lock --help,--wait", "session --help,ls",
+        "kv --help,del", "zk --help,list"})
     void olderFormsAreNotInTheHelp(String line, String word) {
         assertThat(Run.of((Object[]) line.split(" ")).out()).doesNotContainPattern("(?m)^ +" + word + "\\b");
+    }
+
+    @Test
+    void theTimeoutOfWaitLimitsAllAttempts() {
+        assertThat(Run.of("wait", "--help").out()).contains("How long to keep trying")
+                .doesNotContain("a call may take");
+        Run run = Run.of("wait", "--for", "ready", "--timeout", "1s", "--endpoint",
+                "127.0.0.1:" + Run.freePort());
+        assertThat(run.status()).isEqualTo(69);
+        assertThat(run.err()).contains("timed out after 1");
     }
 
     @Test

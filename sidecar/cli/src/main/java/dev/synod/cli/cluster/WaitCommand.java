@@ -13,10 +13,14 @@ import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 
 /** Waits for a sidecar or a leader. */
@@ -24,8 +28,8 @@ import picocli.CommandLine.Option;
         description = {"Wait until a sidecar is ready, or until the cluster has a leader.",
             "",
             """
-                    With --for leader, it waits until the cluster answers a linearizable read, which takes \
-                    a leader and a quorum. --timeout limits the whole wait.""",
+                    With --for leader, it waits until the cluster answers a linearizable read, which needs \
+                    a leader and a quorum.""",
             ""},
         exitCodeListHeading = "Exit status:%n",
         exitCodeList = {"0:the sidecar is ready, or the cluster has a leader",
@@ -60,6 +64,15 @@ public final class WaitCommand implements Callable<Integer> {
 
     /** Why the last try failed. */
     private String seen = "";
+
+    /** Corrects the help of {@code --timeout}, which limits a single call in the other commands. */
+    public static void describeTimeout(CommandLine wait) {
+        CommandSpec spec = wait.getCommandSpec();
+        OptionSpec timeout = Objects.requireNonNull(spec.findOption("--timeout"));
+        spec.remove(timeout);
+        spec.addOption(timeout.toBuilder()
+                .description("How long to keep trying, such as 60s; default ${DEFAULT-VALUE}.").build());
+    }
 
     @Override
     public Integer call() throws InterruptedException {

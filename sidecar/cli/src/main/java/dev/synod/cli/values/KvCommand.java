@@ -1,6 +1,8 @@
 package dev.synod.cli.values;
 
+import dev.synod.cli.FormerForms;
 import dev.synod.cli.output.Output;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
@@ -20,5 +22,10 @@ public final class KvCommand implements Runnable {
     @Override
     public void run() {
         Output.help(spec);
+    }
+
+    /** Adds the earlier name of {@code kv delete}. */
+    public static void keepFormerForms(CommandLine kv) {
+        FormerForms.add(kv, "del", new KvDelete());
     }
 }

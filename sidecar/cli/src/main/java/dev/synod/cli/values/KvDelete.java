@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Deletes values. */
-@Command(name = "del",
+@Command(name = "delete",
         description = {"Delete a key, or all keys with a prefix.",
             "",
             "All keys are deleted at one revision.",
@@ -27,8 +27,8 @@ import picocli.CommandLine.Parameters;
         exitCodeList = {"0:at least one key was deleted",
             "1:there was no such key, or a condition does not hold"},
         footer = {"", "Examples:",
-            "  synodctl kv del config/level",
-            "  synodctl kv del config/ --prefix"})
+            "  synodctl kv delete config/level",
+            "  synodctl kv delete config/ --prefix"})
 final class KvDelete implements Callable<Integer> {
     @Mixin private SidecarOptions options = new SidecarOptions();
 

@@ -1,6 +1,8 @@
 package dev.synod.cli.zookeeper;
 
+import dev.synod.cli.FormerForms;
 import dev.synod.cli.output.Output;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
@@ -26,5 +28,10 @@ public final class ZkCommand implements Runnable {
     @Override
     public void run() {
         Output.help(spec);
+    }
+
+    /** Adds {@code zk list}, for the verb of the other commands. The help shows {@code ls}, as zkCli does. */
+    public static void addUnlistedForms(CommandLine zk) {
+        FormerForms.add(zk, "list", new ZkList());
     }
 }

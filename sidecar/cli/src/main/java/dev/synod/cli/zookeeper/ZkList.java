@@ -14,7 +14,10 @@ import picocli.CommandLine.Parameters;
 
 /** Lists nodes. */
 @Command(name = "ls",
-        description = "Print the names of the children of a node, one per line.",
+        description = {"Print the names of the children of a node, one per line.",
+            "",
+            "zk ls and zk list are the same command.",
+            ""},
         exitCodeListHeading = "Exit status:%n",
         exitCodeList = {"0:the node exists", "1:there is no such node"},
         footer = {"", "Examples:",

@@ -100,7 +100,7 @@ final class LocalClusterTest {
         assertThat(run("kv", "get", "config/a").out()).isEqualTo("hello");
         Run all = run("kv", "get", "config/", "--prefix", "-o", "json");
         assertThat(json(all).getAsJsonArray("values")).hasSize(1);
-        assertThat(run("kv", "del", "config/a").status()).isZero();
+        assertThat(run("kv", "delete", "config/a").status()).isZero();
         assertThat(run("kv", "get", "config/a").status()).isEqualTo(1);
         assertThat(run("kv", "del", "config/a").status()).isEqualTo(1);
     }

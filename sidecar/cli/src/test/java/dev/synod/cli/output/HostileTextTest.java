@@ -39,7 +39,8 @@ final class HostileTextTest {
             "lock watch a --count 5", "election list", "election show a", "election watch a --count 5",
             "election transfer a --to b", "election resign a", "lock break a --reason b",
             "elect leader a", "elect observe a --count 5", "elect transfer a --to b", "elect resign a",
-            "kv get a --prefix", "kv get a --keys-only", "kv put a b", "kv del a", "kv txn --get a",
+            "kv get a --prefix", "kv get a --keys-only", "kv put a b", "kv delete a", "kv del a",
+            "kv txn --get a",
             "kv watch a --count 2", "session list", "session ls", "whoami", "can read a",
             "session close 1", "status", "members", "upgrade",
             "upgrade --finish", "wait --for leader", "backup -f -");
@@ -58,7 +59,7 @@ final class HostileTextTest {
     private static final Set<String> OTHERS = Set.of("completion", "dev", "inject", "quickstart",
             "volume inspect", "volume recover", "volume restore", "volume verify", "zk ls", "zk get",
             "zk stat", "zk acl", "zk create", "zk set", "zk delete", "zookeeper import",
-            "zookeeper export");
+            "zookeeper export", "zk list");
 
     private static final Set<String> ADMINISTRATION = Set.of("status", "members", "upgrade", "backup");
 

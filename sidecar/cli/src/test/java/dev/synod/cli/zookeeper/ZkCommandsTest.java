@@ -50,6 +50,7 @@ final class ZkCommandsTest {
         assertDone(member.zk("create", "/a/b"), "/a/b\n");
         assertDone(member.zk("create", "/a/b/job-", "--sequential"), "/a/b/job-0000000000\n");
         assertDone(member.zk("ls", "/a"), "b\n");
+        assertDone(member.zk("list", "/a"), "b\n");
         assertDone(member.zk("ls", "/a", "--recursive"), "/a\n/a/b\n/a/b/job-0000000000\n");
         assertThat(member.zk("stat", "/a").out()).contains("dataVersion = 1\n", "numChildren = 1\n");
         assertThat(member.zk("get", "/a", "-o", "json").out()).contains("\"value\": \"two\"",
