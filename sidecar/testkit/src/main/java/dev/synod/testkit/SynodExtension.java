@@ -124,7 +124,7 @@ public final class SynodExtension
         TestCluster cluster = context.getStore(namespace).get(CLUSTER, TestCluster.class);
         if (cluster != null) {
             cluster.check();
-            cluster.mend();
+            cluster.repair();
         }
     }
 

@@ -314,7 +314,7 @@ public final class TestCluster implements AutoCloseable {
      * Undoes everything that was done to members: reconnects them, resumes those that are paused, and
      * restarts those that are down. Waits until all are ready. The data of applications stays.
      */
-    public void mend() {
+    public void repair() {
         requireOpen();
         heal();
         for (TestMember member : members) {
@@ -325,6 +325,17 @@ public final class TestCluster implements AutoCloseable {
             }
         }
         awaitReady();
+    }
+
+    /**
+     * Does the same as {@link #repair}.
+     *
+     * @deprecated use {@link #repair}
+     */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester") // the test kit does not depend on Error Prone's annotations
+    public void mend() {
+        repair();
     }
 
     /**

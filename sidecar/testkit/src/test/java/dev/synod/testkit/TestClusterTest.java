@@ -183,12 +183,12 @@ final class TestClusterTest {
     }
 
     @Test
-    void mendUndoesAllChangesToMembers() {
+    void repairUndoesAllChangesToMembers() {
         try (TestCluster cluster = TestCluster.start(3)) {
             cluster.member(0).pause();
             cluster.member(1).partition();
             cluster.member(2).kill();
-            cluster.mend();
+            cluster.repair();
             assertThat(cluster.members()).allMatch(one -> one.state() == TestMember.State.RUNNING)
                     .noneMatch(TestMember::isPartitioned);
             try (Coordination c = cluster.connect(1)) {
