@@ -1,5 +1,6 @@
 package dev.synod.judges;
 
+import dev.synod.node.LoopbackMember;
 import dev.synod.node.Node;
 import dev.synod.node.Setting;
 import dev.synod.node.Settings;
@@ -26,9 +27,9 @@ public final class StandIn implements AutoCloseable {
     static final String SUPER_DIGEST = "zookeeper.DigestAuthenticationProvider.superDigest";
 
     /**
-     * For the other ports of a member. Curator looks for free ports of 127.0.0.1 long before it uses them.
+     * The host for the other ports of a member. Curator looks for free ports of 127.0.0.1 long before it uses them.
      */
-    private static final String UNUSED = "127.0.0.2:0";
+    private static final String OTHER_HOST = "127.0.0.2";
 
     private static final String PRUNE_MILLIS = "znode.container.checkIntervalMs";
 
@@ -85,18 +86,10 @@ public final class StandIn implements AutoCloseable {
         Path volume = folder.resolve("synod");
         boolean isNew = Files.notExists(volume); // otherwise it contains the cluster and its members
         try {
-            Settings settings = Settings.defaults()
-                    .with(Setting.VOLUME, volume.toString())
-                    .with(Setting.MEMBER_NAME, "member-" + index)
-                    .with(Setting.INSECURE_PEERS, "true")
-                    .with(Setting.SEGMENT_BYTES, "1MiB")
+            Settings settings = LoopbackMember.settings(volume, "member-" + index, OTHER_HOST)
                     .with(Setting.STATE_SIZE, "64MiB")
                     .with(Setting.LISTEN_ZOOKEEPER, "127.0.0.1:" + port)
                     .with(Setting.LISTEN_PEERS, peers.get(index))
-                    .with(Setting.LISTEN_NATIVE, UNUSED)
-                    .with(Setting.LISTEN_HTTP, UNUSED)
-                    .with(Setting.LISTEN_ADMIN, UNUSED)
-                    .with(Setting.LISTEN_PROBES, UNUSED)
                     .with(Setting.ZOOKEEPER_SESSION_MIN, Math.max(1_000, sessionMinMillis) + "ms")
                     .with(Setting.ZOOKEEPER_SESSION_MAX, sessionMaxMillis + "ms");
             String superDigest = System.getProperty(SUPER_DIGEST);
