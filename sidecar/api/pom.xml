@@ -60,7 +60,7 @@
                 <artifactId>protobuf-maven-plugin</artifactId>
                 <executions>
                     <execution>
-                        <!-- Only what has changed is generated, and so compiled, anew. -->
+                        <!-- Only changed files are generated and compiled again. -->
                         <id>stubs</id>
                         <goals>
                             <goal>generate</goal>
@@ -93,7 +93,7 @@
                 </configuration>
                 <executions>
                     <execution>
-                        <!-- All of it is generated: no gate has anything to say that could be mended here. -->
+                        <!-- All of it is generated, so findings of static checks could not be fixed here. -->
                         <id>default-compile</id>
                         <configuration>
                             <failOnWarning>false</failOnWarning>

@@ -6,19 +6,19 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * One rule of {@code spec.access.rules} in a {@code CoordinationCluster}, and the lines that tell it to
+ * One rule of {@code spec.access.rules} in a {@code CoordinationCluster}, and the lines that pass it to
  * members ({@code --access-file}). The operator, the local mode and the test kit write these lines.
  *
- * @param clients that the rule is about: {@code container:NAME}, {@code agent:NAME},
+ * @param clients the clients to which the rule applies: {@code container:NAME}, {@code agent:NAME},
  *     {@code user:NAME-OR-UID}, {@code application} or {@code *}
- * @param verbs that they may do
- * @param namespace of Synod in which they may, or {@code *} for all
- * @param prefixes of the names in that namespace; empty for all names
+ * @param verbs the actions that the rule allows
+ * @param namespace the Synod namespace in which it applies, or {@code *} for all
+ * @param prefixes the prefixes of the names in that namespace; empty for all names
  */
 public record AccessRule(List<String> clients, List<String> verbs, String namespace, List<String> prefixes) {
-    /** Before the name of a container of the cluster's template. */
+    /** The prefix for the name of a container of the cluster's template. */
     public static final String CONTAINER = "container:";
-    /** Before the name of agents. */
+    /** The prefix for the name of agents. */
     public static final String AGENT = "agent:";
     /** The name of agents whose certificate has none. */
     public static final String DEFAULT_AGENT = "default";
@@ -34,7 +34,7 @@ public record AccessRule(List<String> clients, List<String> verbs, String namesp
     private static final Pattern NAMESPACE = Pattern.compile("[A-Za-z0-9._-]{1,63}|[*]");
     private static final Pattern PREFIX = Pattern.compile("[A-Za-z0-9._/-]{1,192}");
 
-    /** With copies. */
+    /** Copies the lists. */
     public AccessRule {
         clients = List.copyOf(clients);
         verbs = List.copyOf(verbs);
@@ -42,11 +42,11 @@ public record AccessRule(List<String> clients, List<String> verbs, String namesp
     }
 
     /**
-     * What is wrong with a rule.
+     * An invalid field of a rule.
      *
-     * @param field of the rule
-     * @param value that it has
-     * @param allowed what it may have
+     * @param field the name of the field
+     * @param value its value
+     * @param allowed the allowed values
      */
     public record Problem(String field, String value, String allowed) {}
 

@@ -27,8 +27,8 @@ public final class SessionClock {
     private static final int HEARTBEATS_PER_TTL = 10;
     private static final long HEARTBEAT_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
     private static final int INTERVALS_OF_REST = 3;
-    /** How long the first of the unanswered heartbeats may wait for its answer. */
-    private static final int INTERVALS_UNTIL_SUSPENDED = 2;
+    /** The session is suspended this many intervals after the first unanswered heartbeat was due. */
+    private static final int ANSWER_WAIT_INTERVALS = 2;
     /** Older heartbeats without an answer are forgotten, because newer answers replace theirs. */
     private static final int UNANSWERED_MAX = 64;
 
@@ -58,8 +58,8 @@ public final class SessionClock {
      * Nothing is guaranteed before the first answer.
      *
      * @param marginNanos subtracted from every guarantee, so that its user has time to stop before it ends
-     * @param nowNanos of the monotonic clock
-     * @param wallMillis time of day
+     * @param nowNanos the time of the monotonic clock
+     * @param wallMillis the time of day
      */
     public SessionClock(long marginNanos, long nowNanos, long wallMillis) {
         this.marginNanos = marginNanos;
@@ -115,7 +115,7 @@ public final class SessionClock {
     /**
      * Handles the answer to the heartbeat with this sequence number.
      *
-     * @param state of the session, for the sender of the answer
+     * @param state the state of the session, as the sender of the answer sees it
      * @param guaranteedFor how long everything was guaranteed when the answer was sent
      */
     public void answered(long answeredSequence, SessionState state, Duration guaranteedFor) {
@@ -226,6 +226,6 @@ public final class SessionClock {
     }
 
     private long suspendedAtNanos() {
-        return answeredSentNanos + restNanos + INTERVALS_UNTIL_SUSPENDED * heartbeatNanos;
+        return answeredSentNanos + restNanos + ANSWER_WAIT_INTERVALS * heartbeatNanos;
     }
 }

@@ -13,7 +13,7 @@ import java.nio.file.Path;
 /**
  * Reads every text that people save for Synod: manifests, settings, tokens and certificates. It takes UTF-8,
  * and UTF-16 as PowerShell's {@code >} writes it, each with or without a byte-order mark. Other encodings
- * cannot be told apart, so they are refused with the line and the remedy. Safe for threads.
+ * cannot be distinguished, so they are refused with the line and the remedy. Thread-safe.
  */
 public final class TextFile {
     /** The longest text, in bytes: 32 MiB. */
@@ -37,7 +37,7 @@ public final class TextFile {
     /**
      * The whole text of a file.
      *
-     * @throws NotTextException when its encoding is another, or it is longer than {@link #BYTES_MAX}
+     * @throws NotTextException if it has another encoding, or it is longer than {@link #BYTES_MAX}
      * @throws IOException when the file cannot be read
      */
     public static String read(Path file) throws IOException {
@@ -49,8 +49,8 @@ public final class TextFile {
     /**
      * The whole text of a stream.
      *
-     * @param name of the stream in messages
-     * @throws NotTextException when its encoding is another, or it is longer than {@link #BYTES_MAX}
+     * @param name the name of the stream in messages
+     * @throws NotTextException if it has another encoding, or it is longer than {@link #BYTES_MAX}
      * @throws IOException when the stream cannot be read
      */
     public static String read(String name, InputStream in) throws IOException {

@@ -14,7 +14,7 @@ class ReferenceTest {
             Path.of(System.getProperty("synod.tree"), "docs", "use", "native-api.md");
 
     @Test
-    void theReferenceSaysWhatTheProtosSay() throws IOException {
+    void theReferenceMatchesTheProtos() throws IOException {
         byte[] descriptors = Files.readAllBytes(Path.of(System.getProperty("synod.descriptors")));
         String page = Reference.of(FileDescriptorSet.parseFrom(descriptors));
         if (Boolean.getBoolean("synod.update")) {

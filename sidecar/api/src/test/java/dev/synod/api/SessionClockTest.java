@@ -92,7 +92,7 @@ class SessionClockTest {
     }
 
     @Test
-    void theNextLookIsDueWhenTheStateChanges() {
+    void theNextCheckIsDueWhenTheStateChanges() {
         answered(0);
 
         assertThat(clock.unchangedForNanos(0)).isEqualTo(HEARTBEAT);
@@ -182,7 +182,7 @@ class SessionClockTest {
     }
 
     @Test
-    void aPausedProcessIsNoSleepingMachine() {
+    void aPausedProcessIsNotTreatedAsASleepingMachine() {
         answered(0);
 
         clock.compare(7_000 * MS, 7_000);

@@ -44,7 +44,7 @@ final class TextFileTest {
     }
 
     @Test
-    void anotherEncodingIsRefusedWithItsLineAndTheWayOut() {
+    void anotherEncodingIsRefusedWithItsLineAndAdvice() {
         assertThatThrownBy(() -> read("a: b\nc: grüße\n", "windows-1252"))
                 .isInstanceOf(NotTextException.class)
                 .hasMessageContainingAll("f.yaml:2", "UTF-8", "iconv");
@@ -84,7 +84,7 @@ final class TextFileTest {
     }
 
     @Test
-    void whatIsNotRecognizedAsTextStaysAsItIs() {
+    void bytesThatAreNotRecognizedAsTextAreNotChanged() {
         byte[] binary = {0x30, (byte) 0x82, 1, (byte) 0xFF};
         assertThat(TextFile.inUtf8(binary)).isSameAs(binary);
     }

@@ -198,20 +198,20 @@ final class Attachment {
         publish();
         switch (message.getMessageCase()) {
             case ATTACHED -> {
-                AttachSessionResponse.Attached told = message.getAttached();
+                AttachSessionResponse.Attached notice = message.getAttached();
                 from.attached = true;
                 patienceNanos = UNANSWERED_MAX * clock.heartbeatNanos();
                 client.link().attachedOver(from.channel);
                 backoff.reset();
                 nextHeartbeatNanos = now;
-                answered(from.attachSequence, told.getState(), told.getGuaranteedFor());
+                answered(from.attachSequence, notice.getState(), notice.getGuaranteedFor());
                 if (attachments++ > 0) {
                     listener.reattached();
                 }
             }
             case HEARTBEAT_REPLY -> {
-                AttachSessionResponse.HeartbeatReply told = message.getHeartbeatReply();
-                answered(told.getSequence(), told.getState(), told.getGuaranteedFor());
+                AttachSessionResponse.HeartbeatReply notice = message.getHeartbeatReply();
+                answered(notice.getSequence(), notice.getState(), notice.getGuaranteedFor());
                 if (clock.unanswered() == 0) {
                     nextHeartbeatNanos = aligned(heartbeatNanos + clock.restNanos(), now,
                             client.time().wallMillis(), clock.heartbeatNanos() / HEARTBEAT_STEPS);
@@ -219,12 +219,12 @@ final class Attachment {
             }
             case STATE_CHANGE -> changed(message.getStateChange(), now);
             case CLAIM_LOST -> {
-                AttachSessionResponse.ClaimLost told = message.getClaimLost();
+                AttachSessionResponse.ClaimLost notice = message.getClaimLost();
                 listener.lost(
-                        new Owned.Key(told.getKind() == ClaimKind.CLAIM_KIND_ELECTION, told.getName(),
-                                told.getOwnerId()),
-                        told.getNamespace(), told.getFencingToken(),
-                        Loss.of(told.getCause(), told.getReason()));
+                        new Owned.Key(notice.getKind() == ClaimKind.CLAIM_KIND_ELECTION, notice.getName(),
+                                notice.getOwnerId()),
+                        notice.getNamespace(), notice.getFencingToken(),
+                        Loss.of(notice.getCause(), notice.getReason()));
             }
             case DRAINING -> {
                 listener.draining(Times.nanos(message.getDraining().getStopsWithin()));
@@ -255,19 +255,19 @@ final class Attachment {
         }
     }
 
-    private void changed(AttachSessionResponse.StateChange told, long now) {
-        switch (told.getState()) {
+    private void changed(AttachSessionResponse.StateChange notice, long now) {
+        switch (notice.getState()) {
             case SESSION_STATE_MOVED -> {
                 // Only this process knows the secret, so the sidecar means an earlier stream of this process.
                 cut("the sidecar says that the session moved");
                 broken(now);
             }
             case SESSION_STATE_EXPIRED -> end(Loss.of(
-                    told.getCause() == Cause.CAUSE_UNSPECIFIED
+                    notice.getCause() == Cause.CAUSE_UNSPECIFIED
                             ? Cause.CAUSE_SESSION_EXPIRED
-                            : told.getCause(),
+                            : notice.getCause(),
                     ""));
-            default -> clock.notified(told.getState(), told.getGuaranteedFor(), now);
+            default -> clock.notified(notice.getState(), notice.getGuaranteedFor(), now);
         }
     }
 

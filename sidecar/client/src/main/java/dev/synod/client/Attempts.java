@@ -160,7 +160,7 @@ final class Attempts<Q, R> {
                 kind != Kind.ONCE || !sent || failure.reason() == ErrorReason.ERROR_REASON_DRAINING
                         || failure.reason() == ErrorReason.ERROR_REASON_UNAUTHENTICATED;
         if (!repeatable || !worthIt || !hasTime) {
-            result.completeExceptionally(told(failure));
+            result.completeExceptionally(reported(failure));
             return;
         }
         client.loop().later(() -> {
@@ -175,7 +175,7 @@ final class Attempts<Q, R> {
     /**
      * Returns the error to report. A last attempt without effect does not undo the effect of an earlier one.
      */
-    private CoordinationException told(CoordinationException failure) {
+    private CoordinationException reported(CoordinationException failure) {
         if (!maybeApplied || failure.maybeApplied()) {
             return failure;
         }

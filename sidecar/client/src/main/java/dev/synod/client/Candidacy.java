@@ -444,11 +444,11 @@ public final class Candidacy implements AutoCloseable {
             if (requestId != 0) {
                 session.window().end(requestId);
             }
-            RuntimeException told = why != null
+            RuntimeException reported = why != null
                     ? why
                     : new LockLostException(Candidacy.this.toString(),
                             new Loss(Loss.Kind.RESIGNED, "the candidacy was closed"));
-            elected.completeExceptionally(told);
+            elected.completeExceptionally(reported);
             if (why == null) {
                 ended.complete(null);
             } else {

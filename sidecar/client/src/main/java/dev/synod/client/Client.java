@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param callbacks the threads that call the application
  * @param time the clocks
  * @param namespace the prefix of all names
- * @param callNanos how long a call may take that does not wait for other clients
+ * @param callNanos the timeout of calls that do not wait for other clients
  * @param own the sessions of this client
  */
 record Client(Link link, Loop loop, Callbacks callbacks, Time time, String namespace, long callNanos,

@@ -18,7 +18,7 @@ public final class Commit {
         this.coordination = coordination;
     }
 
-    /** Adds conditions; at most 128 in all. */
+    /** Adds conditions. A commit can have at most 128. */
     public Commit when(Condition... conditions) {
         for (Condition condition : conditions) {
             made.addCompares(condition.proto());
@@ -26,7 +26,7 @@ public final class Commit {
         return this;
     }
 
-    /** Adds operations to run if all conditions are true; at most 128 in all. */
+    /** Adds operations to run if all conditions are true. A commit can have at most 128 of these. */
     public Commit then(Operation... operations) {
         for (Operation operation : operations) {
             made.addSuccess(operation.proto());
@@ -34,7 +34,7 @@ public final class Commit {
         return this;
     }
 
-    /** Adds operations to run if a condition is false; at most 128 in all. */
+    /** Adds operations to run if a condition is false. A commit can have at most 128 of these. */
     public Commit otherwise(Operation... operations) {
         for (Operation operation : operations) {
             made.addFailure(operation.proto());

@@ -258,8 +258,8 @@ public final class Coordination implements AutoCloseable {
         }
 
         /**
-         * Sets how long a call may take that does not wait for other clients, including all attempts: 5 s by
-         * default.
+         * Sets the timeout of calls that do not wait for other clients. It includes all attempts, and is 5 s
+         * by default.
          */
         public Builder callTimeout(Duration atMost) {
             callTimeout = atMost;

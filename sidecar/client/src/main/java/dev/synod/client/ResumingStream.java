@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * except {@link #open} and {@link #close}.
  */
 final class ResumingStream<Q, R> {
-    private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Client client;
     private final MethodDescriptor<Q, R> method;
@@ -119,11 +119,11 @@ final class ResumingStream<Q, R> {
             CallOptions options = CallOptions.DEFAULT.withWaitForReady().withExecutor(Runnable::run);
             ClientCalls.asyncServerStreamingCall(
                     client.link().channel().newCall(method, options), request, opened);
-            look();
+            checkSilence();
         }));
     }
 
-    private void look() {
+    private void checkSilence() {
         Connection current = connection;
         if (closed || current == null) {
             return;
@@ -136,7 +136,7 @@ final class ResumingStream<Q, R> {
                     ErrorReason.ERROR_REASON_SIDECAR_UNAVAILABLE, "the stream was silent for too long"));
             return;
         }
-        timer = client.loop().schedule(this::look, LOOK_NANOS);
+        timer = client.loop().schedule(this::checkSilence, CHECK_NANOS);
     }
 
     private void ended(Connection from, @Nullable Throwable failure) {

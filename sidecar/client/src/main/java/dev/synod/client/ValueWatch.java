@@ -74,11 +74,11 @@ final class ValueWatch implements Watch {
                 .setBookmarkInterval(bookmarks.interval()).build();
     }
 
-    private void tell(Runnable what, Runnable more) {
+    private void deliver(Runnable callback, Runnable more) {
         queue.add(() -> {
             try {
                 if (!ended.isDone()) {
-                    what.run();
+                    callback.run();
                 }
             } finally {
                 more.run();
@@ -100,9 +100,9 @@ final class ValueWatch implements Watch {
             // A watch may begin in the future: earlier changes are not missing.
             from = Math.max(from, revision + 1);
             if (!fresh.isEmpty()) {
-                tell(() -> listener.onChanges(List.copyOf(fresh), revision), more);
+                deliver(() -> listener.onChanges(List.copyOf(fresh), revision), more);
             } else if (message.hasBookmark()) {
-                tell(() -> listener.onProgress(revision), more);
+                deliver(() -> listener.onProgress(revision), more);
             } else {
                 more.run();
             }
@@ -116,7 +116,7 @@ final class ValueWatch implements Watch {
         @Override
         public void refused(CoordinationException failure) {
             if (failure.reason() == ErrorReason.ERROR_REASON_REVISION_COMPACTED) {
-                tell(() -> {
+                deliver(() -> {
                     try {
                         listener.onCompacted(failure.current());
                     } finally {

@@ -27,27 +27,27 @@ class CandidacyTest {
 
     private final ScriptedSidecar sidecar = new ScriptedSidecar();
     private final SkippingTime time = new SkippingTime();
-    private final List<String> told = new CopyOnWriteArrayList<>();
+    private final List<String> seen = new CopyOnWriteArrayList<>();
     private final BlockingQueue<StreamObserver<CampaignResponse>> campaigns = new LinkedBlockingQueue<>();
     private final LeadershipListener recorder = new LeadershipListener() {
         @Override
         public void onElected(Leadership leadership) {
-            told.add("elected " + leadership.fencingToken());
+            seen.add("elected " + leadership.fencingToken());
         }
 
         @Override
         public void onJeopardy(Leadership leadership) {
-            told.add("jeopardy");
+            seen.add("jeopardy");
         }
 
         @Override
         public void onRestored(Leadership leadership) {
-            told.add("restored");
+            seen.add("restored");
         }
 
         @Override
         public void onDeposed(Leadership leadership, Loss why) {
-            told.add("deposed " + why.kind());
+            seen.add("deposed " + why.kind());
         }
     };
     private Coordination coordination;
@@ -77,7 +77,7 @@ class CandidacyTest {
             assertThat(leadership.fencingToken().value()).isEqualTo(41);
             assertThat(leadership.isHeld()).isTrue();
         });
-        await().untilAsserted(() -> assertThat(told).containsExactly("elected 41"));
+        await().untilAsserted(() -> assertThat(seen).containsExactly("elected 41"));
     }
 
     @Test
@@ -137,14 +137,14 @@ class CandidacyTest {
 
             @Override
             public void onDeposed(Leadership leadership, Loss why) {
-                told.add("deposed " + why.kind());
+                seen.add("deposed " + why.kind());
             }
         });
         set.countDown();
         campaign().onNext(elected(41));
 
         await().until(() -> sidecar.resign.requests().size() == 1);
-        assertThat(told).containsExactly("deposed RESIGNED");
+        assertThat(seen).containsExactly("deposed RESIGNED");
     }
 
     @Test
@@ -155,7 +155,7 @@ class CandidacyTest {
 
         time.pauseProcess(10 * sidecar.ttl().toNanos());
 
-        await().untilAsserted(() -> assertThat(told).containsExactly("elected 41", "jeopardy", "restored"));
+        await().untilAsserted(() -> assertThat(seen).containsExactly("elected 41", "jeopardy", "restored"));
         assertThat(candidacy.leadership()).hasValueSatisfying(held -> assertThat(held.isHeld()).isTrue());
     }
 
@@ -164,17 +164,17 @@ class CandidacyTest {
         started().await(Duration.ZERO);
         StreamObserver<CampaignResponse> first = campaign();
         first.onNext(elected(41));
-        await().until(() -> told.contains("elected 41"));
+        await().until(() -> seen.contains("elected 41"));
 
         first.onError(Status.UNAVAILABLE.asRuntimeException());
         StreamObserver<CampaignResponse> second = campaign();
         time.pauseProcess(10 * sidecar.ttl().toNanos());
         await().until(
-                () -> coordination.session().state() == SessionState.ACTIVE && told.contains("jeopardy"));
+                () -> coordination.session().state() == SessionState.ACTIVE && seen.contains("jeopardy"));
         second.onNext(queued());
 
         await().untilAsserted(
-                () -> assertThat(told).containsExactly("elected 41", "jeopardy", "deposed OTHER"));
+                () -> assertThat(seen).containsExactly("elected 41", "jeopardy", "deposed OTHER"));
     }
 
     @Test
@@ -189,7 +189,7 @@ class CandidacyTest {
         second.onNext(elected(41));
         second.onNext(queued());
 
-        await().untilAsserted(() -> assertThat(told).containsExactly("elected 41", "deposed OTHER"));
+        await().untilAsserted(() -> assertThat(seen).containsExactly("elected 41", "deposed OTHER"));
     }
 
     @Test
@@ -213,7 +213,7 @@ class CandidacyTest {
         started();
         StreamObserver<CampaignResponse> campaign = campaign();
         campaign.onNext(elected(41));
-        await().until(() -> told.contains("elected 41"));
+        await().until(() -> seen.contains("elected 41"));
 
         sidecar.tell(AttachSessionResponse.newBuilder()
                 .setClaimLost(AttachSessionResponse.ClaimLost.newBuilder()
@@ -221,13 +221,13 @@ class CandidacyTest {
                         .setOwnerId("me")
                         .setFencingToken(41).setCause(Cause.CAUSE_TRANSFERRED))
                 .build());
-        await().until(() -> told.size() == 2);
+        await().until(() -> seen.size() == 2);
         campaign.onNext(CampaignResponse.newBuilder().setDeposed(CampaignResponse.Deposed.newBuilder()
                 .setFencingToken(41).setCause(Cause.CAUSE_TRANSFERRED)).build());
         campaign.onNext(queued());
         campaign.onNext(elected(50));
 
-        await().untilAsserted(() -> assertThat(told)
+        await().untilAsserted(() -> assertThat(seen)
                 .containsExactly("elected 41", "deposed TRANSFERRED", "elected 50"));
     }
 
@@ -240,7 +240,7 @@ class CandidacyTest {
         sidecar.tell(SessionTest.expired());
 
         await().untilAsserted(
-                () -> assertThat(told).containsExactly("elected 41", "deposed SESSION_EXPIRED"));
+                () -> assertThat(seen).containsExactly("elected 41", "deposed SESSION_EXPIRED"));
         assertThatThrownBy(() -> candidacy.await(LONG)).isInstanceOf(SessionExpiredException.class);
     }
 
@@ -250,14 +250,14 @@ class CandidacyTest {
         campaign().onNext(elected(41));
         Leadership leadership = candidacy.await(LONG).orElseThrow();
         sidecar.transfer.next((request, out) -> {
-            told.add("asked");
+            seen.add("asked");
             ScriptedSidecar.answer(out,
                     dev.synod.coordination.v1.TransferLeadershipResponse.getDefaultInstance());
         });
 
         leadership.transferTo("other").get(20, TimeUnit.SECONDS);
 
-        await().untilAsserted(() -> assertThat(told)
+        await().untilAsserted(() -> assertThat(seen)
                 .containsExactly("elected 41", "jeopardy", "asked", "deposed TRANSFERRED"));
     }
 
@@ -271,7 +271,7 @@ class CandidacyTest {
             campaign.onNext(queued()); // the other candidate leads, and resigns at once
             campaign.onNext(elected(43));
             campaign.onNext(elected(43)); // as after a reconnection
-            await().until(() -> told.contains("elected 43"));
+            await().until(() -> seen.contains("elected 43"));
             ScriptedSidecar.answer(out,
                     dev.synod.coordination.v1.TransferLeadershipResponse.getDefaultInstance());
         });
@@ -279,7 +279,7 @@ class CandidacyTest {
         first.transferTo("other").get(20, TimeUnit.SECONDS);
 
         assertThat(candidacy.await(LONG).orElseThrow().isHeld()).isTrue();
-        assertThat(told).containsExactly("elected 41", "jeopardy", "deposed OTHER", "elected 43");
+        assertThat(seen).containsExactly("elected 41", "jeopardy", "deposed OTHER", "elected 43");
     }
 
     @Test
@@ -303,7 +303,7 @@ class CandidacyTest {
         assertThatThrownBy(() -> leadership.transferTo("other").join())
                 .hasCauseInstanceOf(CoordinationException.class);
 
-        await().untilAsserted(() -> assertThat(told).containsExactly("elected 41", "jeopardy", "restored"));
+        await().untilAsserted(() -> assertThat(seen).containsExactly("elected 41", "jeopardy", "restored"));
         assertThat(leadership.isHeld()).isTrue();
     }
 
@@ -350,7 +350,7 @@ class CandidacyTest {
 
         assertThatThrownBy(() -> candidacy.ended().get(20, TimeUnit.SECONDS))
                 .hasCauseInstanceOf(CoordinationException.class);
-        assertThat(told).containsExactly("elected 41", "deposed OTHER");
+        assertThat(seen).containsExactly("elected 41", "deposed OTHER");
         assertThat(sidecar.resign.requests()).hasSize(1);
     }
 
@@ -381,7 +381,7 @@ class CandidacyTest {
         last.onNext(elected(41));
         last.onNext(queued());
 
-        await().untilAsserted(() -> assertThat(told).containsExactly("elected 41", "deposed OTHER"));
+        await().untilAsserted(() -> assertThat(seen).containsExactly("elected 41", "deposed OTHER"));
         assertThat(sidecar.resign.requests()).isEmpty();
     }
 
@@ -441,7 +441,7 @@ class CandidacyTest {
 
         coordination.close();
 
-        assertThat(told).containsExactly("elected 41", "deposed SESSION_CLOSED");
+        assertThat(seen).containsExactly("elected 41", "deposed SESSION_CLOSED");
         assertThat(sidecar.closed).hasSize(1);
     }
 

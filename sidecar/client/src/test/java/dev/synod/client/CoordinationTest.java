@@ -107,7 +107,7 @@ class CoordinationTest {
     }
 
     @Test
-    void rejectsAnEndpointThatIsNoAddressEvenIfItIsNotTheFirst() {
+    void rejectsAnInvalidEndpointEvenIfItIsNotTheFirst() {
         assertThatThrownBy(
                 () -> sidecar.client().endpoint("127.0.0.1:7400,http://127.0.0.1:7410").connect())
                 .isInstanceOf(IllegalArgumentException.class)

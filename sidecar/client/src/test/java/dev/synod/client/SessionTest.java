@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class SessionTest {
     private final ScriptedSidecar sidecar = new ScriptedSidecar();
     private final SkippingTime time = new SkippingTime();
-    private final List<SessionState> told = new CopyOnWriteArrayList<>();
+    private final List<SessionState> seen = new CopyOnWriteArrayList<>();
 
     @AfterEach
     void stop() {
@@ -44,7 +44,7 @@ class SessionTest {
                 await().until(() -> coordination.session().guaranteedFor().compareTo(renewed) > 0);
             }
 
-            assertThat(told).doesNotContain(SessionState.JEOPARDY, SessionState.EXPIRED);
+            assertThat(seen).doesNotContain(SessionState.JEOPARDY, SessionState.EXPIRED);
             assertThat(coordination.session().id()).isEqualTo(1);
         }
     }
@@ -55,10 +55,10 @@ class SessionTest {
             sidecar.fallSilent();
 
             time.pauseProcess(sidecar.ttl().toNanos() / 5);
-            await().until(() -> told.contains(SessionState.SUSPENDED));
-            assertThat(told).doesNotContain(SessionState.JEOPARDY);
+            await().until(() -> seen.contains(SessionState.SUSPENDED));
+            assertThat(seen).doesNotContain(SessionState.JEOPARDY);
             time.pauseProcess(sidecar.ttl().toNanos());
-            await().until(() -> told.contains(SessionState.JEOPARDY));
+            await().until(() -> seen.contains(SessionState.JEOPARDY));
             assertThat(coordination.session().state()).isEqualTo(SessionState.JEOPARDY);
             assertThat(coordination.session().guaranteedFor()).isZero();
         }
@@ -69,7 +69,7 @@ class SessionTest {
         try (Coordination coordination = connected()) {
             sidecar.fallSilent();
             time.pauseProcess(sidecar.ttl().toNanos());
-            await().until(() -> told.contains(SessionState.JEOPARDY));
+            await().until(() -> seen.contains(SessionState.JEOPARDY));
 
             sidecar.speakAgain();
             time.pauseProcess(sidecar.ttl().toNanos()); // for the stream that had no answer
@@ -116,7 +116,7 @@ class SessionTest {
         try (Coordination coordination = connected()) {
             time.pauseProcess(10 * sidecar.ttl().toNanos());
 
-            await().until(() -> told.contains(SessionState.JEOPARDY));
+            await().until(() -> seen.contains(SessionState.JEOPARDY));
             await().until(() -> coordination.session().state() == SessionState.ACTIVE);
         }
     }
@@ -126,7 +126,7 @@ class SessionTest {
         try (Coordination coordination = connected()) {
             time.sleepMachine(10 * sidecar.ttl().toNanos());
 
-            await().until(() -> told.contains(SessionState.JEOPARDY));
+            await().until(() -> seen.contains(SessionState.JEOPARDY));
             await().until(() -> coordination.session().state() == SessionState.ACTIVE);
         }
     }
@@ -152,9 +152,9 @@ class SessionTest {
             await().until(() -> {
                 long before = sidecar.heartbeats.get();
                 await().until(() -> sidecar.heartbeats.get() > before);
-                told.clear();
+                seen.clear();
                 time.sleepMachine(10 * sidecar.ttl().toNanos());
-                await().until(() -> told.contains(SessionState.JEOPARDY));
+                await().until(() -> seen.contains(SessionState.JEOPARDY));
                 long since = System.nanoTime();
                 await().until(() -> coordination.session().state() == SessionState.ACTIVE);
                 return System.nanoTime() - since < TimeUnit.SECONDS.toNanos(1);
@@ -201,7 +201,7 @@ class SessionTest {
         try (var other = new ScriptedSidecar();
                 Coordination coordination = sidecar.client()
                         .endpoint(sidecar.endpoint() + "," + other.endpoint()).connect()) {
-            coordination.session().onState(status -> told.add(status.state()));
+            coordination.session().onState(status -> seen.add(status.state()));
 
             event.accept(sidecar);
 
@@ -210,7 +210,7 @@ class SessionTest {
             coordination.values().put("key", Value.of("value"));
             assertThat(other.attached.get(0)).isEqualTo(sidecar.attached.get(0));
             assertThat(other.created).isEmpty();
-            assertThat(told).doesNotContain(SessionState.JEOPARDY, SessionState.EXPIRED);
+            assertThat(seen).doesNotContain(SessionState.JEOPARDY, SessionState.EXPIRED);
         }
     }
 
@@ -244,7 +244,7 @@ class SessionTest {
         try (Coordination coordination = connected()) {
             sidecar.tell(expired());
 
-            await().until(() -> told.contains(SessionState.EXPIRED));
+            await().until(() -> seen.contains(SessionState.EXPIRED));
             assertThatThrownBy(() -> coordination.values().put("k", Value.EMPTY))
                     .isInstanceOf(SessionExpiredException.class);
             assertThat(sidecar.put.requests()).isEmpty();
@@ -316,7 +316,7 @@ class SessionTest {
 
     private Coordination connected() {
         Coordination coordination = sidecar.client().time(time).connect();
-        coordination.session().onState(status -> told.add(status.state()));
+        coordination.session().onState(status -> seen.add(status.state()));
         return coordination;
     }
 

@@ -26,23 +26,23 @@ class WatchTest {
     private final ScriptedSidecar sidecar = new ScriptedSidecar();
     private final SkippingTime time = new SkippingTime();
     private final BlockingQueue<StreamObserver<WatchValuesResponse>> streams = new LinkedBlockingQueue<>();
-    private final List<String> told = new CopyOnWriteArrayList<>();
+    private final List<String> seen = new CopyOnWriteArrayList<>();
     private final ValueListener recorder = new ValueListener() {
         @Override
         public void onChanges(List<ValueChange> changes, long revision) {
             for (ValueChange change : changes) {
-                told.add(change.key() + "@" + change.revision() + (change.now().isEmpty() ? " gone" : ""));
+                seen.add(change.key() + "@" + change.revision() + (change.now().isEmpty() ? " gone" : ""));
             }
         }
 
         @Override
         public void onProgress(long revision) {
-            told.add("progress " + revision);
+            seen.add("progress " + revision);
         }
 
         @Override
         public void onCompacted(long lowestRevision) {
-            told.add("compacted " + lowestRevision);
+            seen.add("compacted " + lowestRevision);
         }
     };
     private Coordination coordination;
@@ -67,7 +67,7 @@ class WatchTest {
         StreamObserver<WatchValuesResponse> first = stream();
         first.onNext(begun(10));
         first.onNext(changes(12, put("a/1", 11), put("a/2", 12)));
-        await().until(() -> told.size() == 2);
+        await().until(() -> seen.size() == 2);
 
         first.onError(Status.UNAVAILABLE.asRuntimeException());
         StreamObserver<WatchValuesResponse> second = stream();
@@ -75,7 +75,7 @@ class WatchTest {
         second.onNext(changes(14, put("a/2", 12), put("a/3", 13), deletion("a/1", 14)));
 
         await().untilAsserted(
-                () -> assertThat(told).containsExactly("a/1@11", "a/2@12", "a/3@13", "a/1@14 gone"));
+                () -> assertThat(seen).containsExactly("a/1@11", "a/2@12", "a/3@13", "a/1@14 gone"));
         assertThat(sidecar.watch.requests()).extracting(WatchValuesRequest::getStartRevision)
                 .containsExactly(0L, 13L);
     }
@@ -87,7 +87,7 @@ class WatchTest {
         first.onNext(begun(10));
         first.onNext(WatchValuesResponse.newBuilder().setRevision(10)
                 .setBookmark(WatchValuesResponse.Bookmark.getDefaultInstance()).build());
-        await().until(() -> told.contains("progress 10"));
+        await().until(() -> seen.contains("progress 10"));
 
         first.onError(Status.UNAVAILABLE.asRuntimeException());
         stream();
@@ -119,7 +119,7 @@ class WatchTest {
 
         stream().onNext(changes(2, put("a/1", 1, half), put("a/2", 2, half)));
 
-        await().untilAsserted(() -> assertThat(told).containsExactly("a/1@1", "a/2@2"));
+        await().untilAsserted(() -> assertThat(seen).containsExactly("a/1@1", "a/2@2"));
     }
 
     @Test
@@ -128,7 +128,7 @@ class WatchTest {
         StreamObserver<WatchValuesResponse> first = stream();
         first.onNext(begun(10));
         first.onNext(changes(12, put("a/1", 12)));
-        await().until(() -> told.size() == 1);
+        await().until(() -> seen.size() == 1);
 
         first.onError(ScriptedSidecar.error(Status.Code.RESOURCE_EXHAUSTED, "SLOW_CONSUMER", false, 12));
         stream();
@@ -143,7 +143,7 @@ class WatchTest {
         first.onNext(begun(10));
         first.onNext(changes(50, put("a/1", 50)));
 
-        await().untilAsserted(() -> assertThat(told).containsExactly("a/1@50"));
+        await().untilAsserted(() -> assertThat(seen).containsExactly("a/1@50"));
         assertThat(sidecar.watch.requests().get(0).getStartRevision()).isEqualTo(50);
     }
 
@@ -153,7 +153,7 @@ class WatchTest {
 
         stream().onError(ScriptedSidecar.error(Status.Code.OUT_OF_RANGE, "REVISION_COMPACTED", false, 40));
 
-        await().until(() -> told.contains("compacted 40"));
+        await().until(() -> seen.contains("compacted 40"));
         assertThatThrownBy(() -> watch.ended().join()).hasCauseInstanceOf(CoordinationException.class);
     }
 
@@ -182,7 +182,7 @@ class WatchTest {
         first.onNext(begun(10));
         first.onNext(WatchValuesResponse.newBuilder().setRevision(10)
                 .setBookmark(WatchValuesResponse.Bookmark.getDefaultInstance()).build());
-        await().until(() -> told.contains("progress 10"));
+        await().until(() -> seen.contains("progress 10"));
 
         await().until(() -> {
             time.pauseProcess(ResumingStream.Bookmarks.FREQUENT.silenceNanosMax() + 1);
@@ -240,7 +240,7 @@ class WatchTest {
 
         await().until(() -> sidecar.watch.cancelled().size() == 1);
         assertThat(watch.ended()).succeedsWithin(java.time.Duration.ofSeconds(20));
-        assertThat(told).isEmpty();
+        assertThat(seen).isEmpty();
     }
 
     @Test

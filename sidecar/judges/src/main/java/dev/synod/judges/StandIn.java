@@ -21,13 +21,14 @@ import java.util.concurrent.locks.LockSupport;
  */
 public final class StandIn implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final long LOOK_AGAIN_NANOS = Duration.ofMillis(2).toNanos();
+    private static final long POLL_NANOS = Duration.ofMillis(2).toNanos();
 
     /** Properties of the JVM that ZooKeeper's server reads too. */
     static final String SUPER_DIGEST = "zookeeper.DigestAuthenticationProvider.superDigest";
 
     /**
-     * The host for the other ports of a member. Curator looks for free ports of 127.0.0.1 long before it uses them.
+     * The host for the other ports of a member. Curator looks for free ports of 127.0.0.1 long before it uses
+     * them.
      */
     private static final String OTHER_HOST = "127.0.0.2";
 
@@ -47,9 +48,9 @@ public final class StandIn implements AutoCloseable {
      * Starts the only member of a cluster, and returns when it serves clients.
      *
      * @param folder where its volume is
-     * @param port for clients; 0 for any that is free
-     * @param sessionMinMillis shortest timeout of sessions
-     * @param sessionMaxMillis longest one
+     * @param port the port for clients; 0 for any that is free
+     * @param sessionMinMillis the shortest timeout of sessions
+     * @param sessionMaxMillis the longest timeout of sessions
      */
     public static StandIn alone(Path folder, int port, int sessionMinMillis, int sessionMaxMillis) {
         StandIn started =
@@ -71,15 +72,15 @@ public final class StandIn implements AutoCloseable {
                 throw new IllegalStateException(
                         "the member is not ready after " + PATIENCE.toSeconds() + " s: " + node.status());
             }
-            LockSupport.parkNanos(LOOK_AGAIN_NANOS);
+            LockSupport.parkNanos(POLL_NANOS);
         }
     }
 
     /**
      * Starts one member of a cluster, and does not wait for the others.
      *
-     * @param peers addresses of all members for each other
-     * @param index of this member in {@code peers}
+     * @param peers the peer addresses of all members
+     * @param index the index of this member in {@code peers}
      */
     public static StandIn start(Path folder, int port, int sessionMinMillis, int sessionMaxMillis,
             List<String> peers, int index) {
@@ -108,7 +109,7 @@ public final class StandIn implements AutoCloseable {
         }
     }
 
-    /** Makes a new volume that of this member. */
+    /** Formats the new volume for this member. */
     private static void create(Node node, List<String> peers, int index) {
         List<UUID> members = peers.stream().map(StandIn::named).toList();
         List<String> addresses = peers.size() == 1 ? List.of("alone.invalid:7401") : peers;

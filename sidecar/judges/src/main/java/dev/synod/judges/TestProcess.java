@@ -42,7 +42,7 @@ final class TestProcess {
     private final Set<Process> running = ConcurrentHashMap.newKeySet();
 
     /**
-     * @param folder for logs and volumes
+     * @param folder the folder for logs and volumes
      * @param kazoo the sources of kazoo, beside the folder {@code python} with its virtual environment
      * @param plugin the folder of the plugin for pytest
      */

@@ -11,7 +11,7 @@ import org.slf4j.event.Level;
 /**
  * One line of the log.
  *
- * @param message with its values filled in
+ * @param message the message with its values filled in
  * @param fields further values, each under a name of its own
  */
 record Line(

@@ -41,7 +41,7 @@ public final class TestCluster implements AutoCloseable {
     static final int SIZE_MAX = 3;
     static final Duration PATIENCE = Duration.ofSeconds(30);
 
-    private static final long LOOK_AGAIN_NANOS = Duration.ofMillis(5).toNanos();
+    private static final long POLL_NANOS = Duration.ofMillis(5).toNanos();
 
     private final Path folder;
     private final Links links = new Links();
@@ -397,12 +397,12 @@ public final class TestCluster implements AutoCloseable {
         }
     }
 
-    private <T> T await(String what, Supplier<@Nullable T> look) {
+    private <T> T await(String what, Supplier<@Nullable T> condition) {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         while (true) {
             requireOpen();
             check();
-            T found = look.get();
+            T found = condition.get();
             if (found != null) {
                 return found;
             }
@@ -411,7 +411,7 @@ public final class TestCluster implements AutoCloseable {
                         "gave up waiting for %s after %s s, or because of an interrupt: %s"
                                 .formatted(what, PATIENCE.toSeconds(), members));
             }
-            LockSupport.parkNanos(LOOK_AGAIN_NANOS);
+            LockSupport.parkNanos(POLL_NANOS);
         }
     }
 

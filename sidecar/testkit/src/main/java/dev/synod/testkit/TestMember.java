@@ -37,7 +37,7 @@ public final class TestMember {
     private final String name;
     private final LoopbackMember process;
     private final ReentrantLock lock = new ReentrantLock();
-    private @Nullable ThreadPause standstill;
+    private @Nullable ThreadPause threadPause;
     private volatile State state = State.DOWN;
     private volatile boolean cutOff;
 
@@ -176,7 +176,7 @@ public final class TestMember {
         try {
             requireUp("pause");
             if (state == State.RUNNING) {
-                standstill = node().standStill();
+                threadPause = node().standStill();
                 state = State.PAUSED;
             }
         } catch (InterruptedException e) {
@@ -196,9 +196,9 @@ public final class TestMember {
         lock.lock();
         try {
             requireUp("resume");
-            ThreadPause over = standstill;
+            ThreadPause over = threadPause;
             if (over != null) {
-                standstill = null;
+                threadPause = null;
                 over.end();
                 state = State.RUNNING;
             }
@@ -241,7 +241,7 @@ public final class TestMember {
      */
     public void stop() {
         if (state == State.PAUSED) {
-            throw new IllegalStateException(name() + " is paused and hears no signal: resume() it first");
+            throw new IllegalStateException(name() + " is paused and cannot be stopped: resume() it first");
         }
         end(Node::drain);
     }
@@ -251,7 +251,7 @@ public final class TestMember {
         try {
             if (state != State.DOWN) {
                 state = State.DOWN;
-                standstill = null;
+                threadPause = null;
                 way.accept(node());
             }
         } finally {

@@ -149,10 +149,10 @@ final class TestClusterTest {
         try (TestCluster cluster = TestCluster.start(3)) {
             TestMember first = cluster.leader();
             try (Coordination c = first.client().callTimeout(TTL).connect()) {
-                CompletableFuture<Duration> told = new CompletableFuture<>();
-                c.session().onDraining(told::complete);
+                CompletableFuture<Duration> notified = new CompletableFuture<>();
+                c.session().onDraining(notified::complete);
                 first.stop();
-                assertThat(told.get(30, TimeUnit.SECONDS)).isPositive();
+                assertThat(notified.get(30, TimeUnit.SECONDS)).isPositive();
             }
             assertThat(cluster.members()).filteredOn(TestMember::leads).hasSize(1).doesNotContain(first);
         }

@@ -48,7 +48,7 @@ interface Expression {
     /**
      * Parses a text.
      *
-     * @throws IllegalArgumentException if it is no expression, or uses something that is not supported here
+     * @throws IllegalArgumentException if it is not an expression, or uses an unsupported feature
      */
     static Expression parse(String text) {
         Parser parser = new Parser(text);

@@ -22,7 +22,7 @@ public final class Schema {
     /**
      * Something that the API server refuses.
      *
-     * @param path of the field, such as {@code spec.access.rules[0].verbs}; empty for the whole object
+     * @param path the field, such as {@code spec.access.rules[0].verbs}; empty for the whole object
      * @param message names the field, what is allowed, and the value
      */
     public record Problem(String path, String message) {}
@@ -106,7 +106,7 @@ public final class Schema {
      * What the API server would refuse if this object were created. As there, rules are only checked if all
      * types are right.
      *
-     * @param object with its defaults
+     * @param object the object, with its defaults applied
      */
     public List<Problem> problems(Map<String, ?> object) {
         List<Problem> problems = new ArrayList<>();
@@ -161,7 +161,7 @@ public final class Schema {
         return '"' + (text.length() <= SHOWN_MAX ? text : text.substring(0, SHOWN_MAX) + "…") + '"';
     }
 
-    /** What the value itself, without what is in it, must be or have instead; null if it is right. */
+    /** The requirement that the value violates, without checking its elements; null if it is valid. */
     private @Nullable String problem(@Nullable Object value) {
         boolean right = switch (Objects.toString(source.get("type"), "")) {
             case "object" -> value instanceof Map;

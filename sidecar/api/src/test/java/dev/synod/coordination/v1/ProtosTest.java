@@ -44,12 +44,12 @@ class ProtosTest {
 
     @ParameterizedTest
     @MethodSource("methods")
-    void tellARevisionInEveryResponse(MethodDescriptor method) {
+    void haveARevisionInEveryResponse(MethodDescriptor method) {
         assertThat(method.getOutputType().findFieldByName("revision")).isNotNull();
     }
 
     @Test
-    void sayTheStatusOfEveryReasonOfAnError() throws IOException {
+    void documentTheStatusOfEveryErrorReason() throws IOException {
         List<String> lines = Files.readAllLines(FOLDER.resolve("synod/coordination/v1/common.proto"));
 
         for (ErrorReason reason : ErrorReason.values()) {

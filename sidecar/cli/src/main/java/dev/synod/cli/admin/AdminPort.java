@@ -75,7 +75,7 @@ public final class AdminPort implements AutoCloseable {
      * Connects when it is first used, with mutual TLS.
      *
      * @param serverName the name that the member's certificate must contain; null for the host of the address
-     * @throws CommandException if a file cannot be read (74) or its content is invalid (78); the message names it
+     * @throws CommandException if a file cannot be read, or its content is invalid; the message names it
      */
     public static AdminPort withTls(String address, Path certificate, Path key, Path authorities,
             @Nullable String serverName) {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * is killed, the child continues to run, and only the fencing token protects the resource.
  */
 public final class GuardedChild {
-    static final long LOOK_MILLIS = 20;
+    static final long POLL_MILLIS = 20;
     private static final Duration TERM_BEFORE_MAX = Duration.ofSeconds(2);
     private static final Duration KILL_BEFORE_MAX = Duration.ofMillis(300);
     private static final Duration NOTICE_AFTER = Duration.ofSeconds(1);
@@ -97,8 +97,8 @@ public final class GuardedChild {
         Process child = family.command();
         runs(family::end);
         try {
-            while (!child.waitFor(LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
-                look();
+            while (!child.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+                checkGuarantee();
             }
             awaitOthers(family, exit);
         } catch (InterruptedException | RuntimeException e) {
@@ -120,7 +120,7 @@ public final class GuardedChild {
         boolean notified = false;
         List<ProcessHandle> others = family.running();
         while (!others.isEmpty()) {
-            look();
+            checkGuarantee();
             if (!notified && !isStopped() && !exit.isAsked()
                     && System.nanoTime() - since > NOTICE_AFTER.toNanos()) {
                 notified = true;
@@ -129,7 +129,7 @@ public final class GuardedChild {
                         daemons that are started with env -u %s"""
                         .formatted(names(others), ProcessFamily.MARK));
             }
-            Thread.sleep(LOOK_MILLIS);
+            Thread.sleep(POLL_MILLIS);
             others = family.running();
         }
     }
@@ -153,7 +153,7 @@ public final class GuardedChild {
      * Checks the guarantee, and stops the command if necessary. {@link #run} does this continuously; a
      * listener can call it to react at once. Thread-safe.
      */
-    public synchronized void look() {
+    public synchronized void checkGuarantee() {
         ToBeEnded child = running;
         if (child == null) {
             return;

@@ -38,7 +38,7 @@ import picocli.CommandLine.Spec;
             "65:the data arrived damaged",
             "69:the member does not answer, or has no quorum",
             "73:the file exists, or cannot be written",
-            "74:standard output cannot be written; discard what is there"},
+            "74:standard output cannot be written; discard the partial output"},
         footer = {"", "Examples:",
             "  synodctl backup -f monday.backup",
             "  synodctl backup --into /backups --keep 14",

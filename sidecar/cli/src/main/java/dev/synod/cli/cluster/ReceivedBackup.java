@@ -130,7 +130,7 @@ public final class ReceivedBackup {
         }
     }
 
-    /** For messages. */
+    /** Describes the backup in messages. */
     @Override
     public String toString() {
         return "cluster " + cluster + ", revision " + header.getRevision() + ", entry "

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The access rules of a file, and the names of the containers in it.
  *
- * @param rules of {@code spec.access}; without any, every client may do everything
+ * @param rules the rules of {@code spec.access}; without any, every client may do everything
  * @param containers sorted names of the template's containers; empty without rules
  */
 record ClusterAccess(List<AccessRule> rules, List<String> containers) {

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * The part of a {@code CoordinationCluster} file that has an effect on one machine. A file is valid if
  * Kubernetes would accept it.
  *
- * @param name of the cluster
- * @param voters number of voters
+ * @param name the name of the cluster
+ * @param voters the number of voters
  * @param observers number of observers
  * @param tuning settings of the members, by field
  * @param zookeeper port on which the first member serves ZooKeeper's protocol; empty if no member does

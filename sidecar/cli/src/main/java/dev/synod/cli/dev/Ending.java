@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Ending {
     private static final Duration APPLICATION_MAX = Duration.ofSeconds(15);
-    private static final long LOOK_MILLIS = 20;
+    private static final long POLL_MILLIS = 20;
     private static final Duration AGENT_MAX = Duration.ofSeconds(15);
 
     private final Console console;
@@ -102,7 +102,7 @@ final class Ending {
             if (System.nanoTime() - until > 0) {
                 return false;
             }
-            Thread.sleep(LOOK_MILLIS);
+            Thread.sleep(POLL_MILLIS);
         }
         return true;
     }

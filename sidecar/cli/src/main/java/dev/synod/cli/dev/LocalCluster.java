@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class LocalCluster implements AutoCloseable {
     private static final Duration START_MAX = Duration.ofSeconds(60);
     private static final Duration END_MAX = Duration.ofSeconds(15);
-    private static final long LOOK_MILLIS = 10;
+    private static final long POLL_MILLIS = 10;
 
     /** A member: its plan, its process, and its admin port. */
     record LocalMember(MemberPlan plan, Supervised process, AdminPort admin) {
@@ -213,7 +213,7 @@ final class LocalCluster implements AutoCloseable {
                         "waited %s for %s; the logs of the members are in %s"
                                 .formatted(Spans.rough(patience), what, state.path()));
             }
-            Thread.sleep(LOOK_MILLIS);
+            Thread.sleep(POLL_MILLIS);
         }
     }
 
@@ -262,7 +262,7 @@ final class LocalCluster implements AutoCloseable {
         return statuses;
     }
 
-    /** For each member that is no longer restarted, the reason. */
+    /** The reasons why members are no longer restarted, one for each such member. */
     List<String> givenUp() {
         List<String> all = new ArrayList<>();
         for (LocalMember member : members.values()) {

@@ -5,8 +5,8 @@ import java.util.UUID;
 /**
  * A planned member of a local cluster.
  *
- * @param name for messages
- * @param id identity of its volume
+ * @param name its name in messages
+ * @param id the identity of its volume
  * @param voter whether it is a voter of the first configuration; otherwise it is an observer
  * @param ports on which it listens
  * @param dialed the port at which its peers reach it. It never changes, and is the member's own port unless

@@ -16,8 +16,8 @@ import java.util.function.ToIntFunction;
  * The members of a local cluster. They are chosen once and stored before anything else.
  *
  * @param cluster its identity
- * @param name for messages
- * @param members voters first
+ * @param name its name in messages
+ * @param members its members, voters first
  */
 record Plan(UUID cluster, String name, List<MemberPlan> members) {
     private static final String HEAD = "synod local cluster 1";
@@ -26,7 +26,7 @@ record Plan(UUID cluster, String name, List<MemberPlan> members) {
         members = List.copyOf(members);
     }
 
-    /** For a new cluster. */
+    /** Creates the plan of a new cluster. */
     static Plan of(ClusterFile file) {
         List<MemberPlan> members = new ArrayList<>();
         for (int i = 0; i < file.voters(); i++) {

@@ -27,8 +27,8 @@ final class PodStage implements Stage {
      * For a cluster that already works.
      *
      * @param kubectl the program
-     * @param namespace of the cluster
-     * @param cluster name of the CoordinationCluster
+     * @param namespace the namespace of the cluster
+     * @param cluster the name of the CoordinationCluster
      * @param endpoints forwarded from agents
      * @param startup time from the creation of the cluster until it was ready
      */

@@ -13,9 +13,9 @@ import java.util.stream.IntStream;
 /**
  * The ports of one process, all on loopback.
  *
- * @param api native gRPC
- * @param peers for members and agents
- * @param admin administration
+ * @param api the port of the native gRPC API
+ * @param peers the port for members and agents
+ * @param admin the admin port
  * @param probes metrics and probes
  * @param http HTTP and JSON
  */

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 final class ResidentMemory {
     private ResidentMemory() {}
 
-    /** In KiB; 0 if it is unknown. */
+    /** The resident memory of a process in KiB; 0 if it is unknown. */
     static long kibOf(long pid) {
         Path status = Path.of("/proc", Long.toString(pid), "status");
         try {

@@ -19,7 +19,7 @@ final class StatusWatch implements AutoCloseable {
     private final Console console;
     private final Thread thread;
     private volatile boolean closed;
-    private String told = "";
+    private String printed = "";
 
     StatusWatch(LocalCluster cluster, Console console) {
         this.cluster = cluster;
@@ -31,7 +31,7 @@ final class StatusWatch implements AutoCloseable {
 
     private void watch() {
         while (!closed) {
-            look();
+            refresh();
             try {
                 Thread.sleep(PAUSE_MILLIS);
             } catch (InterruptedException e) {
@@ -40,7 +40,7 @@ final class StatusWatch implements AutoCloseable {
         }
     }
 
-    private void look() {
+    private void refresh() {
         Map<LocalMember, @Nullable MemberStatus> statuses = cluster.statuses();
         if (closed) {
             return;
@@ -73,8 +73,8 @@ final class StatusWatch implements AutoCloseable {
         console.status(line);
         String summary = "cluster: leader %s, %s of %s members respond"
                 .formatted(leader, answering, statuses.size());
-        if (!console.onTerminal() && !summary.equals(told)) {
-            told = summary;
+        if (!console.onTerminal() && !summary.equals(printed)) {
+            printed = summary;
             console.say(summary);
         }
     }

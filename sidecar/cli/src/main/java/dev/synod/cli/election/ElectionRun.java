@@ -65,7 +65,7 @@ import picocli.CommandLine.Spec;
             "  synodctl election run scheduler --id pod-1 --again -- ./run-scheduler"})
 final class ElectionRun implements Callable<Integer> {
     private static final long RENEW_PAUSE_MILLIS = 250;
-    private static final long LOOK_MILLIS = 50;
+    private static final long POLL_MILLIS = 50;
 
     @Spec CommandSpec spec = CommandSpec.create();
 
@@ -215,7 +215,7 @@ final class ElectionRun implements Callable<Integer> {
             if (leadership.guaranteedFor().compareTo(ttl.dividedBy(2)) > 0) {
                 return true;
             }
-            Thread.sleep(LOOK_MILLIS);
+            Thread.sleep(POLL_MILLIS);
         }
         return false;
     }
@@ -231,7 +231,7 @@ final class ElectionRun implements Callable<Integer> {
             lost.add(leadership);
             GuardedChild child = running;
             if (child != null) {
-                child.look();
+                child.checkGuarantee();
             }
         }
     }

@@ -105,7 +105,7 @@ final class UnderLock {
                 "SYNOD_LOCK_NAME", name,
                 "SYNOD_FENCING_TOKEN", handle.fencingToken().toString()), ttl, handle::guaranteedFor,
                 Main.notices(spec));
-        handle.onLost(loss -> child.look());
+        handle.onLost(loss -> child.checkGuarantee());
         OptionalInt status = child.run(exit);
         if (status.isPresent()) {
             return status.getAsInt();

@@ -10,7 +10,7 @@ import org.snakeyaml.engine.v2.common.FlowStyle;
 
 /** The output formats of {@code -o}. */
 public enum Format {
-    /** For people. */
+    /** Text for people to read. */
     TABLE,
     /** For programs. The keys have the names of the API. */
     JSON,

@@ -24,7 +24,7 @@ public record CallFailure(ExitStatus status, String message) {
 
     private static final String PREFIX = "ERROR_REASON_";
 
-    /** For an exception of gRPC. {@link Unanswered} has already described errors of the transport in it. */
+    /** Describes an exception of gRPC. {@link Unanswered} has already described transport errors in it. */
     public static CallFailure of(StatusRuntimeException failure) {
         ErrorInfo info = info(failure);
         Status.Code code = failure.getStatus().getCode();
@@ -42,7 +42,7 @@ public record CallFailure(ExitStatus status, String message) {
         return new CallFailure(status(reason, code), message);
     }
 
-    /** For an exception of the client. */
+    /** Describes an exception of the client. */
     public static CallFailure of(CoordinationException failure) {
         String reason = failure.reason() == ErrorReason.ERROR_REASON_UNSPECIFIED
                 ? ""

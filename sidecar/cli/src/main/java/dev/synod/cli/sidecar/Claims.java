@@ -16,7 +16,7 @@ public final class Claims {
         return who + " (session " + claimant.getSessionId() + ")";
     }
 
-    /** For JSON and YAML. */
+    /** The fields of a claimant, for JSON and YAML. */
     public static Map<String, @Nullable Object> tree(Claimant claimant) {
         return new Tree()
                 .with("sessionId", claimant.getSessionId())

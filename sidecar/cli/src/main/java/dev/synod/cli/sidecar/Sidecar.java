@@ -46,7 +46,7 @@ public final class Sidecar implements AutoCloseable {
     private static final String READY = "ready";
 
     /** How long one of several endpoints may take to say whether it is ready. */
-    private static final Duration LOOK_MAX = Duration.ofSeconds(2);
+    private static final Duration READY_CHECK_MAX = Duration.ofSeconds(2);
 
     private final List<Connection> connections = new ArrayList<>();
     private final String endpoints;
@@ -121,7 +121,7 @@ public final class Sidecar implements AutoCloseable {
         for (Connection each : connections) {
             try {
                 ServingStatus status = HealthGrpc.newBlockingStub(each.channel)
-                        .withDeadlineAfter(LOOK_MAX.toNanos(), TimeUnit.NANOSECONDS)
+                        .withDeadlineAfter(READY_CHECK_MAX.toNanos(), TimeUnit.NANOSECONDS)
                         .check(HealthCheckRequest.newBuilder().setService(READY).build()).getStatus();
                 if (status == ServingStatus.SERVING) {
                     return each;

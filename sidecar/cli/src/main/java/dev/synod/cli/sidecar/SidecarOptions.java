@@ -15,8 +15,8 @@ public final class SidecarOptions {
     // spotless:off
     @Option(names = "--endpoint", paramLabel = "ADDRESS",
             description = """
-                    The sidecar: host:port or unix:///path. Of several, separated by commas, the first that \
-                    is ready is used. Default $SYNOD_ENDPOINT, else 127.0.0.1:7400.""")
+                    The sidecar: host:port or unix:///path. If several are given, separated by commas, the \
+                    first ready one is used. Default $SYNOD_ENDPOINT, else 127.0.0.1:7400.""")
     private @Nullable String endpoint;
 
     @Option(names = {"-n", "--namespace"}, paramLabel = "NAME",

@@ -37,7 +37,7 @@ public record Unanswered(String receiver, String advice, String patience) implem
                 "use --timeout to wait longer, and synodctl status to see the state of a member");
     }
 
-    /** For calls to the admin port of a member. */
+    /** Creates the interceptor for calls to the admin port of a member. */
     public static Unanswered ofMember(String address) {
         return new Unanswered("the member's admin port at " + address,
                 "if no member runs there, set --admin or SYNOD_ADMIN to the address of another member",

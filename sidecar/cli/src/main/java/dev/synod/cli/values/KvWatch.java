@@ -41,7 +41,7 @@ import picocli.CommandLine.Parameters;
             "  synodctl kv watch config/level --from 1200 --count 1 -o json"})
 final class KvWatch implements Callable<Integer> {
     private static final Duration SILENCE_MAX = Duration.ofSeconds(15);
-    private static final long LOOK_MILLIS = 250;
+    private static final long POLL_MILLIS = 250;
 
     @Mixin private SidecarOptions options = new SidecarOptions();
 
@@ -91,7 +91,7 @@ final class KvWatch implements Callable<Integer> {
 
     private static boolean isOver(CompletableFuture<Object> over) throws InterruptedException {
         try {
-            over.get(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+            over.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
             return true;
         } catch (TimeoutException e) {
             return false;

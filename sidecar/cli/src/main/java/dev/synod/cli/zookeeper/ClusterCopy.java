@@ -168,10 +168,10 @@ final class ClusterCopy implements CopyRounds.Copy {
             if (!isOutdated) {
                 return written;
             }
-            progress.accept("others write at the same time: comparing again");
+            progress.accept("other clients changed the nodes; comparing again");
         }
         throw new CommandException(ExitStatus.NO, """
-                another import writes into the cluster all the time: run one after the other""");
+                another import keeps writing to the cluster: run the imports one after the other""");
     }
 
     /** Returns the number of differences. Stops writing when the nodes that it has read are outdated. */

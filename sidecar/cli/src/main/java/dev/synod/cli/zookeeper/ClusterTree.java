@@ -18,8 +18,8 @@ import java.util.regex.Pattern;
  * The nodes of a cluster that an export copies: all below a node, except for ephemeral nodes and those of
  * ZooKeeper itself.
  *
- * @param revision at which they were read
- * @param nodes by path, parents first
+ * @param revision the revision at which they were read
+ * @param nodes the nodes by path, parents first
  * @param creates how many children were ever created, for the nodes that have sequential children
  * @param ephemerals how many nodes are left out because they are ephemeral
  */

@@ -81,9 +81,9 @@ final class TreeClient implements AutoCloseable {
     /**
      * Connects to the first host that grants a session.
      *
-     * @param credentials such as {@code digest:anna:secret}
-     * @param timeout for the session, and later for each answer
-     * @param advice what to do if no host does
+     * @param credentials credentials such as {@code digest:anna:secret}
+     * @param timeout the timeout for the session, and later for each answer
+     * @param advice what the user should do if no host answers
      */
     static TreeClient open(ServerAddress server, List<String> credentials, Duration timeout, String advice) {
         List<String> reasons = new ArrayList<>();

@@ -225,8 +225,8 @@ final class GuardedChildTest {
          */
         void play() {
             while (leftAtKill == null && now <= 2 * until) {
-                child.look();
-                now += GuardedChild.LOOK_MILLIS * 1_000_000;
+                child.checkGuarantee();
+                now += GuardedChild.POLL_MILLIS * 1_000_000;
             }
         }
     }
@@ -244,7 +244,7 @@ final class GuardedChildTest {
     void theChildGetsNoSignalWhileThereIsTime() {
         Scene scene = new Scene(Duration.ofSeconds(3));
         scene.now = Duration.ofMillis(1_900).toNanos();
-        scene.child.look();
+        scene.child.checkGuarantee();
         assertThat(scene.leftAtTerm).isNull();
     }
 
@@ -252,7 +252,7 @@ final class GuardedChildTest {
     void theChildIsKilledAtOnceWhenTheGuaranteeIsTakenAway() {
         Scene scene = new Scene(Duration.ofSeconds(3));
         scene.over = true;
-        scene.child.look();
+        scene.child.checkGuarantee();
         assertThat(scene.leftAtKill).isNotNull();
     }
 

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Applications that write, swap and read values and take locks through the Java client, each beside another
- * sidecar, and the history of what they were told.
+ * sidecar, and the history of the responses that they received.
  */
 final class AppLoad {
     private static final Duration TTL = Duration.ofSeconds(3);
@@ -49,8 +49,8 @@ final class AppLoad {
     /**
      * Starts at once.
      *
-     * @param name of this load: no two share keys or locks
-     * @param endpoints of sidecars; each gets two applications
+     * @param name the name of this load; loads with different names share no keys or locks
+     * @param endpoints the endpoints of sidecars; each gets two applications
      */
     AppLoad(String name, List<String> endpoints) {
         this.name = name;
@@ -194,7 +194,7 @@ final class AppLoad {
         }
     }
 
-    /** Holds all that was told against the checkers, and against what is there now. */
+    /** Checks all responses with the checkers, and compares them with the current state. */
     void check(Coordination now) {
         acknowledged();
         Verdict verdict = new Linearizability<>(ValueModel.INSTANCE, SEARCH_STEPS).check(history, Input::key);

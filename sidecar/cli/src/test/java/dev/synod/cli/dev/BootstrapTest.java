@@ -40,12 +40,12 @@ final class BootstrapTest {
     }
 
     @Test
-    void aClusterBeginsWhereNothingIs() throws Exception {
+    void aClusterIsCreatedInAnEmptyFolder() throws Exception {
         assertThat(check()).isTrue();
     }
 
     @Test
-    void aClusterDoesNotBeginAgainOnceTheLatchIsSet() throws Exception {
+    void aClusterIsNotCreatedAgainOnceTheLatchIsSet() throws Exception {
         try (StateFolder state = StateFolder.kept(folder)) {
             state.store(PLAN);
             state.initialise(PLAN.cluster());
@@ -61,7 +61,7 @@ final class BootstrapTest {
     }
 
     @Test
-    void aVolumeThatMayHaveVotedWithoutALatchRefusesTheBeginning() throws Exception {
+    void aVolumeThatMayHaveVotedWithoutALatchPreventsTheBootstrap() throws Exception {
         check();
         format(PLAN.cluster(), true);
         assertThatThrownBy(this::check).isInstanceOf(CommandException.class)
@@ -69,7 +69,7 @@ final class BootstrapTest {
     }
 
     @Test
-    void aVolumeOfAnotherClusterRefusesTheBeginning() throws Exception {
+    void aVolumeOfAnotherClusterPreventsTheBootstrap() throws Exception {
         check();
         format(new UUID(9, 9), false);
         assertThatThrownBy(this::check).isInstanceOf(CommandException.class);
@@ -92,7 +92,7 @@ final class BootstrapTest {
     }
 
     @Test
-    void aFolderOfOtherThingsIsRefused() throws Exception {
+    void aFolderWithOtherFilesIsRefused() throws Exception {
         Files.writeString(folder.resolve("holiday.jpg"), "x");
         assertThatThrownBy(() -> StateFolder.kept(folder)).isInstanceOf(CommandException.class)
                 .hasMessageContaining("holiday.jpg");

@@ -150,7 +150,7 @@ final class FullStateTest {
     }
 
     @Test
-    void membersStartAgainWithAFullStateAndGoOn() throws Exception {
+    void membersRestartWithAFullStateAndKeepServing() throws Exception {
         try (Coordination at = connect()) {
             assertThat(fillWithLarge(at)).isGreaterThanOrEqualTo(13);
             killAllAndStartThem();

@@ -124,7 +124,7 @@ final class LocalClusterTest {
 
     @Test
     @Order(1)
-    void aWatchTellsChangesFromARevisionOn() {
+    void aWatchReportsChangesFromAGivenRevision() {
         long revision = json(run("kv", "put", "watched", "1", "-o", "json")).get("revision").getAsLong();
         run("kv", "put", "watched", "2");
         Run watch = run("kv", "watch", "watched", "--from", revision, "--count", "2");
@@ -203,9 +203,9 @@ final class LocalClusterTest {
     }
 
     private static List<String> tokens(String id) {
-        Path told = folder.resolve(id);
+        Path written = folder.resolve(id);
         try {
-            return Files.exists(told) ? Files.readAllLines(told) : List.of();
+            return Files.exists(written) ? Files.readAllLines(written) : List.of();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

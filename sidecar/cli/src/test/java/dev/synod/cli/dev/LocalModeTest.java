@@ -75,7 +75,7 @@ final class LocalModeTest {
     }
 
     @Test
-    void anObserverServesAndSoDoesAnAgentBesideAnApplication() throws Exception {
+    void anObserverAndAnAgentServeApplications() throws Exception {
         try (LocalCluster cluster = started()) {
             LocalMember voter = cluster.members().getFirst();
             LocalMember observer = cluster.members().getLast();
@@ -118,11 +118,11 @@ final class LocalModeTest {
             Coordination coordination =
                     Coordination.builder().callTimeout(patience).connectTimeout(patience).connect();
             coordination.values().put("last", Value.of("none"));
-            Path told = Files.writeString(Path.of(arguments[1]), "");
+            Path report = Files.writeString(Path.of(arguments[1]), "");
             Runtime.getRuntime().addShutdownHook(new Thread(() -> {
                 try {
                     long revision = coordination.values().put("last", Value.of("word"));
-                    Files.writeString(told, "revision " + revision);
+                    Files.writeString(report, "revision " + revision);
                 } catch (IOException e) {
                     throw new UncheckedIOException(e);
                 }
@@ -136,11 +136,11 @@ final class LocalModeTest {
     void theApplicationEndsFirstAndCanStillReleaseItsLocks() throws Exception {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         String path = System.getProperty("java.class.path");
-        Path told = folder.resolve("told");
+        Path report = folder.resolve("report");
         Path up = folder.resolve("up");
         // The shell ends at once, and leaves a program that still has something to write.
         String application =
-                java + " -cp " + path + " '" + HandingOver.class.getName() + "' " + up + " " + told
+                java + " -cp " + path + " '" + HandingOver.class.getName() + "' " + up + " " + report
                         + "; exit 0";
         Path said = folder.resolve("said");
         Process dev = new ProcessBuilder(java, "-cp", path, Main.class.getName(), "dev", "-f",
@@ -157,7 +157,7 @@ final class LocalModeTest {
         }
 
         assertThat(dev.waitFor(60, TimeUnit.SECONDS)).isTrue();
-        assertThat(told).as(Files.readString(said)).content().startsWith("revision ");
+        assertThat(report).as(Files.readString(said)).content().startsWith("revision ");
         assertThat(said).content().contains("stopping: the leader hands over, and the members stop")
                 .doesNotContain("Exception", "is killed");
         assertThat(members).noneMatch(ProcessHandle::isAlive);
@@ -179,7 +179,7 @@ final class LocalModeTest {
     }
 
     @Test
-    void theLineThatItSuggestsIsOneThatItTakes() {
+    void theSuggestedCommandLineIsAccepted() {
         String[] words = DevCommand.hint("127.0.0.1:7400").split(" ", 10);
         assertThat(words[0]).isEqualTo("synodctl");
         CommandLine.ParseResult run = Main.commandLine()
@@ -199,7 +199,7 @@ final class LocalModeTest {
     }
 
     @Test
-    void anEmptyOrForeignVolumeOfAClusterThatHasBegunIsRefused() throws Exception {
+    void anEmptyOrForeignVolumeOfAnExistingClusterIsRefused() throws Exception {
         started().close();
         Path volume = data.resolve("member-0");
         delete(volume);

@@ -91,7 +91,7 @@ final class ProxiedCluster implements AutoCloseable {
         return found.getFirst();
     }
 
-    /** Of every member, and of the agent. */
+    /** The endpoints of all members and of the agent. */
     List<String> endpoints() {
         List<String> endpoints = new ArrayList<>();
         local.members().forEach(member -> endpoints.add(member.plan().endpoint()));
@@ -123,7 +123,7 @@ final class ProxiedCluster implements AutoCloseable {
         cut(member);
         LinkProxy before = proxies.get(member.name());
         if (before != null) {
-            before.cut(""); // the agent, which is no member
+            before.cut(""); // the agent, which is not a member
         }
     }
 

@@ -59,11 +59,12 @@ final class RealProcessesTest {
             fault.strike();
             int before = load.acknowledged();
             await("operations after", () -> load.acknowledged() >= before + SOME);
-            fault.mend();
-            int mended = load.acknowledged();
-            await("operations in the end", () -> load.acknowledged() >= mended + SOME && load.granted() > 0);
+            fault.repair();
+            int repaired = load.acknowledged();
+            await("operations in the end",
+                    () -> load.acknowledged() >= repaired + SOME && load.granted() > 0);
         } finally {
-            fault.mend();
+            fault.repair();
             load.end();
         }
         check(load);
@@ -95,7 +96,7 @@ final class RealProcessesTest {
     private interface Fault {
         void strike() throws InterruptedException;
 
-        void mend() throws InterruptedException;
+        void repair() throws InterruptedException;
     }
 
     @Test
@@ -108,7 +109,7 @@ final class RealProcessesTest {
             }
 
             @Override
-            public void mend() {
+            public void repair() {
                 leader.process().startAgain();
             }
         });
@@ -124,7 +125,7 @@ final class RealProcessesTest {
             }
 
             @Override
-            public void mend() throws InterruptedException {
+            public void repair() throws InterruptedException {
                 cluster.signal(leader, "CONT");
             }
         });
@@ -140,7 +141,7 @@ final class RealProcessesTest {
             }
 
             @Override
-            public void mend() {
+            public void repair() {
                 cluster.heal();
             }
         });
@@ -180,7 +181,7 @@ final class RealProcessesTest {
     }
 
     @Test
-    void aSessionOfDefaultTtlOutlivesAnyMemberThatVanishesWithoutAWord() throws InterruptedException {
+    void aSessionWithTheDefaultTtlSurvivesTheSilentFailureOfAnyMember() throws InterruptedException {
         try (Coordination app = Coordination.builder().endpoint(cluster.agentEndpoint())
                 .callTimeout(PATIENCE).connect()) {
             LockHandle lock = app.lock("agent/silence").acquire(Duration.ofSeconds(10));

@@ -24,7 +24,7 @@ final class ExportTest {
     }
 
     @Test
-    void whatDiffersIsOnlyOverwrittenOnRequest() throws Exception {
+    void differingNodesAreOnlyOverwrittenOnRequest() throws Exception {
         try (TreeMember from = new TreeMember();
                 TreeMember to = new TreeMember()) {
             from.zk("create", "/app", "one");

@@ -124,7 +124,7 @@ final class ZkCommandsTest {
     }
 
     @Test
-    void aPathWithoutASlashIsNotTakenForANodeBesideTheChroot() {
+    void aPathWithoutASlashIsNotTreatedAsANodeBesideTheChroot() {
         assertDone(member.zk("create", "/shop"), "/shop\n");
         assertDone(member.zk("create", "/shopping", "of others"), "/shopping\n");
         String shop = member.server() + "/shop";

@@ -36,7 +36,7 @@ final class Members {
         return new Members(addresses);
     }
 
-    /** For a client that may use all members. */
+    /** The connection string for a client that may use all members. */
     String connectionString() {
         return connectionString;
     }
