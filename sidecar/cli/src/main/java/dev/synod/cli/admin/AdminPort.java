@@ -41,7 +41,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The admin port of one member. Thread-safe. */
@@ -79,16 +78,25 @@ public final class AdminPort implements AutoCloseable {
      */
     public static AdminPort withTls(String address, Path certificate, Path key, Path authorities,
             @Nullable String serverName) {
+        List.of(certificate, key, authorities).forEach(AdminPort::requireReadable);
         try {
             ChannelCredentials credentials =
                     new CertificateFiles(certificate, key, authorities).forClient();
             return new AdminPort(address, channel(address, credentials, serverName));
         } catch (StartException e) {
-            boolean readable = Stream.of(certificate, key, authorities)
-                    .allMatch(file -> Files.isReadable(file) && !Files.isDirectory(file));
-            throw new CommandException(readable ? ExitStatus.CONFIGURATION : ExitStatus.IO,
-                    String.valueOf(e.getMessage()), e);
+            throw new CommandException(ExitStatus.CONFIGURATION, String.valueOf(e.getMessage()), e);
         }
+    }
+
+    private static void requireReadable(Path file) {
+        if (Files.isReadable(file) && !Files.isDirectory(file)) {
+            return;
+        }
+        String reason = Files.notExists(file)
+                ? "it does not exist"
+                : Files.isDirectory(file) ? "it is a folder" : "this user has no permission";
+        throw new CommandException(ExitStatus.IO,
+                "%s cannot be read, because %s; check the path".formatted(file, reason));
     }
 
     private static ManagedChannel channel(String address, ChannelCredentials credentials,
