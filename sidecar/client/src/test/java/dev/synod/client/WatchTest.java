@@ -165,7 +165,7 @@ class WatchTest {
 
             @Override
             public void onCompacted(long lowestRevision) {
-                throw new IllegalStateException("the listener fails");
+                throw expectedFailure();
             }
         });
 
@@ -199,7 +199,7 @@ class WatchTest {
             @Override
             public void onChanges(List<ValueChange> changes, long revision) {
                 revisions.add(revision);
-                throw new IllegalStateException("the listener fails");
+                throw expectedFailure();
             }
 
             @Override
@@ -209,8 +209,7 @@ class WatchTest {
         stream.onNext(changes(11, put("a/1", 11)));
         stream.onNext(changes(12, put("a/1", 12)));
 
-        await().dontCatchUncaughtExceptions()
-                .untilAsserted(() -> assertThat(revisions).containsExactly(11L, 12L));
+        await().untilAsserted(() -> assertThat(revisions).containsExactly(11L, 12L));
     }
 
     @Test
@@ -223,11 +222,10 @@ class WatchTest {
 
         coordination.election("e").observe(view -> {
             leaders.add(view.leader().orElseThrow().claimant().owner());
-            throw new IllegalStateException("the listener fails");
+            throw expectedFailure();
         });
 
-        await().dontCatchUncaughtExceptions()
-                .untilAsserted(() -> assertThat(leaders).containsExactly("a", "b"));
+        await().untilAsserted(() -> assertThat(leaders).containsExactly("a", "b"));
     }
 
     @Test
@@ -304,5 +302,11 @@ class WatchTest {
 
     private static dev.synod.coordination.v1.Claimant who(String owner) {
         return dev.synod.coordination.v1.Claimant.newBuilder().setSessionId(1).setOwnerId(owner).build();
+    }
+
+    /** An exception for a listener to throw. It must not reach Awaitility, which would fail a later test. */
+    private static IllegalStateException expectedFailure() {
+        Thread.currentThread().setUncaughtExceptionHandler((thread, failure) -> {});
+        return new IllegalStateException("the listener fails");
     }
 }
