@@ -84,7 +84,8 @@ public final class StateMachine {
                 }
                 tree.agreed();
             }
-            default -> skip(entry.index());
+            case Payload.LeaderStart _, Payload.StopSign _, Payload.AddObserver _, Payload.RemoveObserver _ ->
+                    skip(entry.index());
         }
         return null;
     }

@@ -16,6 +16,7 @@ import dev.synod.simulation.port.WorldFacts;
 import dev.synod.state.Command;
 import dev.synod.state.CommandCodec;
 import dev.synod.state.Leader;
+import dev.synod.state.Reply;
 import dev.synod.state.StateMachine;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -202,7 +203,13 @@ final class GuaranteeOracle implements Oracle {
                     Leader leader = state().election(transfer.name()).leader();
                     take(transfer.name(), leader == null ? 0 : leader.token());
                 }
-                default -> {}
+                // None of these may take a grant from a holder that still relies on it.
+                case Reply.Refused _, Command.OpenSession _, Command.AttachSession _, Command.CloseSession _,
+                        Command.ExpireSession _, Command.LeaderEstablished _, Command.AcquireLock _,
+                        Command.CancelLock _, Command.ReleaseLock _, Command.WithdrawLock _,
+                        Command.Campaign _, Command.Proclaim _, Command.Resign _, Command.Commit _,
+                        Command.Compact _, Command.ChangeTree _, Command.SetTreeClock _, Command.PruneTree _,
+                        Command.PlantTree _, Command.ImportTree _, Command.NewEra _ -> {}
             }
             state().apply(chosenSeen, command.body());
         }

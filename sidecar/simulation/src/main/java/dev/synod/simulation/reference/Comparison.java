@@ -83,7 +83,10 @@ public final class Comparison {
             case Command.CloseSession c -> everything = true;
             case Command.ExpireSession c -> everything = true;
             case Command.NewEra c -> everything = true;
-            default -> {}
+            // The reply and the events show their effects; the next complete comparison checks the rest.
+            case Command.OpenSession _, Command.AttachSession _, Command.LeaderEstablished _,
+                    Command.Commit _, Command.Compact _, Command.ChangeTree _, Command.SetTreeClock _,
+                    Command.PruneTree _, Command.PlantTree _, Command.ImportTree _ -> {}
         }
         if (everything) {
             everything();

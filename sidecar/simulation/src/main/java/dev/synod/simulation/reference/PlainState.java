@@ -159,7 +159,13 @@ public final class PlainState {
                     .anyMatch(operation -> !(operation instanceof Operation.Delete));
             case Command.PlantTree c -> !c.nodes().elements().isEmpty();
             case Command.ImportTree c -> !c.nodes().elements().isEmpty();
-            default -> false;
+            // The tree refuses single transactions, and never the whole command.
+            case Command.ChangeTree _ -> false;
+            case Command.AttachSession _, Command.CloseSession _, Command.ExpireSession _,
+                    Command.LeaderEstablished _, Command.CancelLock _, Command.ReleaseLock _,
+                    Command.WithdrawLock _, Command.BreakLock _, Command.Resign _,
+                    Command.TransferLeadership _, Command.Compact _, Command.SetTreeClock _,
+                    Command.PruneTree _, Command.NewEra _ -> false;
         };
     }
 
