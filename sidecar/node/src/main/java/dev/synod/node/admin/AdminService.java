@@ -200,7 +200,7 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
             return Configuration.NONE;
         }
         if (voters.size() % 2 == 0 || voters.size() > Configuration.VOTERS_MAX) {
-            throw AdminErrors.invalid(voters.size() + " voters; allowed: 1, 3, 5 or 7 different voters");
+            throw invalidVoters(voters.size() + " voters");
         }
         List<UUID> uuids = new ArrayList<>();
         List<String> addresses = new ArrayList<>();
@@ -215,10 +215,13 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
                     .formatted(self, uuids));
         }
         if (new HashSet<>(uuids).size() < uuids.size()) {
-            throw AdminErrors.invalid(
-                    "%s voters %s; allowed: 1, 3, 5 or 7 different voters".formatted(uuids.size(), uuids));
+            throw invalidVoters(uuids.size() + " voters " + uuids);
         }
         return Configuration.initial(uuids, addresses);
+    }
+
+    private static StatusException invalidVoters(String given) {
+        return AdminErrors.invalid(given + "; allowed: 1, 3, 5 or 7 different voters");
     }
 
     @Override
