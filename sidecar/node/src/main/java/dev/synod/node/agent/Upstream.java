@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -52,6 +53,7 @@ final class Upstream {
     private final Supplier<@Nullable SslContext> tls;
     private final EventLoop eventLoop;
     private final Runnable changed;
+    private final Consumer<String> warnings;
     private final Set<CompletableFuture<@Nullable Link>> waiting =
             Collections.newSetFromMap(new IdentityHashMap<>());
     private final ArrayDeque<Target> targets = new ArrayDeque<>();
@@ -65,7 +67,8 @@ final class Upstream {
     private long lookUp;
     private boolean closed;
     private String failure = "";
-    private String lastFailure = "";
+    /** Whether the warning was logged since the agent last had a member. */
+    private boolean outageLogged;
 
     /** An address of a member's name. */
     record Target(String authority, InetSocketAddress address) {
@@ -82,11 +85,17 @@ final class Upstream {
 
     Upstream(List<InetSocketAddress> members, Names names, Supplier<@Nullable SslContext> tls,
             EventLoop eventLoop, Runnable changed) {
+        this(members, names, tls, eventLoop, changed, LOG::warn);
+    }
+
+    Upstream(List<InetSocketAddress> members, Names names, Supplier<@Nullable SslContext> tls,
+            EventLoop eventLoop, Runnable changed, Consumer<String> warnings) {
         this.members = members;
         this.names = names;
         this.tls = tls;
         this.eventLoop = eventLoop;
         this.changed = changed;
+        this.warnings = warnings;
     }
 
     void begin() {
@@ -171,9 +180,10 @@ final class Upstream {
         }
         Target target = targets.poll();
         if (target == null) {
-            if (delayMillis == DELAY_MILLIS_MAX && !failure.equals(lastFailure)) {
-                lastFailure = failure;
-                LOG.warn("no member in --members can be used, and the agent keeps trying: {}", failure);
+            LOG.debug("no member could be used in this round: {}", failure);
+            if (delayMillis == DELAY_MILLIS_MAX && !outageLogged) {
+                outageLogged = true;
+                warnings.accept("no member in --members can be used, and the agent keeps trying: " + failure);
             }
             delayMillis = Math.min(2 * delayMillis, DELAY_MILLIS_MAX);
             after(jittered(delayMillis), this::lookUp);
@@ -247,7 +257,7 @@ final class Upstream {
         current = link;
         lookUp++; // the current round began earlier
         delayMillis = DELAY_MILLIS_MIN;
-        lastFailure = "";
+        outageLogged = false;
         release(link);
         changed.run();
     }
