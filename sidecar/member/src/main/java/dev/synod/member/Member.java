@@ -82,8 +82,8 @@ public final class Member {
         Snapshot snapshot = recovered.snapshot();
         long restoredIndex = restored == null ? 0 : restored.appliedIndex();
         if (recovered.fault() == null && restoredIndex != (snapshot == null ? 0 : snapshot.index())) {
-            throw new IllegalArgumentException("the state restored is of entry " + restoredIndex
-                    + ", the volume's snapshot is " + snapshot);
+            throw new IllegalArgumentException("the restored state ends at entry " + restoredIndex
+                    + ", but the volume's snapshot is " + snapshot);
         }
         if (nowNanos < 0) {
             throw new IllegalArgumentException("the monotonic time " + nowNanos + " is below 0");

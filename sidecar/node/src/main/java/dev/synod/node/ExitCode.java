@@ -20,8 +20,9 @@ public enum ExitCode {
     /** A bug. */
     SOFTWARE(70, "a bug in Synod: an uncaught exception, or a violated invariant"),
     /** The volume's folder. */
-    FOLDER_REFUSED(73,
-            "the folder of the volume cannot be used: another process uses it, or it contains other files"),
+    FOLDER_REFUSED(73, """
+            the folder of the volume cannot be used: another process uses it, it contains other files, or \
+            its files belong to another user"""),
     /** The disk. */
     DISK(74, """
             the disk failed, or was full when the process could not continue without space; a restart may \

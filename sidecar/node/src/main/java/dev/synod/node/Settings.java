@@ -148,7 +148,7 @@ public final class Settings {
         String wrong = isBlankDefault(setting, value) ? null : setting.kind().wrong(value);
         if (wrong != null) {
             throw new StartException(ExitCode.USAGE,
-                    "%s is \"%s\": %s. It sets: %s. Allowed is %s"
+                    "%s is \"%s\": %s. Meaning: %s. Allowed: %s"
                             .formatted(where, value, wrong, setting.description(), setting.kind().allowed()));
         }
         values.put(setting, value);
@@ -273,7 +273,7 @@ public final class Settings {
         if (setting.kind() instanceof Kind.SpanOrNever span) {
             return span.nanos(text(setting));
         }
-        throw new IllegalArgumentException(setting + " is not a duration that can be never");
+        throw new IllegalArgumentException(setting + " is not a duration that allows never");
     }
 
     /** The value of a {@link Kind.Whole} or {@link Kind.Size}. */

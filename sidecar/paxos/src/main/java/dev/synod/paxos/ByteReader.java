@@ -115,7 +115,7 @@ public final class ByteReader {
     public int readCount(int bytesMinEach) {
         int count = readInt();
         if (count < 0 || count > remaining() / bytesMinEach) {
-            throw new MalformedException("more things announced than bytes are left for");
+            throw new MalformedException("a count is too large for the remaining bytes");
         }
         return count;
     }

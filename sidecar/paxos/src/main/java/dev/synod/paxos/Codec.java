@@ -154,7 +154,7 @@ public final class Codec {
     /** Writes a ballot: 16 bytes. */
     public static void writeBallot(ByteWriter out, Ballot ballot) {
         if (!isBallot(ballot.round(), ballot.member())) {
-            throw new IllegalArgumentException(ballot + " is neither a bottom ballot nor has it an owner");
+            throw new IllegalArgumentException(ballot + " has no owner, but is not a bottom ballot");
         }
         out.writeNaturalInt(ballot.epoch());
         out.writeNatural(ballot.round());
@@ -273,7 +273,7 @@ public final class Codec {
     private static List<MemberRef> readMembers(ByteReader in) {
         int count = in.readByte();
         if (count > in.remaining() / MEMBER_BYTES_MIN) {
-            throw new MalformedException("more members announced than bytes are left for");
+            throw new MalformedException("the number of members is too large for the remaining bytes");
         }
         MemberRef[] members = new MemberRef[count];
         for (int i = 0; i < count; i++) {

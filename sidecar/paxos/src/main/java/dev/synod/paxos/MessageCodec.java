@@ -452,7 +452,7 @@ final class MessageCodec {
 
     private static void require(boolean holds, Message message) {
         if (!holds) {
-            throw new IllegalArgumentException(message + " holds what lies outside the bounds it names");
+            throw new IllegalArgumentException(message + " has content outside its own bounds");
         }
     }
 

@@ -29,14 +29,14 @@ final class Reconfiguration {
             after = after.after(core.log.get(index).payload());
         }
         return after.member(add.uuid()) == null && after.observers().size() >= Configuration.OBSERVERS_MAX
-                ? "there are " + Configuration.OBSERVERS_MAX + " observers, which is the most: remove one"
+                ? "there are " + Configuration.OBSERVERS_MAX + " observers, the maximum: remove one"
                 : null;
     }
 
     /** Why the voters cannot be changed in this way, for people to read; null when they can. */
     static @Nullable String wrong(Configuration now, List<UUID> next, Predicate<UUID> caughtUp) {
         if (next.isEmpty() || next.size() > Configuration.VOTERS_MAX) {
-            return next.size() + " voters wanted; allowed: 1 to " + Configuration.VOTERS_MAX;
+            return next.size() + " voters requested; allowed: 1 to " + Configuration.VOTERS_MAX;
         }
         int added = 0;
         int kept = 0;
@@ -61,7 +61,7 @@ final class Reconfiguration {
         }
         int removed = now.voters().size() - kept;
         if (added + removed == 0) {
-            return "these are the voters already";
+            return "these members are already the voters";
         }
         if (added + removed > CHANGED_VOTERS_MAX) {
             return added + " voters added and " + removed + " removed; change at most " + CHANGED_VOTERS_MAX

@@ -98,7 +98,7 @@ final class Utf8 {
         }
         int ones = Integer.numberOfLeadingZeros(~(lead << 24));
         if (ones < 2 || ones > 4) {
-            throw new MalformedException("no code point begins so");
+            throw new MalformedException("an invalid first byte of a code point");
         }
         return ones;
     }

@@ -69,7 +69,7 @@ final class ReconfigurationTest {
 
     @Test
     void theVotersThatAreThereAlreadyAreNoChange() {
-        assertThat(wrong(uuids(3, 1, 2))).isEqualTo("these are the voters already");
+        assertThat(wrong(uuids(3, 1, 2))).isEqualTo("these members are already the voters");
     }
 
     @Test
@@ -91,10 +91,10 @@ final class ReconfigurationTest {
 
     @Test
     void fromNoneToMoreThanSevenVotersAreRefused() {
-        assertThat(wrong(uuids())).isEqualTo("0 voters wanted; allowed: 1 to 7");
+        assertThat(wrong(uuids())).isEqualTo("0 voters requested; allowed: 1 to 7");
         Configuration seven = configuration(7, 8);
         assertThat(Reconfiguration.wrong(seven, uuids(1, 2, 3, 4, 5, 6, 7, 8), uuid -> true))
-                .isEqualTo("8 voters wanted; allowed: 1 to 7");
+                .isEqualTo("8 voters requested; allowed: 1 to 7");
         assertThat(Reconfiguration.wrong(seven, uuids(1, 2, 3, 4, 5, 6, 8), uuid -> true)).isNull();
     }
 

@@ -41,7 +41,7 @@ final class ScriptTest {
             Files.writeString(file, actual);
         } else if (!actual.equals(expected)) {
             throw new AssertionError(
-                    name + " goes otherwise than written down:\n" + difference(expected, actual));
+                    name + " differs from its recorded trace:\n" + difference(expected, actual));
         }
     }
 

@@ -71,7 +71,7 @@ public final class StateSnapshot {
      */
     public Bytes next() {
         if (ended) {
-            throw new IllegalStateException("the snapshot at " + index() + " is written out");
+            throw new IllegalStateException("the snapshot at " + index() + " has no more chunks");
         }
         var writer = new ByteWriter(CHUNK_BYTES + 1_024);
         while (!ended && writer.size() < CHUNK_BYTES) {

@@ -240,7 +240,7 @@ final class LogRecovery {
         }
         if (kept.size() != Math.max(0, state.last() - from + 1)) {
             throw new DamagedException(
-                    "%s follows on entries up to %s; of %s..%s only %s are there"
+                    "%s follows entries up to %s, but of entries %s..%s only %s exist"
                             .formatted(image.name(), state.last(), from, state.last(), kept.size()));
         }
         return state.resume(kept, floor);

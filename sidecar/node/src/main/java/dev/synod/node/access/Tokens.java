@@ -179,7 +179,7 @@ final class Tokens {
             }
         }
         if (!problems.isEmpty() && !problems.equals(lastProblems)) {
-            LOG.warn("the folder of client tokens {} needs a different token in each file: {}", from,
+            LOG.warn("the folder of client tokens {} has invalid or duplicate tokens: {}", from,
                     String.join("; ", problems));
         }
         lastProblems = problems;

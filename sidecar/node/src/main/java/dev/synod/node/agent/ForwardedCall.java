@@ -102,7 +102,7 @@ final class ForwardedCall extends ServerCall.Listener<byte[]> {
             }
             if (link == null) {
                 end(Errors.unreachable("""
-                        no member of the cluster answers: this agent tries all that it knows; \
+                        no member of the cluster answers: this agent keeps trying all known members; \
                         try again""", false));
                 return;
             }
@@ -161,7 +161,7 @@ final class ForwardedCall extends ServerCall.Listener<byte[]> {
         boolean maybeApplied = ended.sent && !isRead();
         end(Errors.unreachable("the member " + ended.link.address() + " was lost while it had this call: "
                 + status.getDescription() + (maybeApplied
-                        ? "; it may have been applied: read what came of it, or use request ids"
+                        ? "; it may have been applied: check the result, or use request ids"
                         : "; try again"),
                 maybeApplied));
     }
@@ -303,7 +303,7 @@ final class ForwardedCall extends ServerCall.Listener<byte[]> {
         }
 
         void cancel() {
-            upstream.cancel("the caller gave it up", null);
+            upstream.cancel("the client cancelled the call", null);
         }
 
         /** Requests the next message when the client can receive it. */

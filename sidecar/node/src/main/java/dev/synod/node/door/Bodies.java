@@ -87,7 +87,7 @@ final class Bodies extends HttpObjectAggregator {
 
     private static FullHttpResponse tooLarge() {
         return response(DoorErrors.of(413, Status.Code.INVALID_ARGUMENT, "REQUEST_TOO_LARGE",
-                "the body is longer than " + Door.BODY_BYTES_MAX + " bytes, which are allowed"));
+                "the body is longer than the limit of " + Door.BODY_BYTES_MAX + " bytes"));
     }
 
     private static FullHttpResponse response(DoorReply reply) {
@@ -107,7 +107,7 @@ final class Bodies extends HttpObjectAggregator {
         return refused.status().code() == 413
                 ? tooLarge()
                 : response(DoorErrors.of(refused.status().code(), Status.Code.INVALID_ARGUMENT,
-                        "MALFORMED", "Expect may say 100-continue alone"));
+                        "MALFORMED", "the header Expect supports only 100-continue"));
     }
 
     @Override

@@ -120,7 +120,7 @@ public final class Door {
                             : Routes.now(Routes.nowhere());
         } catch (IllegalArgumentException e) {
             return Routes.now(DoorErrors.of(400, Status.Code.INVALID_ARGUMENT, "MALFORMED",
-                    "the path or query is not encoded as it must be: " + e.getMessage()));
+                    "the path or query has an invalid encoding: " + e.getMessage()));
         }
     }
 

@@ -186,7 +186,7 @@ final class DoorConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
                     Bytes.of(ByteBufUtil.getBytes(request.content())), share);
         } catch (IllegalArgumentException e) {
             return Routes.now(DoorErrors.of(400, Status.Code.INVALID_ARGUMENT, "MALFORMED",
-                    "the path or query is not encoded as it must be: " + e.getMessage()));
+                    "the path or query has an invalid encoding: " + e.getMessage()));
         }
         return routes.answer(asked);
     }

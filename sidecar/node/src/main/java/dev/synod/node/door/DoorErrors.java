@@ -29,7 +29,7 @@ final class DoorErrors {
                 : error;
         if (!(cause instanceof StatusRuntimeException status)) {
             Uncaught.report(cause);
-            return of(500, Status.Code.INTERNAL, "DEFECT", "a defect of the sidecar: " + cause);
+            return of(500, Status.Code.INTERNAL, "DEFECT", "a bug in the sidecar: " + cause);
         }
         Status.Code code = status.getStatus().getCode();
         ErrorInfo info = Errors.info(status);

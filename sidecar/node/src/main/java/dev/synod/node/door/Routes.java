@@ -209,7 +209,7 @@ final class Routes {
             return Long.parseLong(token.getStringValue());
         }
         if (number != Math.rint(number) || Math.abs(number) > 1L << 53) {
-            throw new NumberFormatException("not a whole number that JSON holds exactly");
+            throw new NumberFormatException("not a whole number that JSON can represent exactly");
         }
         return (long) number;
     }
@@ -370,7 +370,7 @@ final class Routes {
                     .omittingInsignificantWhitespace().print(message);
             return Bytes.of((json + "\n").getBytes(StandardCharsets.UTF_8));
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("a message that has no form in JSON", e);
+            throw new IllegalStateException("a message cannot be converted to JSON", e);
         }
     }
 }

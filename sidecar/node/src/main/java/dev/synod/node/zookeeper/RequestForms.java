@@ -99,7 +99,7 @@ final class RequestForms {
         List<TreeOperation> operations = new ArrayList<>();
         for (Part part = Part.read(in); !part.isEnd(); part = Part.read(in)) {
             if (part.type() == Opcode.SET_ACL) {
-                throw new MalformedException("an access control list is not changed in a transaction");
+                throw new MalformedException("a transaction cannot change an access control list");
             }
             operations.add(operation(part.type(), in));
             opcodes.add(part.type());
@@ -173,7 +173,7 @@ final class RequestForms {
 
     private static <T> T constant(List<T> constants, int number) {
         if (number < 0 || number >= constants.size()) {
-            throw new MalformedException("no kind of watch has this number");
+            throw new MalformedException("an unknown kind of watch");
         }
         return constants.get(number);
     }

@@ -63,7 +63,7 @@ final class StatusTexts {
                     text.append(NOT_SERVING);
                 }
             }
-            default -> text.append(word).append(" is unknown. Known are ruok, isro, conf, envi, srvr, stat,")
+            default -> text.append(word).append(" is unknown. Supported: ruok, isro, conf, envi, srvr, stat,")
                     .append(" mntr, cons, dirs, dump, wchs, wchc, wchp, srst, crst and gtmk.\n");
         }
         return text.toString();

@@ -180,7 +180,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> {
     /** The first bytes are no frame, such as those of TLS or HTTP. */
     void refuseProtocol() {
         door.warn(channel, "it does not speak ZooKeeper's protocol; this port supports neither TLS nor HTTP");
-        close("its first bytes are no frame");
+        close("its first bytes are not a valid frame");
     }
 
     boolean isClosing() {
@@ -235,7 +235,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> {
             // Nobody knows the number of a session that was opened for this connection.
             door.coordinator.detach(attached.session(), attached.attachGeneration(),
                     first.session() == 0 ? Duration.ZERO : ttl);
-            close("this member is behind what the client has seen: " + failed);
+            close("the client has seen a newer revision than this member: " + failed);
             return;
         }
         phase = Phase.OPEN;
@@ -499,7 +499,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> {
             case DecoderException e -> close("a frame is malformed: " + e.getMessage());
             default -> {
                 LOG.error("closing the connection of ZooKeeper client {}", channel.remoteAddress(), cause);
-                close("an error of this member: " + cause);
+                close("an internal error in this member: " + cause);
             }
         }
     }

@@ -121,7 +121,7 @@ public final class ZooKeeperDoor {
                 .addMethod(TunnelServiceGrpc.getTunnelMethod(), (call, headers) -> {
                     SocketAddress agent = Objects.requireNonNull(
                             call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
-                            "the peer port has TCP");
+                            "the peer port uses TCP");
                     call.sendHeaders(new Metadata());
                     var channel = new TunnelChannel(call, agent);
                     loop.register(channel);
@@ -141,7 +141,7 @@ public final class ZooKeeperDoor {
      */
     private void enter(Channel channel, String host) {
         if (!channel.eventLoop().equals(loop)) {
-            throw new IllegalStateException("a connection on another event loop than the member's");
+            throw new IllegalStateException("the connection is not on the event loop of the member");
         }
         if (connections.size() == CONNECTIONS_MAX) {
             warn(channel, CONNECTIONS_MAX + " connections are open, as many as allowed");

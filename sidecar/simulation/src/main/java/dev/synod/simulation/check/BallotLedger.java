@@ -102,7 +102,7 @@ final class BallotLedger {
         }
         if (!ChosenLog.same(entry, chosen.entry(index))) {
             throw new Violation("slot",
-                    who + " holds at " + index + " " + ChosenLog.name(entry) + ", chosen is "
+                    who + " holds at " + index + " " + ChosenLog.name(entry) + ", but the chosen entry is "
                             + ChosenLog.name(chosen.entry(index)));
         }
     }
@@ -176,7 +176,7 @@ final class BallotLedger {
             } else if (!ChosenLog.same(entry, chosen.entry(index))) {
                 throw new Violation("slot",
                         "at " + index + " " + ChosenLog.name(entry) + " is chosen at ballot "
-                                + record.ballot + ", but chosen before is "
+                                + record.ballot + ", but the entry chosen earlier is "
                                 + ChosenLog.name(chosen.entry(index)));
             }
         }
@@ -205,7 +205,7 @@ final class BallotLedger {
         if (record.promises() < record.voters.quorums().prepare()) {
             throw new Violation("electorate",
                     who + " leads at " + record.ballot + " by the promises of " + record.promises()
-                            + " voters, needed are " + record.voters.quorums().prepare());
+                            + " voters, but a quorum is " + record.voters.quorums().prepare());
         }
         long adopted = view.last();
         while (adopted > view.base() && view.entry(adopted).proposedAt().equals(record.ballot)) {

@@ -116,7 +116,7 @@ public final class ConsensusOracle implements Oracle {
                                 && view.last() >= track.durableLast));
         if (!remembers) {
             throw new Violation("I17", track.who + " recovered promised " + view.promised() + ", accepted "
-                    + view.accepted() + " up to " + view.last() + ", but durable were "
+                    + view.accepted() + " up to " + view.last() + ", but its durable state was "
                     + track.durablePromised + ", "
                     + track.durableAccepted + " up to " + track.durableLast);
         }
@@ -333,7 +333,7 @@ public final class ConsensusOracle implements Oracle {
             if (!ChosenLog.same(view.entry(index), chosen.entry(index))) {
                 throw new Violation("slot",
                         track.who + " decided at " + index + " " + ChosenLog.name(view.entry(index))
-                                + ", chosen is " + ChosenLog.name(chosen.entry(index)));
+                                + ", but the chosen entry is " + ChosenLog.name(chosen.entry(index)));
             }
             Payload payload = chosen.entry(index).payload();
             changes |= !(payload instanceof Payload.Command) && !(payload instanceof Payload.LeaderStart);
@@ -357,7 +357,7 @@ public final class ConsensusOracle implements Oracle {
         ChosenLog.Epoch opened = chosen.epoch(epoch);
         if (opened == null || view.seal().index() != opened.sealIndex()) {
             throw new Violation("I12",
-                    track.who + " is in epoch " + epoch + " after " + view.seal() + ", but chosen is "
+                    track.who + " is in epoch " + epoch + " after " + view.seal() + ", but the log says "
                             + (opened == null ? "no such epoch" : "its StopSign at " + opened.sealIndex()));
         }
         if (epoch != track.epoch) {

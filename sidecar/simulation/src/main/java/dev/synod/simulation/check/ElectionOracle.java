@@ -89,7 +89,7 @@ public final class ElectionOracle implements Oracle {
         Ballot told = seat.higherPromise;
         if (told != null && role == Role.LEADER && view.promised().equals(seat.ballot)) {
             throw new Violation("step-down", who(machine, view) + " goes on leading at " + seat.ballot
-                    + " although it was told that a voter promised " + told);
+                    + " although it learned that a voter promised " + told);
         }
         seat.role = role;
         seat.epoch = view.epoch();

@@ -105,7 +105,7 @@ public final class FrameOracle implements Oracle {
     private static void promisedDurably(MemberTrack track, ProgramView view, Ballot ballot, String what) {
         if (view.durablePromised().isBelow(ballot)) {
             throw new Violation("I4",
-                    track.who + " sent " + what + "(" + ballot + "), but durable is only the promise "
+                    track.who + " sent " + what + "(" + ballot + "), but its durable promise is "
                             + view.durablePromised());
         }
     }
@@ -120,7 +120,7 @@ public final class FrameOracle implements Oracle {
                 : m.ballot().equals(durable) && m.upTo() <= view.durableLast();
         if (!holds) {
             throw new Violation("I4",
-                    track.who + " sent Accepted(" + m.ballot() + ", " + m.upTo() + "), but durable is "
+                    track.who + " sent Accepted(" + m.ballot() + ", " + m.upTo() + "), but its volume has "
                             + durable + " up to " + view.durableLast());
         }
         BallotRecord record = consensus.ledger().record(m.ballot(), view.base());

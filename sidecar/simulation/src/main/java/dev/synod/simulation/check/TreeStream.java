@@ -103,7 +103,7 @@ public final class TreeStream {
         of(Watch.PERSISTENT).addAll(wanted.persistent());
         of(Watch.RECURSIVE).addAll(wanted.recursive());
         if (!missed.equals(late)) {
-            throw violation("set its watches again and was told that it missed " + late + ", but it missed "
+            throw violation("set its watches again and was notified that it missed " + late + ", but it missed "
                     + missed);
         }
         late.clear();

@@ -54,9 +54,9 @@ public final class ViewStream {
 
     /** The watch received the events of a command. */
     public void told(List<String> events) {
-        require(begun && !ended, "was told " + events + (ended ? " after its end" : " before it began"));
+        require(begun && !ended, "received " + events + (ended ? " after its end" : " before it began"));
         require(next < truth.size() && truth.get(next).events().equals(events),
-                "was told " + events + ", but next came "
+                "received " + events + ", but next came "
                         + (next < truth.size() ? truth.get(next).events() : "nothing"));
         next++;
     }
@@ -66,7 +66,7 @@ public final class ViewStream {
         require(begun && !ended, "has a bookmark " + (ended ? "after its end" : "too early"));
         require(next >= truth.size() || truth.get(next).revision() >= revision,
                 "has a bookmark at " + revision
-                        + " and was not told " + (next < truth.size() ? truth.get(next) : "anything"));
+                        + " and did not receive " + (next < truth.size() ? truth.get(next) : "anything"));
     }
 
     /** The watch has ended. */

@@ -62,19 +62,19 @@ public final class WatchStream {
         int at = 0;
         while (at < events.size()) {
             long of = events.get(at).revision();
-            require(of > last, "was told revision " + of + " after " + last);
+            require(of > last, "received revision " + of + " after " + last);
             requireNothingBetween(last, of - 1);
             int end = at;
             while (end < events.size() && events.get(end).revision() == of) {
                 end++;
             }
             List<Change> whole = truthAt(of);
-            require(whole.equals(events.subList(at, end)), "was told of revision " + of + " "
+            require(whole.equals(events.subList(at, end)), "received for revision " + of + " "
                     + events.subList(at, end) + ", but it was " + whole);
             last = of;
             at = end;
         }
-        require(revision >= last, "stands at " + revision + " behind what it was told, " + last);
+        require(revision >= last, "stands at " + revision + " behind the last revision received, " + last);
         requireNothingBetween(last, revision);
         position = revision;
     }
@@ -95,7 +95,7 @@ public final class WatchStream {
     }
 
     private void requireOpen() {
-        require(started && !ended, started ? "was told something after its end" : "was told too early");
+        require(started && !ended, started ? "received something after its end" : "was notified too early");
     }
 
     private void requireNothingBetween(long after, long through) {
@@ -104,7 +104,7 @@ public final class WatchStream {
         }
         for (long revision : truth.subMap(after, false, through, true).keySet()) {
             List<Change> missed = truthAt(revision);
-            require(missed.isEmpty(), "stands at " + through + " and was not told " + missed);
+            require(missed.isEmpty(), "stands at " + through + " and did not receive " + missed);
         }
     }
 

@@ -132,7 +132,7 @@ final class AnswersOracle implements Oracle {
             Ask ask = asked.get(decided.getKey());
             for (Occurrence occurrence : decided.getValue()) {
                 require(ask != null && isOf(ask, occurrence.command()), "exactly-once",
-                        "decided at " + occurrence.index() + " is " + occurrence.command() + ", asked was "
+                        "entry " + occurrence.index() + " is " + occurrence.command() + ", but the request was "
                                 + (ask == null ? "nothing with this number" : ask));
             }
         }
@@ -192,7 +192,7 @@ final class AnswersOracle implements Oracle {
     private long granted(Seen seen, long token, List<Occurrence> occurrences) {
         Grant grant = log.grant(seen.ask().name(), seen.claimant(), token);
         require(!occurrences.isEmpty(), "acknowledged-lost", seen + " is not in the log");
-        require(grant != null, "claim", seen + " was told of a grant that is not in the log");
+        require(grant != null, "claim", seen + " received a grant that is not in the log");
         return grant == null ? 0 : Math.max(grant.index(), occurrences.getFirst().index());
     }
 

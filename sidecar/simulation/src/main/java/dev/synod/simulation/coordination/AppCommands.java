@@ -109,7 +109,7 @@ final class AppCommands {
             case GUARDED_PUT -> new Command.Commit(ask.request(), List.of(),
                     List.of(put(VALUE + "guarded", ask, 0)), List.of(),
                     List.of(new Fence(Domain.LOCK, ask.name(), ask.token())));
-            default -> throw new IllegalArgumentException(ask.kind() + " is no command");
+            default -> throw new IllegalArgumentException(ask.kind() + " is not a command");
         };
     }
 

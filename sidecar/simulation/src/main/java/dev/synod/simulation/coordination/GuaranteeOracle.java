@@ -260,7 +260,7 @@ final class GuaranteeOracle implements Oracle {
             Long told = before.remove(holder);
             if (told == null || told != holding.token()) {
                 if (guaranteed <= 0) {
-                    throw new Violation("guarantee", holder.claimant() + " was told on machine " + machine
+                    throw new Violation("guarantee", holder.claimant() + " was notified on machine " + machine
                             + " that it holds " + name + " by token " + holding.token()
                             + ", but its guarantee was over since " + -guaranteed + " ns");
                 }

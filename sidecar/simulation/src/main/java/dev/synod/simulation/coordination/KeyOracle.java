@@ -53,12 +53,12 @@ final class KeyOracle implements Oracle {
         long number = next.getKey();
         if (!state.needsKey(number)) {
             throw new Violation(INVARIANT, "machine " + machine + " lets everybody who knows the number "
-                    + number + " act for this session, although its application was told a key");
+                    + number + " act for this session, although its application received a key");
         }
         world.count(REFUSED);
         if (state.session(number) != null && state.sessionWithKey(next.getValue()) != number) {
             throw new Violation(INVARIANT, "machine " + machine + " has session " + number
-                    + ", but does not find it by the key that its application was told");
+                    + ", but does not find it by the key that its application received");
         }
     }
 }

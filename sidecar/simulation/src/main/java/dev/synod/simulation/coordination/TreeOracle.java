@@ -110,7 +110,7 @@ final class TreeOracle implements Oracle {
                     shown + " is at a revision between two commands");
             TreeAnswer right = answer(shown.by().session, shown.request(), state);
             require(shown.answered().answer().equals(right), shown.by(),
-                    "asked " + shown.request() + " and was told " + shown.answered() + ", but right is "
+                    "asked " + shown.request() + " and got " + shown.answered() + ", but should get "
                             + right);
         }
     }

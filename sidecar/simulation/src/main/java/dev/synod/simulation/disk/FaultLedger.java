@@ -17,7 +17,7 @@ final class FaultLedger {
 
     void order(DiskFault fault, long nth) {
         if (!ORDERABLE.contains(fault)) {
-            throw new IllegalArgumentException(fault + " cannot be ordered; it has a method of its own");
+            throw new IllegalArgumentException(fault + " cannot be requested here; use its own method");
         }
         ordered[fault.ordinal()] = nth;
     }

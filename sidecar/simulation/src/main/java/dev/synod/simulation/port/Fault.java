@@ -49,7 +49,7 @@ public record Fault(
         List<String> words = words(text, ' ');
         if (words.size() < 2 || !words.getFirst().endsWith("ns")) {
             throw new IllegalArgumentException(
-                    "'" + text + "' is no fault: wanted is '<time>ns <KIND> [name=value]...'");
+                    "'" + text + "' is not a fault: expected '<time>ns <KIND> [name=value]...'");
         }
         long atNanos = nanos(words.getFirst());
         FaultKind kind = FaultKind.valueOf(words.get(1));

@@ -126,7 +126,7 @@ public final class Knobs {
             };
         } catch (NumberFormatException e) {
             throw new IllegalArgumentException(
-                    "knob '" + knob.text() + "' cannot be '" + text + "': wanted is "
+                    "knob '" + knob.text() + "' cannot be '" + text + "': expected "
                             + wanted(knob.unit()),
                     e);
         }

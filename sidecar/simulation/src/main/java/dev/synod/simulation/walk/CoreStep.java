@@ -151,7 +151,7 @@ final class CoreStep {
             case Message.Refused refused -> {
                 if (delivered != null && refused.incarnation() < delivered.envelope.incarnation()) {
                     violation =
-                            "a member takes another for forgetful although no volume was harmed: " + refused;
+                            "a member accuses another of data loss although no volume was harmed: " + refused;
                 }
                 return; // a later process is known, so the receiver is that process, or knows none
             }

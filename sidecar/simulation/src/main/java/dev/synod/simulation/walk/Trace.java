@@ -52,7 +52,7 @@ final class Trace {
                 return outcome.toString();
             }
         }
-        throw new IllegalStateException("no step leads to a state that was met: a step is not deterministic");
+        throw new IllegalStateException("no step leads to a visited state: a step is not deterministic");
     }
 
     private boolean leadsTo(Share[] next, int[] row) {

@@ -229,7 +229,7 @@ final class Healer {
             return true;
         }
         if (world.nowNanos() > deadlineNanos) {
-            throw new RunFailed("liveness", "the core " + core + " is whole since "
+            throw new RunFailed("liveness", "the core " + core + " has been healthy since "
                     + world.safetyNanos() + " ns, but " + missing);
         }
         return false;

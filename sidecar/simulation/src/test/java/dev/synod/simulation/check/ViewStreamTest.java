@@ -51,7 +51,7 @@ final class ViewStreamTest {
     @Test
     void aBookmarkAheadOfWhatWasToldIsFound() {
         stream.shown(5, "held by a, then b");
-        assertThatThrownBy(() -> stream.bookmark(4)).hasMessageContaining("was not told");
+        assertThatThrownBy(() -> stream.bookmark(4)).hasMessageContaining("did not receive");
     }
 
     @Test

@@ -54,13 +54,13 @@ final class WatchStreamTest {
     @Test
     void aGapIsFound() {
         WatchStream stream = begun(2);
-        assertThatThrownBy(() -> stream.changes(4, List.of(A4, B4))).hasMessageContaining("was not told");
+        assertThatThrownBy(() -> stream.changes(4, List.of(A4, B4))).hasMessageContaining("did not receive");
     }
 
     @Test
     void aGapBehindTheLastChangeIsFound() {
         WatchStream stream = begun(2);
-        assertThatThrownBy(() -> stream.changes(4, List.of(A2))).hasMessageContaining("was not told");
+        assertThatThrownBy(() -> stream.changes(4, List.of(A2))).hasMessageContaining("did not receive");
     }
 
     @Test
@@ -79,7 +79,7 @@ final class WatchStreamTest {
     @Test
     void aBookmarkAheadOfWhatWasNotToldIsFound() {
         WatchStream stream = begun(0);
-        assertThatThrownBy(() -> stream.bookmark(4)).hasMessageContaining("was not told");
+        assertThatThrownBy(() -> stream.bookmark(4)).hasMessageContaining("did not receive");
     }
 
     @Test

@@ -33,7 +33,7 @@ final class FaultTest {
 
     @Test
     void anInvalidFaultIsRefusedWithAReason() {
-        assertThatThrownBy(() -> Fault.parse("PAUSE")).hasMessageContaining("wanted is");
+        assertThatThrownBy(() -> Fault.parse("PAUSE")).hasMessageContaining("expected '<time>ns");
         assertThatThrownBy(() -> Fault.parse("1ns NAP target=1")).hasMessageContaining("NAP");
         assertThatThrownBy(() -> Fault.parse("1ns PAUSE victim=1")).hasMessageContaining("'victim=1'");
     }

@@ -209,7 +209,7 @@ public final class Tree {
             case TreeElement.OfFamily e -> restore(e);
             case TreeElement.OfStream e -> {
                 if (e.number() < 1 || streams.put(e.session(), books.add(e)) != null) {
-                    throw new MalformedException("writes of a session that cannot be");
+                    throw new MalformedException("an invalid last write of a session");
                 }
             }
             case TreeElement.OfClock e -> setClock(e.millis());
@@ -221,7 +221,7 @@ public final class Tree {
         TreeNode parent = isRoot ? null : nodes.find(element.parent());
         if (!Paths.isValid(element.path()) || element.name().indexOf('/') >= 0 || !isRoot && parent == null
                 || parent != null && parent.session() != 0 || nodes.find(element.path()) != null) {
-            throw new MalformedException("a node that cannot be where it is");
+            throw new MalformedException("a node at an invalid place in the tree");
         }
         // The children of one node share the string of its path, as they did before the snapshot.
         String path = parent == null ? element.parent() : parent.pathOfChildren();

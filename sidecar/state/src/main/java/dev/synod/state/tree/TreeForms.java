@@ -113,7 +113,7 @@ public final class TreeForms {
     private static Lifetime readLifetime(ByteReader r) {
         int number = r.readByte();
         if (number >= LIFETIMES.length) {
-            throw new MalformedException("no lifetime of a node has this number");
+            throw new MalformedException("an unknown lifetime of a node");
         }
         return LIFETIMES[number];
     }
@@ -244,7 +244,7 @@ public final class TreeForms {
             case SET_DATA -> new TreeOperation.SetData(readPath(r), readData(r), r.readInt());
             case SET_ACL -> new TreeOperation.SetAcl(readPath(r), readAcl(r), r.readInt());
             case CHECK -> new TreeOperation.Check(readPath(r), r.readInt());
-            default -> throw new MalformedException("no operation on the tree is of this type");
+            default -> throw new MalformedException("an unknown type of operation on the tree");
         };
     }
 
