@@ -290,7 +290,7 @@ final class Cluster {
         this(size, number -> options);
     }
 
-    /** @param options of each member, by its number from 1 */
+    /** @param options the options of each member, by its number from 1 */
     Cluster(int size, IntFunction<MemberOptions> options) {
         List<UUID> uuids = new ArrayList<>();
         List<String> addresses = new ArrayList<>();

@@ -25,7 +25,7 @@ final class LeasesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {150, 190, 210, 250, 400})
-    void aStarvedLeaderStillEndsTheSessionsOfTheDead(int everyMillis) {
+    void aStarvedLeaderStillEndsTheSessionsOfDeadClients(int everyMillis) {
         long session = other.open(TTL_MILLIS);
         cluster.pass(500);
         cluster.cut(other);
@@ -36,7 +36,7 @@ final class LeasesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {150, 210, 400, 800})
-    void aStarvedLeaderEndsNoSessionWhoseRenewalsWaitedAtItsDoor(int everyMillis) {
+    void aStarvedLeaderEndsNoSessionWhoseRenewalsAreQueued(int everyMillis) {
         long session = other.open(1_000);
         starve(everyMillis, 20_000);
         assertThat(leader.member.established()).isTrue();

@@ -86,7 +86,7 @@ final class LevelsTest {
     }
 
     @Test
-    void aClusterThatIsInUseIsRaisedOnceEveryMemberHasShownForLongThatItCan() {
+    void theLevelOfAUsedClusterIsRaisedAfterAllMembersHaveSupportedItLongEnough() {
         Cluster cluster = new Cluster(3, knowing(Level.KNOWN, Limits.STATE_BYTES_MAX));
         Cluster.Node away = cluster.node(3);
         cluster.cut(away);
@@ -153,7 +153,7 @@ final class LevelsTest {
     }
 
     @Test
-    void theStateIsAsLargeAsEveryMemberHasMemoryFor() {
+    void theMemberWithTheLeastMemoryLimitsTheState() {
         long large = 4 * Limits.STATE_BYTES_MAX;
         Cluster cluster = new Cluster(3, knowing(Level.KNOWN, large));
         Cluster.Node leader = cluster.leader();

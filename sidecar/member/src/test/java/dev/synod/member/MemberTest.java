@@ -142,7 +142,7 @@ final class MemberTest {
     }
 
     @Test
-    void moreThanMayWaitIsRefusedAsBusy() {
+    void requestsBeyondTheWaitingLimitAreRefusedAsBusy() {
         Cluster.Node node = cluster.node(1);
         int most = MemberOptions.DEFAULT.waitingMax();
         for (int i = 0; i < most; i++) {
@@ -179,7 +179,7 @@ final class MemberTest {
     }
 
     @Test
-    void aSessionSurvivesAFailOverWithItsTimeInFull() {
+    void aSessionGetsItsFullTtlAfterAFailOver() {
         Cluster.Node follower = cluster.follower();
         long session = follower.open(3_000);
         cluster.cut(cluster.leader());
@@ -188,7 +188,7 @@ final class MemberTest {
     }
 
     @Test
-    void aLeaderThatWasStoppedForLongEndsNoSessionForThat() {
+    void aLongPauseOfTheLeaderEndsNoSession() {
         Cluster.Node leader = cluster.leader();
         Cluster.Node follower = cluster.follower();
         long session = follower.open(1_000);
@@ -522,7 +522,7 @@ final class MemberTest {
     }
 
     @Test
-    void aMemberFarBehindIsBroughtUpToDateByASnapshotWithWhatItsClientsWaitFor() {
+    void aMemberThatCatchesUpByASnapshotAnswersItsWaitingClients() {
         cluster = new Cluster(3, often());
         Cluster.Node leader = cluster.leader();
         Cluster.Node behind = cluster.follower();

@@ -42,7 +42,7 @@ final class PeerCodecTest {
     }
 
     @Test
-    void aDamagedOrCutFrameIsNoMessage() {
+    void aDamagedOrTruncatedFrameIsRejected() {
         for (PeerMessage message : ONE_OF_EACH) {
             byte[] frame = frame(message);
             for (int i = 0; i < frame.length; i++) {
@@ -55,7 +55,7 @@ final class PeerCodecTest {
     }
 
     @Test
-    void aFrameOfAnythingIsNeverTrusted() {
+    void arbitraryFramesAreNeverTrusted() {
         SeededRandom random = new SeededRandom(1);
         for (int run = 0; run < 20_000; run++) {
             byte[] frame = new byte[(int) random.between(56, 120)];

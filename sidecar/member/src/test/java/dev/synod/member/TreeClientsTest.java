@@ -116,7 +116,7 @@ final class TreeClientsTest {
     }
 
     @Test
-    void aMemberWithoutAQuorumHangsUpAndSaysNothingOld() {
+    void aMemberWithoutAQuorumDisconnectsInsteadOfReturningStaleData() {
         Cluster.Node away = cluster.follower();
         var client = new TreeClient(cluster, away);
         client.ask(createNode("/a"));
@@ -219,7 +219,7 @@ final class TreeClientsTest {
     }
 
     @Test
-    void aClientThatLeavesWithoutAWordKeepsItsSessionForTheRestOfItsLife() {
+    void aClientThatDisconnectsKeepsItsSessionUntilItsTimeout() {
         var client = new TreeClient(cluster, cluster.follower());
         cluster.pass(TreeClient.TTL_MILLIS / 2);
         client.hangUp(TreeClient.TTL_MILLIS);
@@ -393,7 +393,7 @@ final class TreeClientsTest {
     }
 
     @Test
-    void beforeItsLevelAClientIsHungUp() {
+    void aClientIsDisconnectedIfTheLevelHasNoTree() {
         var old = new Cluster(1, MemberOptions.DEFAULT.knowing(Level.TREE - 1, 0, Limits.STATE_BYTES_MAX));
         var client = new TreeClient(old, old.leader());
         assertThat(client.output()).singleElement().isInstanceOfSatisfying(HungUp.class,

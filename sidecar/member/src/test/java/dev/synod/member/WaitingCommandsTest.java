@@ -68,7 +68,7 @@ final class WaitingCommandsTest {
     }
 
     @Test
-    void whatIsRepeatedGoesBeforeAllOthers() {
+    void repeatedCommandsGoBeforeAllOthers() {
         Proposal repeated = put(1);
         waiting.add(release(2));
         waiting.addFirst(repeated);

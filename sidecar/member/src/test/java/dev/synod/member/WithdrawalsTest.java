@@ -56,7 +56,7 @@ final class WithdrawalsTest {
     }
 
     @Test
-    void aWaiterIsToldThatItsPlaceMayRemainIfItsSessionWasAttachedElsewhere() {
+    void aWaiterLearnsThatItMayStillBeQueuedIfItsSessionWasAttachedElsewhere() {
         Cluster.Node leader = cluster.leader();
         Cluster.Node follower = cluster.follower();
         leader.replyOf(leader.acquire(lock(leader.open(10_000), "holder"), 0));

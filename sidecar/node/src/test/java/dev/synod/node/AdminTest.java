@@ -87,7 +87,7 @@ final class AdminTest {
     }
 
     @Test
-    void anEmptyVolumeTellsThatItWaitsAndTakesNoOrders() throws Exception {
+    void anEmptyVolumeReportsThatItWaitsAndRefusesChanges() throws Exception {
         try (Node node = Node.start(Cluster.settings(folder, "m"), (code, message, cause) -> {})) {
             var admin = admin(node);
             assertThat(status(admin).getClusterId()).isEmpty();
@@ -100,7 +100,7 @@ final class AdminTest {
     }
 
     @Test
-    void formattingIsRepeatedWithoutHarmAndRefusedToOthers() throws Exception {
+    void formattingIsIdempotentAndRefusedForAnotherIdentity() throws Exception {
         try (Node node = Node.start(Cluster.settings(folder, "m"), (code, message, cause) -> {})) {
             var admin = admin(node);
             String self = UUID.randomUUID().toString();
@@ -119,7 +119,7 @@ final class AdminTest {
     }
 
     @Test
-    void aRequestThatIsWrongIsRefusedWithWhatIsAllowed() throws Exception {
+    void anInvalidRequestIsRefusedWithTheAllowedValues() throws Exception {
         try (Node node = Node.start(Cluster.settings(folder, "m"), (code, message, cause) -> {})) {
             var admin = admin(node);
             assertRefused(() -> admin.format(FormatRequest.newBuilder().setClusterId("mine").build()),

@@ -97,18 +97,18 @@ final class ClusterTest {
         try (var cluster = new Cluster(folder, 3)) {
             int leader = cluster.awaitLeader();
             int still = (leader + 1) % 3;
-            ThreadPause standstill = cluster.nodes.get(still).standStill();
+            ThreadPause pause = cluster.nodes.get(still).standStill();
             CompletableFuture<Answer> answer = cluster.put(still, "a", "1");
             cluster.put(leader, "b", "1").get(30, TimeUnit.SECONDS);
             assertThat(answer).isNotDone();
-            standstill.end();
+            pause.end();
             assertThat(answer.get(30, TimeUnit.SECONDS)).isInstanceOf(Answer.Replied.class);
             assertThat(cluster.halts).isEmpty();
         }
     }
 
     @Test
-    void aMemberThatIsEndedWhileItStandsStillDoesNothingMore() throws Exception {
+    void aMemberThatIsStoppedWhilePausedDoesNothingMore() throws Exception {
         try (var cluster = new Cluster(folder, 3)) {
             int leader = cluster.awaitLeader();
             Node still = cluster.nodes.get(leader);
@@ -125,7 +125,7 @@ final class ClusterTest {
     }
 
     @Test
-    void aMemberWhoseVolumeIsDamagedIsSilentButTellsWhy() throws Exception {
+    void aMemberWithADamagedVolumeIsSilentAndReportsTheReason() throws Exception {
         try (var cluster = new Cluster(folder, 3)) {
             int leader = cluster.awaitLeader();
             int hurt = (leader + 1) % 3;

@@ -114,7 +114,7 @@ final class ProgramTest {
     }
 
     @Test
-    void aMemberIsFormattedServesAndEndsWithStatusZeroWhenItIsTold() throws Exception {
+    void aMemberIsFormattedServesAndExitsWithStatusZeroWhenStopped() throws Exception {
         Process process = start();
         awaitProbe("/healthz/started");
         assertThat(probe("/healthz/live")).isEqualTo(200);
@@ -148,7 +148,7 @@ final class ProgramTest {
     }
 
     @Test
-    void aFolderOfOtherThingsIsRefused() throws Exception {
+    void aFolderWithOtherFilesIsRefused() throws Exception {
         Files.createDirectories(folder.resolve("volume"));
         Files.writeString(folder.resolve("volume").resolve("thesis.txt"), "mine");
         assertRefused(start(), ExitCode.FOLDER_REFUSED, "thesis.txt", "name an empty folder");
@@ -171,7 +171,7 @@ final class ProgramTest {
     }
 
     @Test
-    void aWrongSettingIsSaidWithoutAStackTrace() throws Exception {
+    void anInvalidSettingIsReportedWithoutAStackTrace() throws Exception {
         assertRefused(start("--heartbeat", "never"), ExitCode.USAGE, "--heartbeat", "never", "10ms");
     }
 

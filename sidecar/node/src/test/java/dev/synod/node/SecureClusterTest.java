@@ -115,7 +115,7 @@ final class SecureClusterTest {
     }
 
     @Test
-    void aMembersCertificateMayLookAndNotAct() throws Exception {
+    void aMembersCertificateAllowsOnlyReadingAdministrationCalls() throws Exception {
         Certificates authority = new Certificates(folder);
         SslContext member = PeerSecurity.of(authority.issue(PeerRole.MEMBER)).client();
         try (var cluster = new Cluster(folder, 1, authority.issue(PeerRole.MEMBER))) {
@@ -130,7 +130,7 @@ final class SecureClusterTest {
     }
 
     @Test
-    void whoeverComesWithoutACertificateOrFromAnotherAuthorityIsNotHeard() throws Exception {
+    void aClientWithoutATrustedCertificateIsRejected() throws Exception {
         Certificates authority =
                 new Certificates(java.nio.file.Files.createDirectory(folder.resolve("ours")));
         Certificates other = new Certificates(java.nio.file.Files.createDirectory(folder.resolve("theirs")));
@@ -146,7 +146,7 @@ final class SecureClusterTest {
     }
 
     @Test
-    void whatIsCalledAsAMemberMustShowThatItIsOne() throws Exception {
+    void aCalledPeerMustPresentTheCertificateOfAMember() throws Exception {
         Certificates authority = new Certificates(folder);
         try (var cluster = new Cluster(folder, 1, authority.issue(PeerRole.AGENT))) {
             SslContext member = PeerSecurity.of(authority.issue(PeerRole.MEMBER)).client();

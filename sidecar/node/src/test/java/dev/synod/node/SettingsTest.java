@@ -47,7 +47,7 @@ final class SettingsTest {
     }
 
     @Test
-    void spacesAtTheEndOfALineAreNoPartOfAValue(@TempDir Path folder) throws Exception {
+    void trailingSpacesAreNotPartOfAValue(@TempDir Path folder) throws Exception {
         Path file =
                 Files.writeString(folder.resolve("synod.properties"), "heartbeat = 50ms \r\nvolume=/data \t");
         Settings settings = of("--config", file.toString());
@@ -65,7 +65,7 @@ final class SettingsTest {
     }
 
     @Test
-    void aFlagWinsOverTheEnvironmentAndThatOverTheFile(@TempDir Path folder) throws Exception {
+    void aFlagOverridesTheEnvironmentWhichOverridesTheFile(@TempDir Path folder) throws Exception {
         Path file = Files.writeString(folder.resolve("synod.properties"), """
                 heartbeat = 50ms
                 election-timeout = 2s
@@ -106,12 +106,12 @@ final class SettingsTest {
     }
 
     @Test
-    void aMisspeltFlagIsNotPassedOver() {
+    void aMisspeltFlagIsRefused() {
         refused("--elction-timeout", "1s").hasMessageContainingAll("--elction-timeout", "--help");
     }
 
     @Test
-    void aFlagWithoutItsValueSaysWhatItWants() {
+    void aFlagWithoutAValueIsRefusedWithTheAllowedValues() {
         refused("--volume").hasMessageContainingAll("--volume", "no value", "a path");
     }
 
@@ -139,7 +139,7 @@ final class SettingsTest {
     }
 
     @Test
-    void withoutTlsAndWithoutLeaveForItNothingStarts() {
+    void tlsIsRequiredUnlessItIsExplicitlyDisabled() {
         assertThatThrownBy(() -> Settings.of(List.of(), Map.of()))
                 .hasMessageContainingAll("--tls-cert", "--insecure-peers");
     }
@@ -192,7 +192,7 @@ final class SettingsTest {
     }
 
     @Test
-    void aMemberIsToldItsSizeOfTheStateAndWhenToRaiseFormats() throws Exception {
+    void theStateSizeAndTheUpgradeDelayReachTheMember() throws Exception {
         MemberOptions options = Settings.defaults().with(Setting.STATE_SIZE, "64MiB")
                 .with(Setting.UPGRADE_AFTER, "3s").memberOptions();
         assertThat(options.stateBytes()).isEqualTo(64L << 20);

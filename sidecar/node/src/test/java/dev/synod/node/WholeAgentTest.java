@@ -91,7 +91,7 @@ final class WholeAgentTest {
     }
 
     @Test
-    void valuesLocksAndLeadershipAreHadThroughAnAgent() throws Exception {
+    void valuesLocksAndElectionsWorkThroughAnAgent() throws Exception {
         put("colour", "red");
         assertThat(value("colour")).isEqualTo("red");
 

@@ -64,7 +64,7 @@ final class WholeDoorTest {
     }
 
     @Test
-    void whoLeadsHereIsToldAtTheDoorAndToProbes() throws Exception {
+    void theHttpApiAndProbesReportWhetherTheLeaderIsLocal() throws Exception {
         int door = member.node.ports().ofHttp();
         int probes = member.node.ports().ofProbes();
         assertThat(send(door, "GET", "/v1/elections/boss/is-leader", "").statusCode()).isEqualTo(409);
@@ -153,7 +153,7 @@ final class WholeDoorTest {
     @ParameterizedTest
     @CsvSource({"GET, ''", "PUT, x"})
     @Execution(ExecutionMode.CONCURRENT) // each waits for 5 s
-    void withoutAQuorumItSaysSoWith503(String method, String body) throws Exception {
+    void withoutAQuorumRequestsFailWith503(String method, String body) throws Exception {
         int port = alone.node.ports().ofHttp();
         assertRefused(send(port, method, "/v1/values/a", body), 503, "NO_LEADER", "no quorum | try again");
     }

@@ -73,7 +73,7 @@ final class ByteReaderTest {
     }
 
     @Test
-    void aReaderOfNoPartOfItsArrayIsRefused() {
+    void aRangeOutsideTheArrayIsRefused() {
         byte[] array = new byte[4];
         assertThatThrownBy(() -> new ByteReader(array, -1, 2)).isInstanceOf(IndexOutOfBoundsException.class);
         assertThatThrownBy(() -> new ByteReader(array, 3, 2)).isInstanceOf(IndexOutOfBoundsException.class);
@@ -82,7 +82,7 @@ final class ByteReaderTest {
     }
 
     @Test
-    void moreThingsThanBytesAreLeftForAreRefusedBeforeRoomIsMade() {
+    void aCountBeyondTheRemainingBytesIsRefusedBeforeAllocation() {
         byte[] array = new byte[4 + 50];
         LittleEndian.putInt(array, 0, 2);
         assertThat(new ByteReader(array).readCount(25)).isEqualTo(2);
@@ -94,7 +94,7 @@ final class ByteReaderTest {
     }
 
     @Test
-    void aMalformedReadFillsNoStack() {
+    void aMalformedReadCreatesNoStackTrace() {
         assertThatThrownBy(() -> new ByteReader(new byte[0]).readByte())
                 .satisfies(thrown -> assertThat(thrown.getStackTrace()).isEmpty());
     }

@@ -50,7 +50,7 @@ final class CodecTest {
     }
 
     @Test
-    void roomForAFrameIsForetoldToTheByte() {
+    void theSizeOfAFrameIsPredictedExactly() {
         Generators generators = new Generators(new SeededRandom(3));
         for (int round = 0; round < ROUNDS; round++) {
             Message message = generators.envelope().message();
@@ -81,7 +81,7 @@ final class CodecTest {
     }
 
     @Test
-    void theFormatHasNotDrifted() throws Exception {
+    void theFormatHasNotChanged() throws Exception {
         if (Boolean.getBoolean("synod.regenerate")) {
             Files.createDirectories(GOLDEN.getParent());
             Files.writeString(GOLDEN, Frames.text(Codec.encode(golden())));
@@ -169,7 +169,7 @@ final class CodecTest {
     }
 
     @Test
-    void noConfigurationWithoutVotersButNoneIsReadOrWritten() {
+    void onlyTheEmptyConfigurationMayHaveNoVoters() {
         Configuration nobody = new Configuration(1, List.of(), List.of(), 1, new Quorums(0, 0, 0));
         assertThatThrownBy(() -> Codec.writeConfiguration(new ByteWriter(0), nobody))
                 .isInstanceOf(IllegalArgumentException.class);

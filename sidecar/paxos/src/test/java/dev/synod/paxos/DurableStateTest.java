@@ -78,7 +78,7 @@ final class DurableStateTest {
     }
 
     @Test
-    void anEntryThatLeavesAHoleOrRepeatsIsNoMembersRecord() {
+    void anEntryThatLeavesAGapOrRepeatsAnIndexIsRefused() {
         append(1, 3, LOW);
         breaks(new WalRecord.Appended(entry(5, LOW)), "I2");
         breaks(new WalRecord.Appended(entry(3, LOW)), "I2");

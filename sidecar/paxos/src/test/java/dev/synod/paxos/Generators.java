@@ -59,7 +59,7 @@ public final class Generators {
         return new Ballot(naturalInt(), Math.max(1, natural()), Math.max(1, naturalInt()));
     }
 
-    /** For the first epoch or for any. */
+    /** Draws the seal of the first epoch, or of any epoch. */
     public Seal seal() {
         return random.chance(0.3) ? Seal.NONE : new Seal(natural(), ballot());
     }

@@ -135,7 +135,7 @@ final class HostilePeerTest {
     }
 
     @Test
-    void entriesOfAnotherEpochAreNotTaken() {
+    void entriesOfAnotherEpochAreRejected() {
         hears(new Message.Accept(BALLOT, 1, 2, List.of(command(3, new Ballot(1, 1, 1), "x")), 0));
         hears(new Message.Accept(BALLOT, 1, 2, List.of(command(3, Ballot.BOTTOM, "x")), 0));
         nothingHappened();
@@ -256,7 +256,7 @@ final class HostilePeerTest {
     // ---- the ends of the wire -------------------------------------------------------------------------
 
     @Test
-    void aRoundAtTheEndOfTheWireEndsNoProcess() {
+    void theLargestEncodableRoundDoesNotStopAMember() {
         hears(0, Seal.NONE, new Ballot(0, END, 3), new Message.Probe(1));
         hears(prepare(new Ballot(0, END, 1)));
         hears(new Message.Nack(BALLOT, new Ballot(0, END, 3)));
@@ -290,7 +290,7 @@ final class HostilePeerTest {
     }
 
     @Test
-    void aStopSignThatLeavesNoNumbersIsNotTaken() {
+    void aStopSignThatLeavesNoMemberNumbersIsRejected() {
         Configuration now = replica.configuration();
         Configuration spent = new Configuration(
                 1, now.voters(), List.of(), ByteWriter.NATURAL_INT_MAX, now.quorums());
@@ -300,7 +300,7 @@ final class HostilePeerTest {
     }
 
     @Test
-    void aSnapshotAtTheEndOfTheWireIsNotFetched() {
+    void aSnapshotAtTheLargestEncodableIndexIsNotFetched() {
         ScriptedMember newcomer = group.newcomer("4");
         SnapshotRef far = new SnapshotRef(END, 0, Bytes.of(new byte[Codec.DIGEST_BYTES]));
         Envelope offer = new Envelope(
@@ -320,7 +320,7 @@ final class HostilePeerTest {
     }
 
     @Test
-    void indexesAtTheEndOfTheWireAreNumbersLikeAnyOther() {
+    void theLargestEncodableIndexesAreHandledNormally() {
         hears(new Message.Accept(BALLOT, END, END - 1, List.of(), END));
         hears(new Message.Heartbeat(BALLOT, END, END, END, END));
         hears(sync(BALLOT, END, END, END));

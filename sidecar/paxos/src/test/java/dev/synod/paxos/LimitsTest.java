@@ -177,7 +177,7 @@ final class LimitsTest {
     // ---- observers ------------------------------------------------------------------------------------
 
     @Test
-    void noMoreObserversComeThanACertainNumber() {
+    void theNumberOfObserversIsLimited() {
         Replica leader = ledBy1(1);
         for (int i = 0; i < Configuration.OBSERVERS_MAX; i++) {
             group.step(group.member("1"), new Event.AddObserver(new UUID(9, i), "o" + i));

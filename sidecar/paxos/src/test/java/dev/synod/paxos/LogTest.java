@@ -174,7 +174,7 @@ final class LogTest {
     }
 
     @Test
-    void theBaseThatKeepsSoMuchIsFoundByEntriesAndByBytes() {
+    void theBaseIsComputedFromTheEntriesAndBytesToKeep() {
         Log log = new Log(10, List.of());
         for (int bytes : new int[] {952, 952, 9_952, 952, 952, 952}) {
             log.append(new Entry(log.last() + 1, BALLOT, new Payload.Command(Bytes.of(new byte[bytes]))));

@@ -36,7 +36,7 @@ final class OptionsTest {
     }
 
     @Test
-    void everyLimitLetsAtLeastOnePass() {
+    void everyLimitIsAtLeastOne() {
         assertThatCode(() -> limits(1, 1, 1, 1, 1)).doesNotThrowAnyException();
         assertThatThrownBy(() -> limits(0, 1, 1, 1, 1)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> limits(1, 0, 1, 1, 1)).isInstanceOf(IllegalArgumentException.class);

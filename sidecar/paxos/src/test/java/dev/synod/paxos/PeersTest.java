@@ -56,7 +56,7 @@ final class PeersTest {
     }
 
     @Test
-    void asManyStartsWithAnotherNonceIsAnotherProcess() {
+    void theSameIncarnationWithAnotherNonceIsAnotherProcess() {
         admits(5, 50);
         assertThat(admits(5, 51)).isFalse();
         assertThat(admits(5, 50)).isTrue();
@@ -150,7 +150,7 @@ final class PeersTest {
     }
 
     @Test
-    void strangersWithoutNumberCostNoMemoryWithoutBound() {
+    void theMemoryForUnknownPeersIsBounded() {
         for (int i = 0; i < 10_000; i++) {
             assertThat(peers.admit(from(new UUID(1, i), 1, 1, LOW, LOW, 0), members)).isNull();
         }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 /** Compares the rules for quorums with a check of all sets of voters (I11). */
 final class QuorumsTest {
     @Test
-    void quorumsFitExactlyWhenEverySuchSetMeetsEverySuchSet() {
+    void quorumSizesAreValidExactlyIfAllQuorumsIntersect() {
         for (int voters = 1; voters <= Configuration.VOTERS_MAX; voters++) {
             boolean[][] meet = meetingSizes(voters);
             for (int prepare = -1; prepare <= voters + 2; prepare++) {
@@ -56,7 +56,7 @@ final class QuorumsTest {
     }
 
     @Test
-    void halfOfFourIsNoMajority() {
+    void twoOfFourAreNotAMajority() {
         assertThat(Quorums.majority(4)).isEqualTo(new Quorums(3, 3, 3));
         assertThat(Quorums.majority(5)).isEqualTo(new Quorums(3, 3, 3));
     }

@@ -18,7 +18,7 @@ final class RandomScheduleTest {
     private static final long SECOND_NANOS = 1_000_000_000;
 
     @Test
-    void membersAgreeWhateverHappensAndWorkAgainWhenItIsOver() {
+    void membersAgreeDuringFaultsAndMakeProgressAfterThem() {
         int[] seen = new int[Sights.values().length];
         for (int story = 0; story < STORIES; story++) {
             long seed = SEED + story;
@@ -46,7 +46,7 @@ final class RandomScheduleTest {
     }
 
     @Test
-    void theSameSeedGivesTheSameStory() {
+    void theSameSeedGivesTheSameHistory() {
         for (int story = 0; story < 5; story++) {
             assertThat(trace(SEED + story)).isEqualTo(trace(SEED + story));
         }

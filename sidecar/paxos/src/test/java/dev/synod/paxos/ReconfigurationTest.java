@@ -68,7 +68,7 @@ final class ReconfigurationTest {
     }
 
     @Test
-    void theVotersThatAreThereAlreadyAreNoChange() {
+    void aChangeToTheCurrentVotersIsRefused() {
         assertThat(wrong(uuids(3, 1, 2))).isEqualTo("these members are already the voters");
     }
 
@@ -90,7 +90,7 @@ final class ReconfigurationTest {
     }
 
     @Test
-    void fromNoneToMoreThanSevenVotersAreRefused() {
+    void zeroOrMoreThanSevenVotersAreRefused() {
         assertThat(wrong(uuids())).isEqualTo("0 voters requested; allowed: 1 to 7");
         Configuration seven = configuration(7, 8);
         assertThat(Reconfiguration.wrong(seven, uuids(1, 2, 3, 4, 5, 6, 7, 8), uuid -> true))
@@ -104,7 +104,7 @@ final class ReconfigurationTest {
     }
 
     @Test
-    void whatIsAllowedMakesAConfigurationOfTheNextEpoch() {
+    void anAllowedChangeGivesAConfigurationOfTheNextEpoch() {
         Configuration next = NOW.nextEpoch(uuids(5, 1, 2));
         assertThat(next.epoch()).isEqualTo(1);
         assertThat(next.voters()).extracting(MemberRef::number).containsExactly(1, 2, 5);

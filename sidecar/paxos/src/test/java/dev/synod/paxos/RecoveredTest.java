@@ -27,7 +27,7 @@ final class RecoveredTest {
     }
 
     @Test
-    void onlySoManyBytesBehindTheSnapshotAreKept() {
+    void theBytesKeptBehindTheSnapshotAreLimited() {
         Recovered kept = recovered(true).keeping(1_000, 5 * WEIGHT);
         assertThat(kept.base()).isEqualTo(35);
         assertThat(kept.log()).hasSize(15).first().extracting(Entry::index).isEqualTo(36L);
@@ -39,7 +39,7 @@ final class RecoveredTest {
     }
 
     @Test
-    void whatFollowsTheSnapshotIsKeptWhole() {
+    void allEntriesAfterTheSnapshotAreKept() {
         assertThat(recovered(true).keeping(0, 0).base()).isEqualTo(40);
         assertThat(recovered(true).keeping(1_000, Long.MAX_VALUE).base()).isEqualTo(10);
         assertThat(recovered(false).keeping(0, 0).base()).isEqualTo(10);

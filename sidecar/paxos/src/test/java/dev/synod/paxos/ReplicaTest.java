@@ -244,7 +244,7 @@ final class ReplicaTest {
     }
 
     @Test
-    void aRefusedTellsWhoTheNewestProcessOfItsSenderIs() {
+    void aRefusedMessageIdentifiesTheNewestProcessOfItsSender() {
         Replica receiver = group.member("2").running();
         step(receiver, saidBy1(9, new Message.Refused(0, 0, Ballot.BOTTOM, Ballot.BOTTOM, 0)));
         Ballot before = receiver.promised();

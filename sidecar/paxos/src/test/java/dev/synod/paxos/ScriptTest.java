@@ -33,7 +33,7 @@ final class ScriptTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("scripts")
-    void goesAsWrittenDown(String name) throws IOException {
+    void aScriptProducesItsRecordedTrace(String name) throws IOException {
         Path file = SCRIPTS.resolve(name);
         String expected = Files.readString(file);
         String actual = new Script(expected).run();

@@ -103,7 +103,7 @@ final class SeededRandomTest {
     }
 
     @Test
-    void aChanceIsTakenAsOftenAsItSays() {
+    void aChanceOccursWithItsProbability() {
         SeededRandom random = new SeededRandom(12);
         int taken = 0;
         for (int i = 0; i < DRAWS; i++) {
@@ -115,7 +115,7 @@ final class SeededRandomTest {
     }
 
     @Test
-    void aChanceOfNothingDrawsNothing() {
+    void aProbabilityOfZeroDrawsNoNumber() {
         SeededRandom random = new SeededRandom(13);
         random.chance(0);
         assertThat(draws(random)).isEqualTo(draws(new SeededRandom(13)));

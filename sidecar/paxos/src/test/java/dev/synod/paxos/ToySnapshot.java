@@ -10,8 +10,8 @@ import java.util.List;
  * A snapshot of the toy state machine, whose state is the list of the applied commands.
  *
  * @param index the last entry that it contains
- * @param configuration after that entry
- * @param seal of the epoch of that configuration
+ * @param configuration the configuration after that entry
+ * @param seal the seal of the epoch of that configuration
  * @param applied texts of the commands
  */
 record ToySnapshot(long index, Configuration configuration, Seal seal, List<String> applied) {

@@ -9,7 +9,7 @@ package dev.synod.architecture;
  */
 record Reference(String from, String owner, String member) {
 
-    /** As a person would write it. */
+    /** Returns the reference as a person would write it. */
     String text() {
         return owner + (member.isEmpty() ? "" : "." + member);
     }

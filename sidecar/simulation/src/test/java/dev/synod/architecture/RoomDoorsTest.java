@@ -23,7 +23,7 @@ final class RoomDoorsTest {
 
     @ParameterizedTest
     @EnumSource
-    void aRoomTouchesOnlyWhatItsDoorsLeadTo(Room room) {
+    void aPackageUsesOnlyItsAllowedDependencies(Room room) {
         doorsOf(room).check(room.classes());
     }
 

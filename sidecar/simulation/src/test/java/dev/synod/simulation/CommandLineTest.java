@@ -79,7 +79,7 @@ class CommandLineTest {
     }
 
     @Test
-    void aWrongCommandLineEndsWithStatus64AndAWordOnStandardError() {
+    void anInvalidCommandLineEndsWithStatus64AndAMessageOnStandardError() {
         Ended ended = run("--frobnicate");
         assertThat(ended.status()).isEqualTo(64);
         assertThat(ended.out()).isEmpty();
@@ -94,7 +94,7 @@ class CommandLineTest {
     }
 
     @Test
-    void helpShowsExamplesAndEndsWell() {
+    void helpShowsExamplesAndSucceeds() {
         Ended ended = run("--help");
         assertThat(ended.status()).isZero();
         assertThat(ended.out()).contains("Examples:").contains("--mutants");

@@ -87,7 +87,7 @@ class MainTest {
     }
 
     @Test
-    void jsonOnStandardOutputHasItForItself() {
+    void jsonOnStandardOutputIsNotMixedWithText() {
         Ended ended = run("--seeds", "1", "--from", "1", "--knobs", SHORT, "--json", "-");
         assertThat(ended.out()).startsWith("{").endsWith("}\n").contains("\"passed\": 1");
         assertThat(ended.err()).contains("1 passed, 0 failed");

@@ -28,7 +28,7 @@ final class AgreementTest {
     }
 
     @Test
-    void aSizeBelowWhatIsUsedStopsGrowthAlone() {
+    void aSizeBelowTheCurrentUseOnlyStopsGrowth() {
         long session = machine.open();
         machine.lock(session, "lock", "me");
         for (int i = 0; i < 4; i++) {

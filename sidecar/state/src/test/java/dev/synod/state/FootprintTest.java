@@ -43,7 +43,7 @@ class FootprintTest {
 
     @ParameterizedTest
     @EnumSource
-    void theStateNeverCostsMoreThanTheBooksSay(Filling filling) {
+    void theStateNeverUsesMoreMemoryThanIsCounted(Filling filling) {
         Measured measured = measure(filling);
         for (int i = 1; i < ATTEMPTS && !measured.fits(); i++) {
             measured = measure(filling);

@@ -87,7 +87,7 @@ final class LocksTest {
     }
 
     @Test
-    void aCancelThatComesTooLateTellsTheTokenAndLeavesTheGrant() {
+    void aLateCancelReturnsTheTokenAndLeavesTheGrant() {
         long token = token(machine.lock(a, "l", "x"));
         assertThat(machine.apply(new Command.CancelLock(machine.request(a), "l", "x")))
                 .isEqualTo(new Reply.Granted(token));

@@ -118,7 +118,7 @@ final class NodeImportTest {
     }
 
     @Test
-    void whatNoTreeCanHaveIsRefused() {
+    void impossibleNodesAreRefused() {
         Bytes before = Machine.contentOf(machine.state);
         TreeElement ephemeral = new TreeElement.OfNode("/", "a", null, Acls.OPEN, 0, 0, 0, 0, 0, 0,
                 Lifetime.EPHEMERAL, 5);

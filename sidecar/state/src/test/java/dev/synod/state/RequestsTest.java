@@ -73,7 +73,7 @@ final class RequestsTest {
     }
 
     @Test
-    void aSessionThatAcknowledgesNothingIsRefusedInTheEnd() {
+    void aSessionThatAcknowledgesNothingIsEventuallyRefused() {
         for (int id = 1; id <= Limits.REPLIES_MAX; id++) {
             assertThat(machine.apply(put(new Request(session, id, 0), "v")))
                     .isInstanceOf(Reply.Committed.class);
@@ -95,7 +95,7 @@ final class RequestsTest {
     }
 
     @Test
-    void aFullStateLetsThroughOnlyWhatFreesOrKeeps() {
+    void aFullStateAcceptsOnlyCommandsThatDoNotGrowIt() {
         long other = machine.open();
         token(machine.lock(session, "l", "x"));
         machine.lock(other, "l", "y");

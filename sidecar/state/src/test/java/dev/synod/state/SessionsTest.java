@@ -129,7 +129,7 @@ final class SessionsTest {
     }
 
     @Test
-    void whatASessionThatEndedAsksForIsRefusedAndItsIdNeverComesBack() {
+    void requestsOfAnEndedSessionAreRefusedAndItsIdIsNeverReused() {
         long session = machine.open();
         machine.apply(new Command.CloseSession(session));
         assertThat(refusal(machine.lock(session, "a", "x"))).isEqualTo(Refusal.SESSION_ENDED);
@@ -151,7 +151,7 @@ final class SessionsTest {
     }
 
     @Test
-    void aNewEraLeapsAndStartsTermsAgain() {
+    void aNewEraSkipsRevisionsAndRestartsTerms() {
         long session = machine.open();
         long token = token(machine.lock(session, "a", "x"));
         machine.put("k", "v");

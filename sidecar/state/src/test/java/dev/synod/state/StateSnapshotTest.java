@@ -53,7 +53,7 @@ final class StateSnapshotTest {
     }
 
     @Test
-    void theBooksAreTheSizeOfTheSnapshotButForFraming() {
+    void theCountedSizeIsThatOfTheSnapshotWithoutFraming() {
         Machine machine = busy(SEED);
         int content = Machine.contentOf(machine.state).length();
         assertThat(machine.state.bytes()).isBetween(content / 2L, (long) content);
@@ -153,7 +153,7 @@ final class StateSnapshotTest {
     }
 
     @Test
-    void theDigestTellsApartWhatDiffers() {
+    void differentStatesHaveDifferentDigests() {
         var one = new Machine();
         var other = new Machine();
         one.put("k", "1");

@@ -45,7 +45,7 @@ final class TreeCommandsTest {
     }
 
     @Test
-    void beforeItsLevelTheTreeDoesNotExist() {
+    void theTreeDoesNotExistAtEarlierLevels() {
         long session = machine.open();
         Bytes before = Machine.contentOf(machine.state);
         assertThat(Machine.refusal(change(session, 1, 1, create("/a", 0)))).isEqualTo(Refusal.MALFORMED);

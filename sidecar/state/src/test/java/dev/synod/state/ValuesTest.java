@@ -35,7 +35,7 @@ final class ValuesTest {
     }
 
     @Test
-    void whatACommitChangesIsReportedTogetherInTheOrderOfKeys() {
+    void theChangesOfACommitAreReportedTogetherInKeyOrder() {
         machine.put("c", "0");
         machine.commit(new Operation.Put("b", text("1")), new Operation.Delete(KeyRange.of("c")),
                 new Operation.Put("a", text("1")));
@@ -126,7 +126,7 @@ final class ValuesTest {
     }
 
     @Test
-    void revisionsThatAreGoneOrHaveNotComeAreRefusedWithTheBound() {
+    void compactedAndFutureRevisionsAreRefusedWithTheBound() {
         machine.put("k", "1");
         machine.put("k", "2");
         machine.apply(new Command.Compact(3));
@@ -155,7 +155,7 @@ final class ValuesTest {
     }
 
     @Test
-    void aReplayTellsAgainWhatChangedInWholeRevisions() {
+    void aReplayReturnsChangesInWholeRevisions() {
         machine.put("a", "1");
         machine.commit(new Operation.Put("a", text("2")), new Operation.Put("b", text("2")));
         machine.delete("a");
@@ -258,7 +258,7 @@ final class ValuesTest {
     }
 
     @Test
-    void whatIsCountedAsHistoryIsJustWhatCompactionFrees() {
+    void compactionFreesExactlyTheBytesCountedAsHistory() {
         for (int i = 0; i < 30; i++) {
             machine.put("key" + i % 4, "a value of " + i);
             if (i % 7 == 0) {

@@ -128,7 +128,7 @@ final class FullDiskTest {
     }
 
     @Test
-    void aThinVolumeThatTellsOfItsEndAtTheSyncIsFullAndHasNotFailed() throws Exception {
+    void aThinVolumeThatRunsOutOfSpaceAtTheSyncIsFullAndHasNotFailed() throws Exception {
         ScriptedChannels channels = new ScriptedChannels(folder);
         channels.isThin = true;
         try (FileDisk disk = FileDisk.open(folder, channels)) {

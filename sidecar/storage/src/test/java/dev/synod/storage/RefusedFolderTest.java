@@ -30,7 +30,7 @@ final class RefusedFolderTest {
     }
 
     @Test
-    void whatIsNoFolderIsRefused() throws IOException {
+    void aPathThatIsNotAFolderIsRefused() throws IOException {
         Path file = Files.createFile(folder.resolve("file"));
         assertThatThrownBy(() -> FileDisk.open(file)).isInstanceOf(FolderRefusedException.class)
                 .hasMessageContaining(file + " is not a folder: name a folder that");
@@ -40,7 +40,7 @@ final class RefusedFolderTest {
     }
 
     @Test
-    void aFolderOfOtherThingsIsRefusedAndLeftAsItIs() throws IOException {
+    void aFolderWithOtherFilesIsRefusedAndUnchanged() throws IOException {
         for (String name : List.of("report.txt", "b", "c", "d")) {
             Files.createFile(folder.resolve(name));
         }
@@ -51,7 +51,7 @@ final class RefusedFolderTest {
     }
 
     @Test
-    void whatAFileSystemPutsIntoAFreshFolderIsNoReason() throws IOException {
+    void entriesThatTheFileSystemCreatesAreIgnored() throws IOException {
         Files.createDirectory(folder.resolve("lost+found"));
         Files.createDirectory(folder.resolve(".snapshot"));
         try (FileDisk disk = FileDisk.open(folder); Life life = Life.start(disk)) {
@@ -62,7 +62,7 @@ final class RefusedFolderTest {
     }
 
     @Test
-    void aFolderThatCannotBeSyncedIsRefusedAndLetGo() throws IOException {
+    void aFolderThatCannotBeSyncedIsRefusedAndReleased() throws IOException {
         ScriptedChannels channels = new ScriptedChannels(folder);
         channels.failing = "forceAll folder";
         assertThatThrownBy(() -> FileDisk.open(folder, channels)).isInstanceOf(FolderRefusedException.class)
@@ -84,7 +84,7 @@ final class RefusedFolderTest {
     }
 
     @Test
-    void permissionDeniedIsPutIntoWords() {
+    void permissionDeniedIsExplained() {
         assertThat(FileDiskErrors.failed("lock", folder.resolve("lock"),
                 new java.nio.file.AccessDeniedException(folder.resolve("lock").toString())))
                 .hasMessageContaining(folder.resolve("lock") + ": permission denied")

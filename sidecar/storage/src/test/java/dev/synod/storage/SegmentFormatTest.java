@@ -75,7 +75,7 @@ final class SegmentFormatTest {
     }
 
     @Test
-    void anyFlippedBitIsNoticedAndTellsATornTailFromDamage() throws DamagedException {
+    void anyFlippedBitIsNoticedAndATornTailIsDistinguishedFromDamage() throws DamagedException {
         byte[] whole = segment(List.of(
                 List.of(new WalRecord.Promised(Samples.BALLOT)), List.of(new WalRecord.Decided(1_150)),
                 List.of()));
@@ -127,7 +127,7 @@ final class SegmentFormatTest {
     }
 
     @Test
-    void anyBytesAreReadWithoutAnAccident() {
+    void arbitraryBytesCauseNoUnexpectedException() {
         SeededRandom random = new SeededRandom(3);
         byte[] whole = segment(List.of(Samples.RECORDS, Samples.RECORDS));
         for (int i = 0; i < 4_000; i++) {

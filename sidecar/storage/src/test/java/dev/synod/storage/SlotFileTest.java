@@ -87,7 +87,7 @@ final class SlotFileTest {
     }
 
     @Test
-    void anyBytesAreReadWithoutAnAccident() throws IOException {
+    void arbitraryBytesCauseNoUnexpectedException() throws IOException {
         SeededRandom random = new SeededRandom(5);
         for (int i = 0; i < 2_000; i++) {
             MemoryDisk disk = new MemoryDisk();

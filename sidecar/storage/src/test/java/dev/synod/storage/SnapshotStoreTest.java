@@ -31,7 +31,7 @@ final class SnapshotStoreTest {
     }
 
     @Test
-    void whateverTheOrderTheNewestAndTheReferencedAndAllAboveItStay() throws Exception {
+    void theNewestTheReferencedAndAllLaterSnapshotsAreKeptInAnyOrder() throws Exception {
         SeededRandom random = new SeededRandom(6);
         for (int round = 0; round < 200; round++) {
             MemoryDisk disk = new MemoryDisk();
@@ -74,7 +74,7 @@ final class SnapshotStoreTest {
     }
 
     @Test
-    void whatIsWrittenInPiecesIsReadInPiecesThoughItIsDeletedMeanwhile() throws Exception {
+    void aSnapshotCanBeReadInPiecesEvenIfItIsDeletedMeanwhile() throws Exception {
         SnapshotStore store = store(new MemoryDisk(), 1);
         byte[] state = new byte[700_000];
         Arrays.fill(state, 300_000, 500_000, (byte) 7);
@@ -123,7 +123,7 @@ final class SnapshotStoreTest {
     }
 
     @Test
-    void anyBytesAreReadWithoutAnAccident() throws Exception {
+    void arbitraryBytesCauseNoUnexpectedException() throws Exception {
         SeededRandom random = new SeededRandom(7);
         byte[] header = new SnapshotHeader(
                 Samples.CLUSTER, 9, 1, Samples.SEAL, Samples.CONFIGURATION, 0)
@@ -143,7 +143,7 @@ final class SnapshotStoreTest {
     }
 
     @Test
-    void anyListOfAStagedTransferIsReadWithoutAnAccident() throws Exception {
+    void anArbitraryListOfAStagedTransferCausesNoUnexpectedException() throws Exception {
         SeededRandom random = new SeededRandom(8);
         for (int i = 0; i < 3_000; i++) {
             MemoryDisk disk = new MemoryDisk();

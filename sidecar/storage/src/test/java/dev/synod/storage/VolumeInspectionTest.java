@@ -59,7 +59,7 @@ final class VolumeInspectionTest {
     }
 
     @Test
-    void anEmptyVolumeIsNobodys() {
+    void anEmptyVolumeBelongsToNoMember() {
         VolumeReport report = verify(new MemoryDisk());
         assertThat(report.verdict()).isEqualTo(Verdict.EMPTY);
         assertThat(report.verdict().exitStatus()).isZero();
@@ -131,7 +131,7 @@ final class VolumeInspectionTest {
     }
 
     @Test
-    void theVerdictIsTheStartsOwnWhereverABitIsFlipped() throws Exception {
+    void theVerdictMatchesThatOfAStartForAnyFlippedBit() throws Exception {
         MemoryDisk sound = lived();
         int damaged = 0;
         for (String name : sound.list()) {
@@ -146,7 +146,7 @@ final class VolumeInspectionTest {
     }
 
     @Test
-    void theVerdictIsTheStartsOwnWhateverIsGoneCutOrGarbled() throws Exception {
+    void theVerdictMatchesThatOfAStartForMissingTruncatedOrGarbledFiles() throws Exception {
         MemoryDisk sound = lived();
         SeededRandom random = new SeededRandom(9);
         int[] verdicts = new int[Verdict.values().length];
@@ -208,7 +208,7 @@ final class VolumeInspectionTest {
     }
 
     @Test
-    void aTornTailAndATornCopyAreNotedAndMendThemselves() throws Exception {
+    void aTornTailAndATornCopyAreReportedAndRepairedAutomatically() throws Exception {
         MemoryDisk disk = lived();
         flip(disk, "promise", 70);
         flip(disk, "identity", 70);
@@ -228,7 +228,7 @@ final class VolumeInspectionTest {
     }
 
     @Test
-    void aSnapshotThatNothingRestsOnIsAWarningAndOneThatTheLogRefersToIsNot() throws Exception {
+    void aDamagedSnapshotIsOnlyAWarningUnlessTheLogRefersToIt() throws Exception {
         MemoryDisk disk = lived();
         try (Life life = Life.start(disk)) {
             life.volume.writeSnapshot(life.last(), Samples.CONFIGURATION, Seal.NONE, new byte[99]);
@@ -254,7 +254,7 @@ final class VolumeInspectionTest {
     }
 
     @Test
-    void whatIsLeftOverOrForeignIsToldApart() throws Exception {
+    void leftoverAndForeignFilesAreDistinguished() throws Exception {
         MemoryDisk disk = lived();
         disk.put("notes.txt", new byte[5]);
         disk.put("snapshot.writing", new byte[5]);
@@ -289,7 +289,7 @@ final class VolumeInspectionTest {
     }
 
     @Test
-    void aFolderThatCannotBeReadIsSaidToBeThat(@TempDir Path folder) {
+    void anUnreadableFolderIsReportedAsUnreadable(@TempDir Path folder) {
         VolumeReport report = verify(ReadOnlyFileDisk.at(folder.resolve("none")));
         assertThat(report.verdict()).isEqualTo(Verdict.UNREADABLE);
         assertThat(report.verdict().exitStatus()).isEqualTo(74);
@@ -314,7 +314,7 @@ final class VolumeInspectionTest {
     }
 
     @Test
-    void aFileThatTheMemberRemovedMeanwhileIsNoDamage() throws Exception {
+    void aFileThatTheMemberRemovedMeanwhileIsNotDamage() throws Exception {
         for (int looks = 1; looks <= 3; looks++) {
             MemoryDisk disk = lived();
             disk.listGone("0000000000000077.wal", 2 * looks);

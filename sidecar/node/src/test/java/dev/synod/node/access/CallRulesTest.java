@@ -53,7 +53,7 @@ final class CallRulesTest {
 
     /** Uses an empty request. Other tests cover rights that depend on fields. */
     @Test
-    void theWordsOfARuleNameTheVerbsThatItAsksFor() {
+    void theDescriptionOfARuleNamesTheVerbsThatItRequires() {
         for (MethodDescriptor<?, ?> method : methods()) {
             CallRule rule = CallRules.of(name(method));
             Message request = (Message) ((PrototypeMarshaller<?>) method.getRequestMarshaller())

@@ -18,7 +18,7 @@ final class TokensTest {
     }
 
     @Test
-    void eachTokenIsOfOneClient(@TempDir Path folder) throws Exception {
+    void eachTokenIdentifiesOneClient(@TempDir Path folder) throws Exception {
         Path file = Files.writeString(folder.resolve("token"), "one\n");
         Path clients = Files.createDirectory(folder.resolve("clients"));
         Files.writeString(clients.resolve("app"), "two\n");

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 final class AdminRolesTest {
     /** A new method needs a row here, and a thought: whoever looks needs the role of a member, not more. */
     @Test
-    void everyMethodIsKnownToLookOrToAct() {
+    void everyMethodIsClassifiedAsReadingOrChanging() {
         Map<Boolean, Set<String>> methods = AdminServiceGrpc.getServiceDescriptor().getMethods()
                 .stream().collect(Collectors.partitioningBy(
                         method -> AdminRoles.isLooking(method.getFullMethodName()),

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** How an agent handles members that answer late, or in an unusual order. */
 class AgentMovesTest {
-    /** For its event loop and its servers. */
+    /** Provides the event loop and the servers. */
     private final ServedCoordinator served = new ServedCoordinator();
     private final ScriptedMember first = new ScriptedMember(served.group());
     private final ScriptedMember second = new ScriptedMember(served.group());
@@ -158,7 +158,7 @@ class AgentMovesTest {
     // Attachments that were given up.
 
     @Test
-    void anAttachmentLeftBehindThatComesAboutLateTakesNothingFromTheApplication() {
+    void anAbandonedAttachThatSucceedsLateDoesNotAffectTheApplication() {
         first.becomeReady();
         AttachedSession session = session();
         ScriptedMember.Attaching leftBehind = first.attaching();
@@ -182,7 +182,7 @@ class AgentMovesTest {
     }
 
     @Test
-    void aSessionThatItsApplicationAttachedElsewhereIsNotFoughtFor() {
+    void aSessionThatItsApplicationAttachedElsewhereIsNotAttachedAgain() {
         moveTo(second);
         AttachedSession session = session();
         ScriptedMember.Attaching member = second.attaching();

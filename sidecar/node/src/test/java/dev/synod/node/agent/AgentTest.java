@@ -146,7 +146,7 @@ class AgentTest {
     // Calls.
 
     @Test
-    void aCallIsPassedOnAndSoIsItsAnswer() {
+    void aCallAndItsAnswerAreForwarded() {
         values().putValue(
                 PutValueRequest.newBuilder().setKey("a").setValue(ByteString.copyFromUtf8("x")).build());
 
@@ -178,7 +178,7 @@ class AgentTest {
     }
 
     @Test
-    void aWatchIsPassedOnAndItsCancelToo() {
+    void aWatchAndItsCancellationAreForwarded() {
         var watch = new Received<WatchLockResponse>();
         LockServiceGrpc.newStub(channel).watchLock(WatchLockRequest.newBuilder().setName("orders").build(),
                 watch);
@@ -302,7 +302,7 @@ class AgentTest {
     }
 
     @Test
-    void theAgentIsReadyWhileAMemberIsAndAliveAnyway() {
+    void theAgentIsAlwaysLiveAndReadyOnlyWithAReadyMember() {
         var health = HealthGrpc.newBlockingStub(channel);
         var ready = HealthCheckRequest.newBuilder().setService("ready").build();
         assertThat(health.check(ready).getStatus()).isEqualTo(ServingStatus.SERVING);

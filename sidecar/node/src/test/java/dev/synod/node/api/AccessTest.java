@@ -80,7 +80,7 @@ final class AccessTest {
     }
 
     @Test
-    void aClientIsToldWhatItMayNotDoAndWhatItMay() {
+    void aDenialNamesTheMissingRightAndTheClientsRights() {
         assertThat(values("app").putValue(put("config/level")).getRevision()).isPositive();
         assertDenied(() -> values("app").putValue(put("flags/new")), "container:app may not write",
                 "default/flags/new", "it may write default/config/", "--access-file");
@@ -101,7 +101,7 @@ final class AccessTest {
     }
 
     @Test
-    void toTakeFromOthersIsARightOfItsOwn() {
+    void breakingTheClaimsOfOthersNeedsASeparateRight() {
         var range = KeyRange.newBuilder().setPrefix("config/");
 
         assertDenied(() -> values("app").deleteRange(DeleteRangeRequest.newBuilder().setRange(range).build()),

@@ -227,7 +227,7 @@ class GateTest {
     }
 
     @Test
-    void theSidecarSaysOfItselfHowItIs() {
+    void theSidecarReportsItsStatus() {
         served.session("a").received().next();
 
         SidecarStatus status =
@@ -271,7 +271,7 @@ class GateTest {
     }
 
     @Test
-    void aTokenThatIsReplacedIsTakenUp(@TempDir Path folder) throws Exception {
+    void aReplacedTokenTakesEffect(@TempDir Path folder) throws Exception {
         Path file = Files.writeString(folder.resolve("token"), "one");
         serve(ApiSettings.of("c", "m", file));
         assertThat(bearing("Bearer one").getLock(GET).getRevision()).isPositive();

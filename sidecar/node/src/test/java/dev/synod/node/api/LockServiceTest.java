@@ -97,7 +97,7 @@ class LockServiceTest {
     }
 
     @Test
-    void aTryThatFailsTellsTheHolderAndThePlaceInTheQueue() {
+    void aFailedTryReportsTheHolderAndThePlaceInTheQueue() {
         AttachedSession holder = served.session("holder");
         long token = acquire(holder, "orders");
 
@@ -215,7 +215,7 @@ class LockServiceTest {
     }
 
     @Test
-    void aMutexIsNotToBeHadAsASemaphore() {
+    void aMutexCannotBeAcquiredAsASemaphore() {
         AttachedSession session = served.session("a");
         acquire(session, "orders");
 
@@ -252,7 +252,7 @@ class LockServiceTest {
     }
 
     @Test
-    void aCancelThatComesAfterTheGrantTellsTheToken() {
+    void aCancelAfterTheGrantReturnsTheToken() {
         AttachedSession session = served.session("a");
         long token = acquire(session, "orders");
 
@@ -455,7 +455,7 @@ class LockServiceTest {
     }
 
     @Test
-    void aReadMayBeStaleOrAtLeastOfARevision() {
+    void aReadMayBeStaleOrRequireAMinimumRevision() {
         for (ReadOptions read : List.of(
                 ReadOptions.newBuilder().setStale(Empty.getDefaultInstance()).build(),
                 ReadOptions.newBuilder().setAtLeastRevision(1).build(),

@@ -50,7 +50,7 @@ final class ReadableRequestsTest {
     }
 
     @Test
-    void aRequestThatIsNoMessageIsAnsweredWithAReason() {
+    void aMalformedRequestIsRefusedWithAReason() {
         for (MethodDescriptor<?, ?> method : List.of(ValueServiceGrpc.getPutValueMethod(),
                 ValueServiceGrpc.getWatchValuesMethod(), SessionServiceGrpc.getAttachSessionMethod())) {
             Shown shown = junk(method);

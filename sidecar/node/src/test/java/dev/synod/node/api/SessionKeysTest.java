@@ -272,7 +272,7 @@ class SessionKeysTest {
     }
 
     @Test
-    void administrationActsForOthersByNumberWhenItSaysSo() {
+    void administrationActsForOtherSessionsByNumberOnlyOnRequest() {
         AttachedSession holder = busy();
         long number = holder.created().getSessionNumber();
         assertThat(served.sessions().getSession(GetSessionRequest.newBuilder().setSessionId(number).build())

@@ -105,7 +105,7 @@ class SessionServiceTest {
     }
 
     @Test
-    void aSessionInDangerIsToldSoAtOnce() {
+    void jeopardyIsReportedAtOnce() {
         AttachedSession session = served.session("a");
         session.received().next();
 
@@ -135,7 +135,7 @@ class SessionServiceTest {
     }
 
     @Test
-    void anExpiredSessionIsToldSoAndItsStreamEnds() {
+    void expiryIsReportedAndEndsTheStream() {
         AttachedSession session = served.session("a");
         session.received().next();
 
@@ -148,7 +148,7 @@ class SessionServiceTest {
     }
 
     @Test
-    void aClosedSessionIsToldThatItWasClosed() {
+    void aClosedSessionIsReportedAsClosed() {
         AttachedSession session = served.session("a");
         session.received().next();
         var request = CloseSessionRequest.newBuilder().setSessionId(session.id()).build();
@@ -162,7 +162,7 @@ class SessionServiceTest {
     }
 
     @Test
-    void aSessionThatNeverWasCannotBeClosed() {
+    void anUnknownSessionCannotBeClosed() {
         Shown shown = Shown.of(() -> served.sessions().closeSession(
                 CloseSessionRequest.newBuilder().setSessionId(99).build()));
 
@@ -223,7 +223,7 @@ class SessionServiceTest {
     }
 
     @Test
-    void aSessionThatIsAttachedElsewhereIsToldThatItMoved() {
+    void aSessionThatIsAttachedElsewhereIsReportedAsMoved() {
         AttachedSession first = served.session("a");
         first.received().next();
 
@@ -288,7 +288,7 @@ class SessionServiceTest {
     }
 
     @Test
-    void whatWasLostBeforeTheStreamCameIsToldOnIt() {
+    void claimsLostBeforeTheStreamOpenedAreReportedOnIt() {
         CreateSessionResponse created = create(CreateSessionRequest.newBuilder());
         served.locks().acquireLock(AcquireLockRequest.newBuilder().setSessionId(created.getSessionId())
                 .setName("orders").setOwnerId("worker").build());
@@ -310,7 +310,7 @@ class SessionServiceTest {
     }
 
     @Test
-    void aStreamMustAttachBeforeItBeats() {
+    void aStreamMustAttachBeforeItsFirstHeartbeat() {
         var beat = AttachSessionRequest.newBuilder()
                 .setHeartbeat(AttachSessionRequest.Heartbeat.newBuilder().setSequence(1)).build();
 
@@ -345,7 +345,7 @@ class SessionServiceTest {
     }
 
     @Test
-    void aSessionThatDoesNotLiveIsNotFound() {
+    void aSessionThatDoesNotExistIsNotFound() {
         Shown shown = Shown.of(() -> served.sessions().getSession(
                 GetSessionRequest.newBuilder().setSessionId(7).build()));
 
@@ -371,7 +371,7 @@ class SessionServiceTest {
     }
 
     @Test
-    void whatIsWrongWithANewSessionIsNamed() {
+    void invalidFieldsOfANewSessionAreNamed() {
         var request = CreateSessionRequest.newBuilder().setTtl(seconds(0)).setIdentity("x".repeat(257))
                 .setOnDisconnectGrace(seconds(20)).putLabels("a", "y".repeat(257));
 

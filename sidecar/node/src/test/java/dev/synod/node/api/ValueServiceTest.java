@@ -90,7 +90,7 @@ class ValueServiceTest {
     }
 
     @Test
-    void aValueThatIsNotThereIsNotFoundAndNoError() {
+    void readingAMissingValueIsNotAnError() {
         assertThat(get("colour").getFound()).isFalse();
     }
 
@@ -103,7 +103,7 @@ class ValueServiceTest {
     }
 
     @Test
-    void aRevisionThatHasNotComeIsToldWithTheNewest() {
+    void aFutureRevisionIsRefusedWithTheCurrentOne() {
         long revision = put("colour", "red");
 
         Shown shown = Shown.of(() -> served.values().getValue(
@@ -115,7 +115,7 @@ class ValueServiceTest {
     }
 
     @Test
-    void aRevisionWhoseHistoryIsGoneIsToldWithTheLowest() {
+    void aCompactedRevisionIsRefusedWithTheLowestAvailableOne() {
         long old = put("colour", "red");
         long revision = put("colour", "blue");
         served.values().compactHistory(
@@ -129,7 +129,7 @@ class ValueServiceTest {
     }
 
     @Test
-    void aPutThatIsBoundToARevisionFailsWithTheOneThatIs() {
+    void aFailedConditionalPutReportsTheActualRevision() {
         long revision = put("colour", "red");
 
         Shown shown = Shown.of(() -> served.values().putValue(
@@ -276,7 +276,7 @@ class ValueServiceTest {
     }
 
     @Test
-    void aCommitTakesOneBranchAndTellsWhatEachOperationDid() {
+    void aCommitTakesOneBranchAndReturnsTheResultOfEachOperation() {
         long revision = put("colour", "red");
         var request = CommitRequest.newBuilder()
                 .addCompares(Compare.newBuilder().setKey("colour").setRelation(Relation.RELATION_EQUAL)
@@ -336,7 +336,7 @@ class ValueServiceTest {
     }
 
     @Test
-    void aFullStateIsToldWithItsBound() {
+    void aFullStateIsReportedWithItsLimit() {
         ByteString large = ByteString.copyFrom(new byte[1 << 20]);
         for (int i = 0; i < 15; i++) {
             served.values().putValue(PutValueRequest.newBuilder().setKey("k" + i).setValue(large).build());
@@ -351,7 +351,7 @@ class ValueServiceTest {
     }
 
     @Test
-    void aWatchBeginsNowAndBringsWhatChanges() {
+    void aWatchWithoutARevisionReportsNewChanges() {
         put("before", "x");
         var watch = watch(WatchValuesRequest.newBuilder().setRange(prefix("")).build());
         assertThat(watch.next().hasCreated()).isTrue();
@@ -379,7 +379,7 @@ class ValueServiceTest {
     }
 
     @Test
-    void aWatchWhoseHistoryIsGoneEndsWithWhereItBegins() {
+    void aWatchOfCompactedHistoryEndsWithTheLowestAvailableRevision() {
         long first = put("a", "1");
         long second = put("a", "2");
         served.values().compactHistory(

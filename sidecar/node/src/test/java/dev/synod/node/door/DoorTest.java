@@ -152,7 +152,7 @@ class DoorTest {
     }
 
     @Test
-    void aValueThatIsNoTextIsToldInBase64Alone() throws Exception {
+    void aBinaryValueIsReturnedOnlyInBase64() throws Exception {
         served.values().putValue(PutValueRequest.newBuilder().setKey("raw")
                 .setValue(ByteString.copyFrom(new byte[] {(byte) 0xff, 0})).build());
 
@@ -212,7 +212,7 @@ class DoorTest {
     }
 
     @Test
-    void theSidecarSaysHowItIs() throws Exception {
+    void theSidecarReportsItsStatus() throws Exception {
         assertThat(get("/v1/status").body()).contains("\"role\":\"member\"", "\"cluster\":\"orders\"",
                 "\"ready\":true", "\"sessions\":0");
     }
@@ -250,7 +250,7 @@ class DoorTest {
     }
 
     @Test
-    void wantOfAQuorumIs503() throws Exception {
+    void aMissingQuorumIs503() throws Exception {
         served.coordinator.failNext(Failure.NO_LEADER, true, null, 0);
 
         HttpResponse<String> response = put("/v1/values/colour", "red");
@@ -266,7 +266,7 @@ class DoorTest {
     }
 
     @Test
-    void streamsAreForGrpc() throws Exception {
+    void streamingMethodsRequireGrpc() throws Exception {
         assertThat(post("/v1/LockService/WatchLock", "{}").statusCode()).isEqualTo(501);
     }
 
@@ -320,7 +320,7 @@ class DoorTest {
     }
 
     @Test
-    void whatIsNoHttpIs400() throws IOException {
+    void aRequestThatIsNotHttpIs400() throws IOException {
         assertThat(raw("nonsense\r\n\r\n")).startsWith("HTTP/1.1 400");
     }
 
@@ -409,7 +409,7 @@ class DoorTest {
     }
 
     @Test
-    void probesSeeWhetherItLeadsHereAndNothingElse() throws Exception {
+    void probesSeeOnlyWhetherTheLeaderIsLocal() throws Exception {
         AttachedSession session = served.session("pod-1");
         session.received().next();
         lead(session, "x", "one");
@@ -427,7 +427,7 @@ class DoorTest {
     }
 
     @Test
-    void theDoorOpensOnLoopbackAlone() {
+    void theHttpApiListensOnLoopbackOnly() {
         assertThatThrownBy(() -> door.listen(new InetSocketAddress("0.0.0.0", 0), served.group(),
                 NioServerSocketChannel.class))
                 .isInstanceOf(IllegalArgumentException.class)

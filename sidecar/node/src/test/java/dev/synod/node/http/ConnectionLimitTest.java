@@ -10,7 +10,7 @@ import java.net.SocketAddress;
 import org.junit.jupiter.api.Test;
 
 class ConnectionLimitTest {
-    private final ConnectionLimit places = new ConnectionLimit(4, 3, WhenAllAreServed.REPLACE);
+    private final ConnectionLimit connectionLimit = new ConnectionLimit(4, 3, WhenAllAreServed.REPLACE);
 
     /** A connection from that address. */
     private static final class From extends EmbeddedChannel {
@@ -36,13 +36,13 @@ class ConnectionLimitTest {
     void theConnectionThatHasWaitedForItsClientTheLongestMakesRoom() {
         From first = new From("10.0.0.1");
         From second = new From("10.0.0.1");
-        Place ofFirst = take(places, first);
-        take(places, second);
-        take(places, new From("10.0.0.1"));
+        Place ofFirst = take(connectionLimit, first);
+        take(connectionLimit, second);
+        take(connectionLimit, new From("10.0.0.1"));
         ofFirst.served(true);
         ofFirst.served(false);
 
-        take(places, new From("10.0.0.1"));
+        take(connectionLimit, new From("10.0.0.1"));
 
         assertThat(second.isOpen()).isFalse();
         assertThat(first.isOpen()).isTrue();
@@ -51,11 +51,11 @@ class ConnectionLimitTest {
     @Test
     void manyConnectionsOfOneAddressCostAnotherAddressNothing() {
         From kubelet = new From("10.0.0.2");
-        take(places, kubelet);
+        take(connectionLimit, kubelet);
         for (int i = 0; i < 100; i++) {
-            take(places, new From("10.0.0.1"));
+            take(connectionLimit, new From("10.0.0.1"));
         }
-        take(places, new From("10.0.0.3"));
+        take(connectionLimit, new From("10.0.0.3"));
 
         assertThat(kubelet.isOpen()).isTrue();
     }
@@ -63,10 +63,10 @@ class ConnectionLimitTest {
     @Test
     void aConnectionThatIsServedKeepsItsPlaceWhileAnotherWaitsForItsClient() {
         From served = new From("10.0.0.1");
-        take(places, served).served(true);
-        take(places, new From("10.0.0.1"));
+        take(connectionLimit, served).served(true);
+        take(connectionLimit, new From("10.0.0.1"));
         for (int i = 0; i < 10; i++) {
-            take(places, new From("10.0.0.1"));
+            take(connectionLimit, new From("10.0.0.1"));
         }
 
         assertThat(served.isOpen()).isTrue();
@@ -91,10 +91,10 @@ class ConnectionLimitTest {
     @Test
     void aClosedConnectionLeavesItsPlace() {
         From kept = new From("10.0.0.1");
-        take(places, kept);
+        take(connectionLimit, kept);
         for (int i = 0; i < 10; i++) {
             From passing = new From("10.0.0.1");
-            take(places, passing);
+            take(connectionLimit, passing);
             passing.close();
         }
 

@@ -10,7 +10,7 @@ final class TimeOfDayTest {
     private final TimeOfDay time = new TimeOfDay();
 
     @Test
-    void theMemberIsToldTheTimeAtTheStartAndEverySecond() {
+    void theMemberReceivesTheTimeAtTheStartAndEverySecond() {
         assertThat(time.isDue(0, 5_000)).isTrue();
         time.told(0, 5_000);
 
@@ -19,7 +19,7 @@ final class TimeOfDayTest {
     }
 
     @Test
-    void theMemberIsToldTheTimeAtOnceAfterTheMachineSlept() {
+    void theMemberReceivesTheTimeAtOnceAfterTheMachineSlept() {
         time.told(0, 5_000);
 
         assertThat(time.hasSlept(10 * MS, 5_010)).isFalse();

@@ -16,7 +16,7 @@ class ProbeRequestsTest {
 
     private final DefaultEventExecutor own = new DefaultEventExecutor();
     private final List<Runnable> member = new CopyOnWriteArrayList<>();
-    private final ProbeRequests questions = new ProbeRequests(own, member::add);
+    private final ProbeRequests requests = new ProbeRequests(own, member::add);
 
     @AfterEach
     void end() {
@@ -24,11 +24,11 @@ class ProbeRequestsTest {
     }
 
     private CompletableFuture<ProbeAnswer> put() throws Exception {
-        return own.submit(() -> questions.put(() -> CompletableFuture.completedFuture(YES))).get();
+        return own.submit(() -> requests.put(() -> CompletableFuture.completedFuture(YES))).get();
     }
 
     @Test
-    void aMemberThatIsBehindGetsFewQuestionsAndTheOthersWait() throws Exception {
+    void aSlowMemberGetsFewRequestsAndTheOthersWait() throws Exception {
         List<CompletableFuture<ProbeAnswer>> answers = new CopyOnWriteArrayList<>();
         for (int i = 0; i < 100; i++) {
             answers.add(put());
@@ -46,7 +46,7 @@ class ProbeRequestsTest {
     }
 
     @Test
-    void aQuestionThatIsGivenUpIsNeverAsked() throws Exception {
+    void aCancelledRequestNeverReachesTheMember() throws Exception {
         for (int i = 0; i < 16; i++) {
             put();
         }

@@ -159,7 +159,7 @@ class ProbeServerTest {
     }
 
     @Test
-    void questionsThatAStuckMemberDoesNotAnswerKeepNoProbeOut() throws Exception {
+    void requestsThatAStuckMemberDoesNotAnswerDoNotBlockProbes() throws Exception {
         holdUp(members);
         for (int i = 0; i < 200; i++) {
             write(connect(), request("/v1/elections/x/is-leader"));

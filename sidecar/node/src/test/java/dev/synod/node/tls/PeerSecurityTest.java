@@ -83,7 +83,7 @@ final class PeerSecurityTest {
     }
 
     @Test
-    void aFileThatIsMissingOrNoPemIsNamed() throws Exception {
+    void aFileThatIsMissingOrNotPemIsNamed() throws Exception {
         CertificateFiles files = authority.issue(PeerRole.MEMBER);
         Files.writeString(files.key(), "nonsense");
         assertThatThrownBy(() -> PeerSecurity.of(files)).hasMessageContainingAll(files.key().toString(),

@@ -80,7 +80,7 @@ final class FourLetterWordTest {
     }
 
     @Test
-    void whatClientsDoIsCountedAndListed() throws IOException {
+    void theActivityOfClientsIsCountedAndListed() throws IOException {
         try (var client = new RawClient(member.zooKeeperPort())) {
             client.ask(Opcode.CREATE, new CreateRequest("/mine", null, OPEN, 1));
             client.ask(Opcode.EXISTS, new ExistsRequest("/mine", true));

@@ -185,7 +185,7 @@ final class RequestFormsTest {
     }
 
     @Test
-    void whatIsTooLongForACommandIsSentAsSomethingThatIsRefused() {
+    void aRequestThatIsTooLongForACommandBecomesOneThatIsRefused() {
         String name = "a".repeat(5_000);
         Call path = read(written(new RequestHeader(XID, 2), new DeleteRequest("/" + name, 1)));
         assertThat(path.request()).isEqualTo(change(new TreeOperation.Delete("", 1)));

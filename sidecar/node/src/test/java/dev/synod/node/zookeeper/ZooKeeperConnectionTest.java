@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 final class ZooKeeperConnectionTest {
     @Test
-    void anAnswerWithoutMemoryForItIsNoErrorOfTheMember() {
+    void lackOfMemoryForAnAnswerIsNotAnInternalError() {
         ByteBuf[] begun = new ByteBuf[1];
         assertThat(ZooKeeperConnection.frame(UnpooledByteBufAllocator.DEFAULT, out -> {
             begun[0] = out;

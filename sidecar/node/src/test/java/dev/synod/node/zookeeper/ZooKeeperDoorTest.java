@@ -151,7 +151,7 @@ final class ZooKeeperDoorTest {
     }
 
     @Test
-    void whatFollowsTheEndOfASessionHasNoEffectAndDoesNotHideTheAnswer() throws IOException {
+    void requestsAfterTheCloseOfASessionHaveNoEffectAndDoNotHideItsAnswer() throws IOException {
         try (RawClient client = connect(); RawClient other = connect()) {
             client.send(new RequestHeader(1, Opcode.CLOSE_SESSION));
             client.send(new RequestHeader(2, Opcode.CREATE), new CreateRequest("/late", null, OPEN, 0));
@@ -310,7 +310,7 @@ final class ZooKeeperDoorTest {
     }
 
     @Test
-    void aClientIsNotToldOfNodesThatItMayNotRead() throws IOException {
+    void aClientIsNotNotifiedOfNodesThatItMayNotRead() throws IOException {
         List<ACL> own = Collections.singletonList(new ACL(31, new Id("auth", "")));
         try (RawClient owner = connect(); RawClient curious = connect()) {
             curious.ask(Opcode.EXISTS, new ExistsRequest("/private", true));
@@ -329,7 +329,7 @@ final class ZooKeeperDoorTest {
     }
 
     @Test
-    void aClientIsToldOfNodesThatItMayReadByItsLastRequest() throws IOException {
+    void notificationsUseTheCredentialsOfTheClientsLastRequest() throws IOException {
         List<ACL> own = Collections.singletonList(new ACL(31, new Id("auth", "")));
         try (RawClient owner = connect(); RawClient other = connect()) {
             other.ask(Opcode.EXISTS, new ExistsRequest("/shared", true));

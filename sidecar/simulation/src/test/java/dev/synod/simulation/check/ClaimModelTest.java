@@ -88,7 +88,7 @@ final class ClaimModelTest {
     }
 
     @Test
-    void takingItAgainIsForTheReentrantOnes() {
+    void onlyReentrantLocksCanBeAcquiredAgain() {
         acquire(1, 0, 10, granted(5)).acquire(1, 11, 20, granted(5));
         assertThat(MUTEXES).filteredOn(this::isAcceptedBy).containsExactly(REENTRANT, REENTRANT_FENCED);
     }

@@ -73,7 +73,7 @@ class IncarnationOracleTest {
     }
 
     @Test
-    void aRefusalAloneIsRight() {
+    void aRefusalAloneIsAccepted() {
         heard(5, 1);
         deliver(4, 1);
         answer(REFUSED);
@@ -81,7 +81,7 @@ class IncarnationOracleTest {
     }
 
     @Test
-    void aRefusalBesideAnythingElseIsNot() {
+    void aRefusalTogetherWithAnyOtherEffectIsAViolation() {
         heard(5, 1);
         deliver(4, 1);
         answer(REFUSED);

@@ -150,7 +150,7 @@ class LogReplayTest {
     }
 
     @Test
-    void theLogTellsWhichLostOperationsHappenedAndByWhen() {
+    void theLogShowsWhichUnansweredOperationsTookEffectAndWhen() {
         assertThat(replay.informed(
                 List.of(logged(3, 1, 1, WRITE_7)),
                 List.of(

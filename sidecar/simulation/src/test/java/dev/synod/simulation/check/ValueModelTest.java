@@ -28,7 +28,7 @@ final class ValueModelTest {
     }
 
     @Test
-    void whatWasPutIsReadUntilItIsDeleted() {
+    void aValueIsReadUntilItIsDeleted() {
         add(Kind.PUT, "a", 0, 0, done(2, "")).add(Kind.READ, "", 0, 10, done(2, "a"))
                 .add(Kind.DELETE, "", 0, 20, done(3, "")).add(Kind.READ, "", 0, 30, done(0, ""));
         assertThat(isAccepted()).isTrue();

@@ -49,7 +49,7 @@ final class ViewStreamTest {
     }
 
     @Test
-    void aBookmarkAheadOfWhatWasToldIsFound() {
+    void aBookmarkAheadOfTheReportedEventsIsFound() {
         stream.shown(5, "held by a, then b");
         assertThatThrownBy(() -> stream.bookmark(4)).hasMessageContaining("did not receive");
     }

@@ -45,7 +45,7 @@ final class WatchStreamTest {
     }
 
     @Test
-    void fromNowOnLeavesOutWhatWas() {
+    void aWatchOfNewChangesOmitsEarlierOnes() {
         WatchStream stream = begun(0);
         stream.changes(4, List.of(A4, B4));
         assertThat(stream.position()).isEqualTo(4);
@@ -77,7 +77,7 @@ final class WatchStreamTest {
     }
 
     @Test
-    void aBookmarkAheadOfWhatWasNotToldIsFound() {
+    void aBookmarkAheadOfUnreportedChangesIsFound() {
         WatchStream stream = begun(0);
         assertThatThrownBy(() -> stream.bookmark(4)).hasMessageContaining("did not receive");
     }
@@ -99,7 +99,7 @@ final class WatchStreamTest {
     }
 
     @Test
-    void aWatchFromAheadIsToldNothingOlder() {
+    void aWatchFromAFutureRevisionReceivesNothingOlder() {
         WatchStream stream = begun(5);
         stream.bookmark(3);
         assertThat(stream.position()).isEqualTo(4);

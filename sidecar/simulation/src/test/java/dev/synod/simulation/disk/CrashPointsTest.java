@@ -81,7 +81,7 @@ final class CrashPointsTest {
     @Tag("long")
     @ParameterizedTest
     @ValueSource(longs = {3, 4, 5})
-    void soItIsWithOtherOperations(long seed) throws DiskFullException {
+    void aCrashLosesNoAcknowledgedDataWithOtherOperationsEither(long seed) throws DiskFullException {
         everyCrashPoint(seed, STEPS, 4);
         for (long other = 200 * seed; other < 200 * seed + 50; other++) {
             crashesOverAndOver(other, 30);

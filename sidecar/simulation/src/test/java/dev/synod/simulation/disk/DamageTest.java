@@ -86,7 +86,7 @@ final class DamageTest {
     @Tag("long")
     @ParameterizedTest
     @ValueSource(longs = {12, 13, 14})
-    void soItIsInOtherVolumes(long seed) throws DiskFullException {
+    void aFlippedBitIsHarmlessOrDetectedInOtherVolumesToo(long seed) throws DiskFullException {
         everyFlipInASealedVolume(seed);
         everyFlipInAnUnsealedLog(seed, false);
     }
@@ -124,7 +124,7 @@ final class DamageTest {
     }
 
     @Test
-    void ofAPromiseNotEvenThatIsLost() throws DiskFullException {
+    void damageToTheLastUnsealedBatchLosesNoPromise() throws DiskFullException {
         promisesAreWitnessed();
     }
 
@@ -158,7 +158,7 @@ final class DamageTest {
     }
 
     @Test
-    void aFileThatIsGoneIsNoticedUnlessNothingRestsOnIt() throws Exception {
+    void aMissingFileIsNoticedUnlessItIsNotNeeded() throws Exception {
         VolumeRun run = lived(42, 30);
         run.volume().seal();
         for (String name : run.disk().list()) {

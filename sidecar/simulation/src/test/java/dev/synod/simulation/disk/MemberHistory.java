@@ -89,7 +89,7 @@ final class MemberHistory {
         return end();
     }
 
-    /** A batch that marks a snapshot of the member's own making. */
+    /** A batch that marks a snapshot that the member took itself. */
     List<WalRecord> taken(Snapshot snapshot) {
         batch = new ArrayList<>();
         add(new WalRecord.SnapshotTaken(snapshot, random.between(state.base(), snapshot.index())));

@@ -33,7 +33,7 @@ final class SimDiskTest {
     }
 
     @Test
-    void whatWasSyncedSurvivesAPowerCutWhateverFollowedIt() throws IOException {
+    void syncedDataAlwaysSurvivesAPowerCut() throws IOException {
         for (long seed = 0; seed < 200; seed++) {
             SimDisk disk = disk(seed);
             write(disk, "a", bytes(3 * PAGE, 1)).sync();
@@ -48,7 +48,7 @@ final class SimDiskTest {
     }
 
     @Test
-    void whatWasNotSyncedSurvivesInEveryKindOfPart() throws IOException {
+    void anyPartOfUnsyncedDataMaySurvive() throws IOException {
         TreeSet<String> patterns = new TreeSet<>();
         long garbled = 0;
         for (long seed = 0; seed < 500; seed++) {
@@ -157,7 +157,7 @@ final class SimDiskTest {
     }
 
     @Test
-    void aLostWriteIsSaidToBeDone() throws IOException {
+    void aLostWriteIsReportedAsSuccessful() throws IOException {
         SimDisk disk = disk(2);
         DiskFile file = write(disk, "a", bytes(100, 1));
         disk.syncDirectory();
@@ -183,7 +183,7 @@ final class SimDiskTest {
     }
 
     @Test
-    void aCopyFaresAsTheOriginalWould() throws IOException {
+    void aCopyBehavesLikeTheOriginal() throws IOException {
         SimDisk disk = disk(4);
         write(disk, "a", bytes(3 * PAGE, 1)).sync();
         disk.syncDirectory();

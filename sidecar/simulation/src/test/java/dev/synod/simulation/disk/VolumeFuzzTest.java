@@ -17,7 +17,7 @@ final class VolumeFuzzTest {
     private static final VolumeLimits LIMITS = VolumeLimits.withSegments(4 << 10);
 
     @Test
-    void whateverLiesOnAVolumeItIsOpenedOrSaysWhyNot() throws IOException {
+    void aVolumeWithAnyContentIsOpenedOrRefusedWithAReason() throws IOException {
         int recovered = 0;
         int refused = 0;
         for (long seed = 0; seed < 40; seed++) {

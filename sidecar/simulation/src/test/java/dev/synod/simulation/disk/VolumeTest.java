@@ -229,7 +229,7 @@ final class VolumeTest {
     }
 
     @Test
-    void aBatchRefusedForWantOfRoomCanBeWrittenOnceThereIsSome() throws DiskFullException {
+    void aBatchRefusedByAFullDiskCanBeWrittenWhenThereIsSpace() throws DiskFullException {
         SimDisk disk = disk(1 << 24);
         Volume volume = formatted(disk, true);
         volume.recover(1);
@@ -296,7 +296,7 @@ final class VolumeTest {
     }
 
     @Test
-    void whatAPowerCutLeftOfATransferIsCountedExactly() throws DiskFullException {
+    void theBytesOfATransferThatSurviveAPowerCutAreCountedExactly() throws DiskFullException {
         int resumed = 0;
         for (long seed = 0; seed < 200; seed++) {
             VolumeRun run = VolumeRun.fresh(seed, 4 << 10, 100);

@@ -26,7 +26,7 @@ final class FaultTest {
     }
 
     @Test
-    void aLineIsShortAndReads() {
+    void aLineIsShortAndReadable() {
         Fault fault = new Fault(12_345_678_900L, FaultKind.PAUSE, 1, -1, 2_000_000, 0, 0);
         assertThat(fault).hasToString("12345678900ns PAUSE target=1 for=2000000ns");
     }

@@ -55,7 +55,7 @@ class ReportTest {
     }
 
     @Test
-    void whatWasNeverHitIsNamedAndMarked() {
+    void countersThatWereNeverHitAreNamedAndMarked() {
         HitTable hits = new HitTable(result(true, Knobs.draw(1)).counters(), true);
         assertThat(hits.missed()).containsExactly("message Transfer");
         assertThat(hits.text()).contains("\u001b[31mTransfer").contains("ZERO").contains("1,234");
@@ -119,7 +119,7 @@ class ReportTest {
     }
 
     @Test
-    void progressTellsRateAndTimeLeft() {
+    void progressShowsRateAndTimeLeft() {
         Figures figures = new Figures();
         for (int i = 0; i < 20; i++) {
             figures.add(result(true, Knobs.draw(1)));

@@ -62,7 +62,7 @@ class TraceTest {
     }
 
     @Test
-    void allOfItHasTimersToo() {
+    void theFullTraceIncludesTimers() {
         List<String> lines = new ArrayList<>();
         new TraceText(lines::add, body -> "", true).record(event(43, TraceKind.WOKEN, 1, -1, null, ""));
         assertThat(lines).hasSize(1);

@@ -110,7 +110,7 @@ final class MachineFaultsTest {
     }
 
     @Test
-    void anOverloadIsACrowdThatAsksOnce() {
+    void anOverloadAddsManyClientsWithOneRequestEach() {
         Recording run = Recording.of(1, quiet(""), on(1, FaultKind.OVERLOAD, 4, 0.1, 200));
         assertThat(run.where(e -> e.kind() == TraceKind.REQUEST && between(seconds(4), seconds(4.2)).test(e)))
                 .hasSizeGreaterThan(190);

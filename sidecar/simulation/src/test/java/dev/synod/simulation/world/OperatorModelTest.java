@@ -34,7 +34,7 @@ final class OperatorModelTest {
     }
 
     @Test
-    void interruptedAnywhereItComesToTheSameEnd() {
+    void aBootstrapInterruptedAtAnyStepHasTheSameResult() {
         Knobs slow = quiet("safety=20s bootstrapRest=300ms operatorTick=100ms");
         for (int cut = 0; cut < 60; cut++) {
             Fault crash =

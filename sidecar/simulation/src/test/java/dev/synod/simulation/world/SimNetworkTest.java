@@ -119,7 +119,7 @@ final class SimNetworkTest {
     }
 
     @Test
-    void aClosedConnectionIsToldAtBothEnds() {
+    void aClosedConnectionIsReportedAtBothEnds() {
         Recording run =
                 Recording.of(1, quiet(""), new Fault(seconds(4), FaultKind.CLOSE_LINK, 0, 2, 0, 0, 0));
         assertThat(run.of(TraceKind.LINK_CLOSED))
@@ -128,7 +128,7 @@ final class SimNetworkTest {
     }
 
     @Test
-    void theEndOfAProcessIsToldUnlessThePowerIsCut() {
+    void theEndOfAProcessIsReportedUnlessThePowerIsCut() {
         Recording killed =
                 Recording.of(1, quiet(""), new Fault(seconds(4), FaultKind.KILL, 0, -1, seconds(1), 0, 0));
         assertThat(killed.of(TraceKind.LINK_CLOSED))

@@ -84,7 +84,7 @@ final class SimulationRunTest {
 
     @Test
     @Tag("long")
-    void everyFaultThereIsStrikesInThreeHundredSeeds() {
+    void everyKindOfFaultOccursInThreeHundredSeeds() {
         Counters all = new Counters();
         long operations = 0;
         for (long seed = 0; seed < 300; seed++) {
@@ -140,7 +140,7 @@ final class SimulationRunTest {
     }
 
     @Test
-    void whatAnOracleObjectsToEndsTheRunWithItsName() {
+    void aViolationFoundByAnOracleEndsTheRunWithItsName() {
         RunResult result = Recording.run(1, Recording.quiet(""), List.of(), new Oracle() {
             private int steps;
 
@@ -159,7 +159,7 @@ final class SimulationRunTest {
     }
 
     @Test
-    void whatAProgramFindsBrokenInItselfEndsTheRunWithItsName() {
+    void aViolationFoundByAProgramEndsTheRunWithItsName() {
         RunResult result = Recording.run(1, Recording.quiet(""), List.of(), new Oracle() {
             @Override
             public void onFrameSent(
@@ -172,7 +172,7 @@ final class SimulationRunTest {
     }
 
     @Test
-    void aWorldThatFailsItselfSaysInWhichSeed() {
+    void aFailureOfTheSimulatorNamesTheSeed() {
         Oracle broken = new Oracle() {
             @Override
             public void atEnd(History history) {

@@ -135,7 +135,7 @@ final class TreeTest {
     }
 
     @Test
-    void aNodeThatIsNoContainerIsNeverPruned() {
+    void anOrdinaryNodeIsNeverPruned() {
         created("/plain", 0);
         created("/mine", 1);
         assertThat(tree.prune("/plain", host.revision)).isFalse();
@@ -205,7 +205,7 @@ final class TreeTest {
     @ValueSource(
             strings = {"", "1.2.3", "1.2.3.256", "1.2.3.4/33", "1.2.3.4/", "1.2.3.4/-1", "a.b.c.d", "1:2",
                 "1:2:3:4:5:6:7:8:9", "::1::", "1:2:3:4:5:6:7::8", "::/129", "fffff::", "host"})
-    void whatIsNoAddressIsNoRange(String range) {
+    void aMalformedAddressIsNotAValidRange(String range) {
         assertThat(Addresses.isValid(range)).isFalse();
     }
 }
