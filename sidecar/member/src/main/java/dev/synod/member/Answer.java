@@ -9,7 +9,7 @@ public sealed interface Answer {
     /**
      * The state machine replied; {@link Reply.Refused} is a reply too.
      *
-     * @param revision of the state after the command
+     * @param revision the revision of the state after the command
      * @param reply the reply of the state machine
      */
     record Replied(long revision, Reply reply) implements Answer {}
@@ -32,7 +32,7 @@ public sealed interface Answer {
      *
      * @param reason the reason
      * @param maybeApplied whether the request may have taken effect, or still may
-     * @param cause of {@link Failure#CLAIM_LOST}
+     * @param cause the cause of {@link Failure#CLAIM_LOST}
      * @param current a number that belongs to the reason; 0 for none
      */
     record Failed(Failure reason, boolean maybeApplied, @Nullable Cause cause, long current)

@@ -34,7 +34,7 @@ final class Claims {
         SUBMITTED,
         /** It was granted or queued by an entry that is not applied here yet. */
         UNSEEN,
-        /** In the queue. */
+        /** The claim waits in the queue. */
         QUEUED,
         /** Granted; the grant is held back or was reported. */
         GRANTED
@@ -374,7 +374,7 @@ final class Claims {
         end(claim, new Answer.Replied(member.state().revision(), new Reply.Granted(claim.token)));
     }
 
-    /** @param token of the grant that ended; 0 for a place in the queue */
+    /** @param token the token of the grant that ended; 0 for a place in the queue */
     private void left(Claim claim, long token, Cause cause) {
         if (claim.stage == Stage.GRANTED && claim.token != token) {
             return; // of an earlier grant

@@ -243,7 +243,7 @@ public final class Member {
     Effects paxos(Event event) {
         effects.clear();
         if (fault != null) {
-            return effects; // silent for good
+            return effects; // it never sends again
         }
         replica.step(nowNanos, event, effects);
         if (effects.batchSequence() != 0) {

@@ -30,17 +30,17 @@ public final class MemberEffects {
     /**
      * Records of one batch.
      *
-     * @param sequence contiguous from 1
-     * @param records in order
+     * @param sequence the number of the batch, from 1 and without gaps
+     * @param records the records, in order
      */
     public record Batch(long sequence, List<WalRecord> records) {}
 
     /**
      * Write a snapshot of the state: its chunks may be encoded on another thread.
      *
-     * @param state what is to be written
-     * @param configuration after the entry of its index
-     * @param seal of that configuration's epoch
+     * @param state the state to write
+     * @param configuration the configuration after the entry of its index
+     * @param seal the seal of that configuration's epoch
      * @param base handed back in {@link MemberEvent.SnapshotWritten}
      */
     public record WriteSnapshot(
@@ -49,8 +49,8 @@ public final class MemberEffects {
     /**
      * The answer to a request.
      *
-     * @param id of the request
-     * @param answer its only one
+     * @param id the id of the request
+     * @param answer the only answer to it
      */
     public record Answered(long id, Answer answer) {}
 
@@ -60,9 +60,9 @@ public final class MemberEffects {
         long id();
 
         /**
-         * In the queue.
+         * The candidate waits in the queue.
          *
-         * @param position from 1, at that time
+         * @param position its position at that time, from 1
          */
         record Queued(long id, int position) implements ClaimNotice {}
 
@@ -77,7 +77,7 @@ public final class MemberEffects {
          * It no longer leads or stands; the last notice unless the cause is {@link Cause#TRANSFERRED}, which
          * queues it again.
          *
-         * @param token of the grant that ended; 0 when it was only a candidate
+         * @param token the token of the grant that ended; 0 when it was only a candidate
          */
         record Left(long id, long token, Cause cause) implements ClaimNotice {}
     }
@@ -134,8 +134,8 @@ public final class MemberEffects {
          * The status of the session changed. The time of its guarantee changes with every renewal, without a
          * notification: see {@link Member#guaranteedForNanos}.
          *
-         * @param attachGeneration of the attachment
-         * @param guaranteedUntilNanos in the clock of {@link Member#step}
+         * @param attachGeneration the attach generation of the attachment
+         * @param guaranteedUntilNanos the end of the guarantee, by the clock of {@link Member#step}
          */
         record Status(long session, long attachGeneration, SessionStatus status, long guaranteedUntilNanos)
                 implements SessionNotice {}
@@ -143,10 +143,10 @@ public final class MemberEffects {
         /**
          * The session still exists but has lost a lock or leadership without a request of its own.
          *
-         * @param election whether it is of an election
-         * @param name of the lock or election
-         * @param owner within the session
-         * @param token of the grant that ended
+         * @param election whether it was a leadership
+         * @param name the name of the lock or election
+         * @param owner the owner within the session
+         * @param token the token of the grant that ended
          * @param reason the text given by the operator that broke it; otherwise empty
          */
         record ClaimLost(
@@ -182,7 +182,7 @@ public final class MemberEffects {
         isOutdated = false;
     }
 
-    /** For the write-ahead log. */
+    /** The records for the write-ahead log. */
     public List<Batch> batches() {
         return batches;
     }

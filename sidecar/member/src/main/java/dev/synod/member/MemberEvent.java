@@ -62,7 +62,7 @@ public sealed interface MemberEvent {
      * A command, answered by {@link Answer.Replied}. A command whose reply the session remembers is repeated
      * until its outcome is known or the time runs out; others are not repeated.
      *
-     * @param id of the request
+     * @param id the id of the request
      * @param command not a claim: see {@link Acquire} and {@link Stand}
      * @param timeoutNanos how long its caller waits for the answer
      */
@@ -73,7 +73,7 @@ public sealed interface MemberEvent {
      * with {@link dev.synod.state.Reply.Attached}. From then on {@link MemberEffects.SessionNotice} reports
      * its status.
      *
-     * @param id of the request
+     * @param id the id of the request
      * @param command {@link Command.OpenSession} or {@link Command.AttachSession}
      * @param timeoutNanos how long its caller waits for the answer
      */
@@ -84,7 +84,7 @@ public sealed interface MemberEvent {
      * once when its process dies.
      *
      * @param session its id
-     * @param attachGeneration of the attachment that ended; another one stays
+     * @param attachGeneration the attach generation of the attachment that ended; another one stays
      * @param graceNanos how long the application may be absent before the session is ended
      */
     record Detach(long session, long attachGeneration, long graceNanos) implements MemberEvent {}
@@ -94,8 +94,8 @@ public sealed interface MemberEvent {
      * or Refused, or {@link Failure#WAIT_TIMED_OUT}, {@link Failure#CLAIM_LOST}. A grant is answered only
      * while the session is {@link SessionStatus#ACTIVE}.
      *
-     * @param id of the claim; {@link GiveBack} ends it
-     * @param command with {@code queue} if it waits
+     * @param id the id of the claim; {@link GiveBack} ends it
+     * @param command the command; {@code queue} is set if the claim waits
      * @param waitNanos how long to stay in the queue; {@link Long#MAX_VALUE} for ever
      * @param timeoutNanos how long its caller waits until the claim is granted, queued or refused
      */
@@ -106,7 +106,7 @@ public sealed interface MemberEvent {
      * Stands in an election: {@link MemberEffects.ClaimNotice}s report its progress, {@link Answer.Failed} or
      * a Refused ends it. {@link Cancel} only stops the notifications.
      *
-     * @param id of the claim
+     * @param id the id of the claim
      * @param command the candidate
      * @param timeoutNanos how long its caller waits for the first notice
      */
@@ -115,7 +115,7 @@ public sealed interface MemberEvent {
     /**
      * A read, answered by {@link Answer.MayRead}.
      *
-     * @param id of the read
+     * @param id the id of the read
      * @param consistency the required consistency
      * @param timeoutNanos how long its caller waits
      */
@@ -124,7 +124,7 @@ public sealed interface MemberEvent {
     /**
      * A watch: {@link MemberEffects.WatchNotice}s until {@link MemberEffects.WatchNotice.Ended}.
      *
-     * @param id of the watch; {@link Cancel} ends it
+     * @param id the id of the watch; {@link Cancel} ends it
      * @param target what it reports
      */
     record Watch(long id, WatchTarget target) implements MemberEvent {}
@@ -133,15 +133,15 @@ public sealed interface MemberEvent {
      * The caller of an {@link Acquire} is gone: it leaves the queue, and a grant that it did not receive is
      * released. Its answer may come in the same step, so the caller need not know whether there was one.
      *
-     * @param id of that claim
-     * @param command of that claim
+     * @param id the id of that claim
+     * @param command the command of that claim
      */
     record GiveBack(long id, Command.AcquireLock command) implements MemberEvent {}
 
     /** The caller of a request, candidacy or watch is gone. */
     record Cancel(long id) implements MemberEvent {}
 
-    /** From a client of the tree. Answered by {@link TreeOutput}, in order. */
+    /** A request from a client of the tree. Answered by {@link TreeOutput}, in order. */
     sealed interface OfTree extends MemberEvent {}
 
     /**
@@ -149,7 +149,7 @@ public sealed interface MemberEvent {
      *
      * @param connection a number from 0 to 2^60 that is not used again
      * @param session its number
-     * @param attachGeneration of the attachment that belongs to the connection
+     * @param attachGeneration the attach generation of the attachment that belongs to the connection
      * @param ttlNanos how long the session lives without a request
      */
     record TreeConnected(long connection, long session, long attachGeneration, long ttlNanos)

@@ -7,7 +7,7 @@ import dev.synod.state.Limits;
 /**
  * Timing and limits of a member.
  *
- * @param paxos of the protocol; its limit to the log in memory follows from the others, see
+ * @param paxos the options of the protocol; its limit for the log in memory follows from the others, see
  *     {@link #logBytesMax()}
  * @param driftPerMille how far the rates of two members' clocks may be off from true time; default 10 (1 %)
  * @param marginNanos subtracted from the guarantee of a session, for the time between a check and the action
@@ -26,9 +26,9 @@ import dev.synod.state.Limits;
  * @param waitingMax requests that may wait for the leader or for the window, and reads that may wait; default
  *     4,096
  * @param waitingBytesMax bytes of their commands; default 8 MiB
- * @param bookmarkNanos between two bookmarks of a silent watch; default 500 ms, so that a second never passes
- *     without one
- * @param silenceNanos after which a watch without a confirmed bookmark ends; default 3 s
+ * @param bookmarkNanos the time between two bookmarks of a silent watch; default 500 ms, so that a second
+ *     never passes without one
+ * @param silenceNanos the time after which a watch without a confirmed bookmark ends; default 3 s
  * @param levelMax the highest level of shared formats that it supports; less than {@link Level#KNOWN} in
  *     tests, for a member of an earlier release
  * @param levelAfterNanos how long all members must support a higher level before it is decided; default 10

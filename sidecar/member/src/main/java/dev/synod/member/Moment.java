@@ -4,7 +4,7 @@ package dev.synod.member;
  * A moment on both clocks of a machine. Some monotonic clocks stop while the machine sleeps, and the time of
  * day then shows how long it slept.
  *
- * @param nanos of the monotonic clock
+ * @param nanos the time of the monotonic clock
  * @param aheadNanos how far the time of day was ahead of it; {@link #UNKNOWN} before the first
  *     {@link MemberEvent.WallClock}
  */

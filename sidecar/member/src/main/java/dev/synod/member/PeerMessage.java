@@ -21,13 +21,13 @@ sealed interface PeerMessage {
     /**
      * Commands of clients for the leader.
      *
-     * @param nonce of the sender's process, for the answer, because another process may run on a copy of its
-     *     volume
+     * @param nonce the nonce of the sender's process, for the answer, because another process may run on a
+     *     copy of its volume
      * @param firstId number of the first; the others follow. A sender never uses a number twice, not even
      *     after a restart
-     * @param term of the leader that the message is for, so that a late copy is not proposed (a restarted
-     *     process has another term)
-     * @param commands encoded
+     * @param term the term of the leader that the message is for, so that a late copy is not proposed (a
+     *     restarted process has another term)
+     * @param commands the encoded commands
      */
     record Forward(long nonce, long firstId, Ballot term, List<Bytes> commands) implements PeerMessage {}
 
@@ -35,11 +35,11 @@ sealed interface PeerMessage {
      * The outcome of a forwarded command.
      *
      * @param id its number
-     * @param index of its entry; 0 when it failed
-     * @param revision after it; 0 when it failed
-     * @param reply encoded; empty when it failed
+     * @param index the index of its entry; 0 when it failed
+     * @param revision the revision after that entry; 0 when it failed
+     * @param reply the encoded reply; empty when it failed
      * @param failure null when the state machine replied
-     * @param maybeApplied for a failure
+     * @param maybeApplied whether a command that failed may have taken effect
      */
     record Outcome(
             long id, long index, long revision, Bytes reply,
@@ -48,25 +48,25 @@ sealed interface PeerMessage {
     /**
      * The outcomes of forwarded commands.
      *
-     * @param nonce of the process that forwarded them
-     * @param outcomes in any order
+     * @param nonce the nonce of the process that forwarded them
+     * @param outcomes the outcomes, in any order
      */
     record Forwarded(long nonce, List<Outcome> outcomes) implements PeerMessage {}
 
     /**
      * Sessions whose applications are alive, for the leader.
      *
-     * @param nonce of the sender's process, for the answer
+     * @param nonce the nonce of the sender's process, for the answer
      * @param id number of this message; a sender never uses a number twice, not even after a restart
-     * @param sessions attached to the sender
+     * @param sessions the sessions that are attached to the sender
      */
     record Renew(long nonce, long id, List<SessionRef> sessions) implements PeerMessage {}
 
     /**
      * A leader, confirmed by a quorum after {@link Renew} came, renewed its sessions.
      *
-     * @param nonce of the process that sent that message
-     * @param id of it
+     * @param nonce the nonce of the process that sent that message
+     * @param id the number of that message
      * @param withheld the sessions that were not renewed
      */
     record Renewed(long nonce, long id, List<Long> withheld) implements PeerMessage {}
@@ -94,8 +94,8 @@ sealed interface PeerMessage {
      * The sender's state.
      *
      * @param form version of the digested data: members with another version are not compared
-     * @param index after this entry
-     * @param digest of the state machine
+     * @param index the last entry that the state contains
+     * @param digest the digest of the state machine
      */
     record Digest(int form, long index, long digest) implements PeerMessage {}
 }

@@ -11,14 +11,14 @@ public sealed interface TreeOutput {
     /**
      * The answer to the oldest request without one.
      *
-     * @param revision of the state that the answer shows, or of the change that it confirms
+     * @param revision the revision of the state that the answer shows, or of the change that it confirms
      */
     record Answered(long connection, long revision, TreeAnswer answer) implements TreeOutput {}
 
     /**
      * A watch has fired, and is gone.
      *
-     * @param revision of the change; -1 when it was missed on an earlier connection
+     * @param revision the revision of the change; -1 when it was missed on an earlier connection
      */
     record Notified(long connection, long revision, Change change, String path) implements TreeOutput {}
 

@@ -23,7 +23,7 @@ final class TreeReads {
     /**
      * The answer to a read.
      *
-     * @param session of the client
+     * @param session the session of the client
      * @param client what the client has proved about itself
      */
     static TreeAnswer answer(StateMachine state, long session, List<AuthId> client, TreeRequest.Read read) {

@@ -107,7 +107,7 @@ public sealed interface TreeRequest {
     /**
      * A request whose answer is known already, and only waits for its turn.
      *
-     * @param error in the answer
+     * @param error the error in the answer
      * @param hangsUp whether the connection ends after it
      */
     record Settled(ErrorCode error, boolean hangsUp) implements TreeRequest {}

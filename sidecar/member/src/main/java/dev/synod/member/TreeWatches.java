@@ -29,7 +29,7 @@ final class TreeWatches {
         /**
          * A watch fired.
          *
-         * @param acl of the node: a client that may not read it is not notified
+         * @param acl the access control list of the node: a client that may not read it is not notified
          */
         void fired(long connection, Change change, String path, List<Acl> acl);
     }

@@ -7,7 +7,7 @@ public sealed interface WatchTarget {
     /**
      * Changes of values.
      *
-     * @param range of keys
+     * @param range the watched keys
      * @param from the first revision to report, which may be in the future; 0 for all changes from now on
      */
     record Values(KeyRange range, long from) implements WatchTarget {}
@@ -15,14 +15,14 @@ public sealed interface WatchTarget {
     /**
      * The current state of a lock and its queue, and all later changes.
      *
-     * @param name of the lock
+     * @param name the name of the lock
      */
     record OfLock(String name) implements WatchTarget {}
 
     /**
      * The current state of an election, and all later changes.
      *
-     * @param name of the election
+     * @param name the name of the election
      */
     record OfElection(String name) implements WatchTarget {}
 }

@@ -52,7 +52,7 @@ public final class Node implements Running {
     private final NativeApi api;
     private final AtomicBoolean draining;
     private final AtomicBoolean ended = new AtomicBoolean();
-    private volatile @Nullable ThreadPause standstill;
+    private volatile @Nullable ThreadPause pause;
 
     private Node(Settings settings, NodeRuntime runtime, Metrics metrics, Ports ports, PeerLinks links,
             MemberHost host, NativeApi api, AtomicBoolean draining) {
@@ -229,7 +229,7 @@ public final class Node implements Running {
             throw new IllegalStateException("the member has been closed, so it cannot be paused");
         }
         ThreadPause begun = new ThreadPause(4);
-        standstill = begun;
+        pause = begun;
         runtime.loop().execute(() -> {
             begun.stand();
             if (ended.get()) {
@@ -255,7 +255,7 @@ public final class Node implements Running {
     }
 
     private void goOn() {
-        ThreadPause begun = standstill;
+        ThreadPause begun = pause;
         if (begun != null) {
             begun.end();
         }

@@ -364,7 +364,7 @@ public final class Settings {
     /**
      * The security of the connections of a member.
      *
-     * @param keys of its volume, which also encrypt the private key of its own certificate
+     * @param keys the keys of its volume, which also encrypt the private key of its own certificate
      */
     PeerSecurity memberSecurity(VolumeKeys keys) throws StartException {
         CertificateFiles files = certificates();

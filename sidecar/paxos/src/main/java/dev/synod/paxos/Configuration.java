@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
  * observers change by ordinary entries within it.
  *
  * @param epoch the epoch these voters govern, from 0
- * @param voters in order of their numbers; empty only in {@link #NONE}
- * @param observers in order of their numbers
+ * @param voters the voters in the order of their numbers; empty only in {@link #NONE}
+ * @param observers the observers in the order of their numbers
  * @param nextNumber the number that the next new UUID receives; above every number ever allotted
- * @param quorums of the voters
+ * @param quorums the quorums of the voters
  */
 public record Configuration(
         int epoch, List<MemberRef> voters, List<MemberRef> observers, int nextNumber, Quorums quorums) {

@@ -36,7 +36,7 @@ public final class Effects {
     /**
      * The outcome of a read.
      *
-     * @param id of {@link Event.Read}
+     * @param id the id of {@link Event.Read}
      * @param index serve it when applied this far; -1: not served, ask again with a new id
      */
     public record ReadOutcome(long id, long index) {}

@@ -168,10 +168,10 @@ public sealed interface Message {
      * lost state that it once acknowledged.
      *
      * @param incarnation newest incarnation that the sender knows of the receiver
-     * @param nonce of that incarnation
+     * @param nonce the nonce of that incarnation
      * @param promised highest promise remembered from incarnations before {@code incarnation}'s
      * @param accepted ballot of the highest acknowledgement remembered
-     * @param index of the highest acknowledgement remembered
+     * @param index the index of the highest acknowledgement remembered
      */
     record Refused(long incarnation, long nonce, Ballot promised, Ballot accepted, long index)
             implements Message {}

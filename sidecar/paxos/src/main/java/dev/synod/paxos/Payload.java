@@ -47,7 +47,7 @@ public sealed interface Payload {
      * A level and a size of the state that apply to all members from the next entry on. Releases that support
      * only level 1 cannot read this entry. They stop learning there, and so never reach a different state.
      *
-     * @param level of the formats that members share; never lower than before
+     * @param level the level of the formats that members share; never lower than before
      * @param stateBytes how large the replicated state may be; opaque to the protocol
      */
     record Agreement(int level, long stateBytes) implements Payload {}

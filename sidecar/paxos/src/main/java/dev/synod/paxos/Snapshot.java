@@ -5,7 +5,7 @@ package dev.synod.paxos;
  *
  * @param ref its content
  * @param configuration the configuration after entry {@code ref.index()}
- * @param seal of that configuration's epoch
+ * @param seal the seal of that configuration's epoch
  */
 public record Snapshot(SnapshotRef ref, Configuration configuration, Seal seal) {
     /** The last entry whose effect it holds. */

@@ -76,7 +76,7 @@ final class Batch {
         return figures.failed() + demands;
     }
 
-    /** By contract it may be null. Whether it is a terminal is checked separately. */
+    /** The console may be null. Whether it is a terminal is checked separately. */
     @SuppressWarnings("SystemConsoleNull")
     private static boolean isTerminal() {
         Console console = System.console();

@@ -51,7 +51,7 @@ public sealed interface Command extends Decoded, Fields.Listed {
 
     /**
      * An estimate of what the command would add to the state; null if it adds nothing. Such a command is
-     * accepted even when the state is full, or a full state could never be emptied.
+     * accepted even when the state is full; otherwise a full state could never be emptied.
      */
     @Nullable
     Growth growth(Quota quota);
@@ -457,7 +457,7 @@ public sealed interface Command extends Decoded, Fields.Listed {
      *
      * @param session number of the session
      * @param attachGeneration the generation that the member knew when it proposed the command
-     * @param number of the command, from 1 for each attachment
+     * @param number the number of the command, from 1 for each attachment
      * @param client what the client has proved about itself
      * @param transactions each takes effect as a whole or not at all
      */
@@ -498,7 +498,7 @@ public sealed interface Command extends Decoded, Fields.Listed {
      * Deletes a container without children, or a node whose time to live is over. It has no effect if the
      * node was changed since.
      *
-     * @param path of the node
+     * @param path the path of the node
      * @param revision the last change of the node that the leader knew
      */
     record PruneTree(String path, long revision) implements AddsNothing {

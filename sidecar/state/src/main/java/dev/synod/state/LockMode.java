@@ -2,10 +2,10 @@ package dev.synod.state;
 
 /** How a lock is held. */
 public enum LockMode {
-    /** By one owner only. */
+    /** Only one owner holds the lock. */
     EXCLUSIVE,
     /** By any number of owners that share it, but not together with an exclusive one. */
     SHARED,
-    /** As one of the permits of a semaphore. */
+    /** Each owner holds one permit of a semaphore. */
     PERMIT
 }

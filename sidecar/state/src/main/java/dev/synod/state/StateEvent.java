@@ -149,12 +149,12 @@ public sealed interface StateEvent {
     /**
      * A transaction of a {@link Command.ChangeTree} was carried out. The changes that it made come before.
      *
-     * @param session whose
-     * @param attachGeneration from the command
-     * @param number of the command
+     * @param session the session that sent the command
+     * @param attachGeneration the attach generation in the command
+     * @param number the number of the command
      * @param transaction its place in the command, from 0
-     * @param revision after it
-     * @param outcome for the client
+     * @param revision the revision after the transaction
+     * @param outcome the outcome for the client
      */
     record TreeAnswered(
             long session, long attachGeneration, long number, int transaction, long revision,

@@ -84,8 +84,10 @@ public final class StateMachine {
                 }
                 tree.agreed();
             }
-            case Payload.LeaderStart _, Payload.StopSign _, Payload.AddObserver _, Payload.RemoveObserver _ ->
-                    skip(entry.index());
+            case Payload.LeaderStart other -> skip(entry.index());
+            case Payload.StopSign other -> skip(entry.index());
+            case Payload.AddObserver other -> skip(entry.index());
+            case Payload.RemoveObserver other -> skip(entry.index());
         }
         return null;
     }

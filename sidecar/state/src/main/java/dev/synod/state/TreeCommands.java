@@ -8,7 +8,8 @@ import dev.synod.state.tree.TreeImport;
 import dev.synod.state.tree.TreeOutcome;
 
 /**
- * Carries out the commands about the tree of nodes, and lets it use the revision and the books of the state.
+ * Carries out the commands about the tree of nodes, and lets it use the revision and the accounting of the
+ * state.
  */
 final class TreeCommands implements TreeHost {
     private final Ledger ledger;

@@ -12,7 +12,7 @@ import java.util.List;
  *
  * @param index the last entry whose effect {@code state} holds; 0 when there is none
  * @param state the bytes of the state machine, in pieces; none when {@code index} is 0
- * @param entries from {@code index + 1} on, without a gap, all at {@link #BALLOT}
+ * @param entries the entries from {@code index + 1} on, without a gap, all at {@link #BALLOT}
  */
 record InitialContent(long index, List<Bytes> state, List<Entry> entries) {
     /**

@@ -45,7 +45,7 @@ final class LogRecovery {
     /**
      * Reads the log of a volume.
      *
-     * @param names of all files
+     * @param names the names of all files
      * @throws DamagedException when the log has lost, or may have lost, acknowledged data
      */
     static RecoveredLog run(CheckedDisk disk, Identity owner, List<String> names)

@@ -70,8 +70,8 @@ public final class LostCluster {
     /**
      * Reads a volume that no process uses.
      *
-     * @param disk read from, and never written to
-     * @param keys of the volume, if it is encrypted
+     * @param disk the disk of the volume; it is never written to
+     * @param keys the keys of the volume, if it is encrypted
      * @throws NotRecoverableException when it is in use, belongs to no member, is damaged and {@code damage}
      *     refuses that, or has no intact data
      */
@@ -183,7 +183,7 @@ public final class LostCluster {
      * Turns an empty volume into the volume of the only, activated member of a new cluster; durable when this
      * returns. A crash within it leaves the volume {@link VolumeState#EMPTY}: it can be done again.
      *
-     * @param disk of the new volume
+     * @param disk the disk of the new volume
      * @param newCluster its identity, never used before
      * @param member its identity, never used before
      * @param address where peers will reach the member

@@ -12,7 +12,7 @@ import java.util.List;
  * @param beforeLast the state after those segments
  * @param lastBatch the records of the last batch: it is the only one that may never have reached the disk
  * @param lastBatchNumber number of the last batch
- * @param incarnation of the run that wrote it
+ * @param incarnation the incarnation of the run that wrote it
  * @param headSequence sequence of the newest segment that opens with an intact batch
  * @param headEnd where its last batch ends
  * @param lastSequence the highest sequence that any segment has, valid or not

@@ -17,15 +17,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param cluster identity of the cluster
  * @param member identity of the volume
- * @param incarnation of the run that wrote the segment
- * @param sequence of the segment, from 1, as in its name; never used twice
+ * @param incarnation the incarnation of the run that wrote the segment
+ * @param sequence the sequence of the segment, from 1, as in its name; never used twice
  * @param firstBatch number of the first batch
  * @param previous sequence of the segment that holds the entries before these; 0 when no earlier one is
  *     needed
  * @param previousEnd offset at which the log ends there
  * @param previousBatch number of the last batch there
  * @param previousChain chained CRC of that batch
- * @param checksum of all this
+ * @param checksum the checksum of all other fields
  */
 record SegmentHeader(
         UUID cluster,

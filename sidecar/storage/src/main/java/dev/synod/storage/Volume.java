@@ -393,8 +393,8 @@ public final class Volume implements AutoCloseable {
      * effect once a {@link WalRecord.SnapshotTaken} is synced, and is kept at least until the log refers to a
      * later one.
      *
-     * @param configuration after entry {@code index}
-     * @param seal of that configuration's epoch
+     * @param configuration the configuration after entry {@code index}
+     * @param seal the seal of that configuration's epoch
      * @throws DiskFullException when there is no room; nothing is left of it
      */
     public Snapshot writeSnapshot(long index, Configuration configuration, Seal seal, byte[] stateBytes)

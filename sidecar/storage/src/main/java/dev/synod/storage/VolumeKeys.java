@@ -18,7 +18,7 @@ import javax.crypto.spec.SecretKeySpec;
  * key can be replaced while the member works. Without keys, new files are not encrypted.
  */
 public final class VolumeKeys {
-    /** For volumes that are not encrypted. */
+    /** No keys, for volumes that are not encrypted. */
     public static final VolumeKeys NONE = new VolumeKeys(List.of(), false, bytes -> {});
 
     private static final int KEY_BYTES = 32;

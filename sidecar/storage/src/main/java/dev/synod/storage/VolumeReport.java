@@ -70,13 +70,13 @@ public record VolumeReport(
      * @param activated whether the member may vote
      * @param promised highest ballot promised
      * @param accepted ballot of the whole log
-     * @param configuration of the member's epoch, with the epoch's number
+     * @param configuration the configuration of the member's epoch, with the epoch's number
      * @param configurationIndex the entry after which it holds
      * @param seal where the previous epoch ended
      * @param snapshot the one that the log refers to, or null
      * @param base entries above this are in the log
      * @param last index of the last entry, or the base
-     * @param decided known decided
+     * @param decided the last entry known to be decided
      * @param head sequence of the segment that the log ends in
      * @param batches number of the last batch
      */
@@ -113,7 +113,7 @@ public record VolumeReport(
     /**
      * One file.
      *
-     * @param name in the folder
+     * @param name the name in the folder
      * @param sizeBytes -1 when it cannot be read
      * @param condition its condition
      * @param what a description of its content

@@ -68,7 +68,7 @@ public final class Access {
 
     /** The files and folders with the tokens, for messages. */
     public String tokenPlaces() {
-        return tokens.places();
+        return tokens.locations();
     }
 
     /** Whether there are rules, so that a client needs a name. */

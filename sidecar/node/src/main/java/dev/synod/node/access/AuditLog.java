@@ -56,7 +56,7 @@ public final class AuditLog {
     /**
      * Logs a call that was allowed, whether it succeeded or failed.
      *
-     * @param method for example {@code LockService/BreakLock}; a package before it is removed
+     * @param method the method, for example {@code LockService/BreakLock}; a package before it is removed
      * @param names the names that the call used, as they are stored; never values
      * @param outcome {@code OK} or another gRPC status
      */

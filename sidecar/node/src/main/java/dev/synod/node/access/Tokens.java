@@ -82,7 +82,7 @@ final class Tokens {
     }
 
     /** The files and folders with the tokens, for messages. */
-    String places() {
+    String locations() {
         return Stream.of(folder, file).filter(Objects::nonNull).map(Path::toString)
                 .collect(Collectors.joining(" and "));
     }

@@ -37,15 +37,15 @@ public final class Agent implements ServedApi, AutoCloseable {
     private final Upstream upstream;
     private final Tunnels tunnels;
     private final AgentSessions sessions;
-    private final CommonApi entrance;
+    private final CommonApi common;
     private final Backlog backlog;
     private final List<ServerServiceDefinition> services;
 
     /**
      * Creates an agent, which looks for a member at once.
      *
-     * @param settings of the API on loopback
-     * @param agent where the members are
+     * @param settings the settings of the API on loopback
+     * @param agent the addresses of the members
      * @param tls settings of a client with ALPN for HTTP/2, requested for each new connection; if null is
      *     returned, connections are not encrypted, which is for tests and the local mode
      * @param eventLoop the event loop for everything in the agent
@@ -57,11 +57,11 @@ public final class Agent implements ServedApi, AutoCloseable {
                 agent.members(), InetAddress::getAllByName, tls, eventLoop, this::linkChanged);
         this.tunnels = new Tunnels(upstream);
         this.sessions = new AgentSessions(upstream, eventLoop);
-        this.entrance = new CommonApi(settings, this::connected, eventLoop);
-        this.backlog = entrance.backlog();
+        this.common = new CommonApi(settings, this::connected, eventLoop);
+        this.backlog = common.backlog();
         var forwarding = new Forwarding(
-                upstream, sessions, entrance::viewer, eventLoop, settings.unaryTimeout());
-        List<ServerServiceDefinition> all = new ArrayList<>(entrance.services());
+                upstream, sessions, common::viewer, eventLoop, settings.unaryTimeout());
+        List<ServerServiceDefinition> all = new ArrayList<>(common.services());
         all.add(forwarding.service(SessionServiceGrpc.getServiceDescriptor(), attachSession()));
         all.add(forwarding.service(LockServiceGrpc.getServiceDescriptor()));
         all.add(forwarding.service(ElectionServiceGrpc.getServiceDescriptor()));
@@ -78,11 +78,11 @@ public final class Agent implements ServedApi, AutoCloseable {
 
     private StreamObserver<AttachSessionRequest> attach(StreamObserver<AttachSessionResponse> out) {
         return new AppStream((ServerCallStreamObserver<AttachSessionResponse>) out, backlog, sessions,
-                entrance.viewer());
+                common.viewer());
     }
 
     private void linkChanged() {
-        entrance.readinessChanged();
+        common.readinessChanged();
         sessions.linkChanged();
     }
 
@@ -97,8 +97,8 @@ public final class Agent implements ServedApi, AutoCloseable {
     }
 
     @Override
-    public CommonApi entrance() {
-        return entrance;
+    public CommonApi common() {
+        return common;
     }
 
     @Override
@@ -114,19 +114,19 @@ public final class Agent implements ServedApi, AutoCloseable {
     @Override
     public CompletableFuture<SidecarStatus> status() {
         return CompletableFuture.completedFuture(new SidecarStatus("agent", settings.clusterName(),
-                settings.memberName(), entrance.isReady(), entrance.isDraining(), sessions.count(),
-                entrance.openCalls(), 0));
+                settings.memberName(), common.isReady(), common.isDraining(), sessions.count(),
+                common.openCalls(), 0));
     }
 
     @Override
     public void readinessChanged() {
-        entrance.readinessChanged();
+        common.readinessChanged();
     }
 
     @Override
     public CompletableFuture<Void> drain(Duration stopsWithin) {
-        boolean first = !entrance.isDraining();
-        CompletableFuture<Void> empty = entrance.drain();
+        boolean first = !common.isDraining();
+        CompletableFuture<Void> empty = common.drain();
         if (first) {
             sessions.drain(stopsWithin);
         }
@@ -136,7 +136,7 @@ public final class Agent implements ServedApi, AutoCloseable {
     /** Closes all connections to members, and ends all calls that need one. Call on the event loop. */
     @Override
     public void close() {
-        entrance.ending();
+        common.ending();
         sessions.close();
         upstream.close();
     }

@@ -121,7 +121,10 @@ final class AgentSession {
         return Durations.fromNanos(Math.max(0, clock.guaranteedUntilNanos() - System.nanoTime()));
     }
 
-    /** Completes when it is attached to the member of {@code link}, with false if it ends before. */
+    /**
+     * Completes with true when the session is attached to the member of {@code link}, or with false if the
+     * session ends first.
+     */
     CompletableFuture<Boolean> attachedOver(Link link) {
         if (isOver() || stream != null && stream.attached && stream.link == link) {
             return CompletableFuture.completedFuture(!isOver());

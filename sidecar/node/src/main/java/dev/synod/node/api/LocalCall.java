@@ -53,7 +53,7 @@ public final class LocalCall<Q, R> extends ServerCall<Q, R> {
     /**
      * Starts a call, which may end before this method returns.
      *
-     * @param attributes of the connection to which the call belongs
+     * @param attributes the attributes of the connection to which the call belongs
      * @param context the context of the call, which nothing else uses. The handler ends the call before the
      *     deadline if it can; if its response still waits for memory then, the call fails
      */

@@ -14,7 +14,7 @@ public final class NativeApi implements ServedApi {
     private final ApiSettings settings;
     private final UnaryCalls calls;
     private final AttachedSessions attachments;
-    private final CommonApi entrance;
+    private final CommonApi common;
     private final List<ServerServiceDefinition> services;
 
     /**
@@ -29,9 +29,9 @@ public final class NativeApi implements ServedApi {
         this.settings = settings;
         this.calls = new UnaryCalls(coordinator, settings.unaryTimeout(), this::attached, this::viewer);
         this.attachments = new AttachedSessions(coordinator, calls, eventLoop);
-        this.entrance = new CommonApi(settings, ready, eventLoop, attachments::disconnected);
-        Backlog backlog = entrance.backlog();
-        List<ServerServiceDefinition> all = new ArrayList<>(entrance.services());
+        this.common = new CommonApi(settings, ready, eventLoop, attachments::disconnected);
+        Backlog backlog = common.backlog();
+        List<ServerServiceDefinition> all = new ArrayList<>(common.services());
         all.add(new SessionService(coordinator, calls, attachments, backlog).bindService());
         all.add(new LockService(coordinator, calls, backlog).bindService());
         all.add(new ElectionService(coordinator, calls, backlog).bindService());
@@ -45,12 +45,12 @@ public final class NativeApi implements ServedApi {
     }
 
     private Viewer viewer() {
-        return entrance.viewer();
+        return common.viewer();
     }
 
     @Override
-    public CommonApi entrance() {
-        return entrance;
+    public CommonApi common() {
+        return common;
     }
 
     @Override
@@ -66,20 +66,20 @@ public final class NativeApi implements ServedApi {
     @Override
     public CompletableFuture<SidecarStatus> status() {
         return calls.revision().thenApply(revision -> new SidecarStatus("member", settings.clusterName(),
-                settings.memberName(), entrance.isReady(), entrance.isDraining(), attachments.count(),
-                entrance.openCalls(), revision));
+                settings.memberName(), common.isReady(), common.isDraining(), attachments.count(),
+                common.openCalls(), revision));
     }
 
     /**
      * Unsent bytes of answers of all connections. Any thread may call it; the value may be slightly outdated.
      */
     public long unsentBytes() {
-        return entrance.unsentBytes();
+        return common.unsentBytes();
     }
 
     @Override
     public void readinessChanged() {
-        entrance.readinessChanged();
+        common.readinessChanged();
     }
 
     /**
@@ -88,13 +88,13 @@ public final class NativeApi implements ServedApi {
      */
     public void ending() {
         attachments.ending();
-        entrance.ending();
+        common.ending();
     }
 
     @Override
     public CompletableFuture<Void> drain(Duration stopsWithin) {
-        boolean first = !entrance.isDraining();
-        CompletableFuture<Void> empty = entrance.drain();
+        boolean first = !common.isDraining();
+        CompletableFuture<Void> empty = common.drain();
         if (first) {
             attachments.drain(stopsWithin);
         }

@@ -35,7 +35,7 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private final Connection connection;
     private Viewer viewer;
     private final CallKind kind;
-    private final Authorization admission;
+    private final Authorization authorization;
     private final ServerCallHandler<Q, R> handler;
     private final @Nullable CancellableContext context = PartialRequests.contextOfCall();
     private ServerCall.Listener<Q> listener = new ServerCall.Listener<>() {};
@@ -65,14 +65,14 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     }
 
     OpenCall(Gate gate, ServerCall<Q, R> call, CallKind kind, Connection connection,
-            Authorization admission, ServerCallHandler<Q, R> handler) {
+            Authorization authorization, ServerCallHandler<Q, R> handler) {
         super(call);
         this.gate = gate;
         this.room = gate.room();
         this.connection = connection;
         this.viewer = connection.viewer();
         this.kind = kind;
-        this.admission = admission;
+        this.authorization = authorization;
         this.handler = handler;
         if (kind.usesRoom() && !isUnary()) {
             call.setOnReadyThreshold(READY_BYTES);
@@ -96,7 +96,7 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     ServerCall.Listener<Q> begin(Metadata headers) {
         viewer = Viewer.of(connection, headers);
         if (kind == CallKind.IDENTITY) {
-            Context inner = Callers.context(admission.caller());
+            Context inner = Callers.context(authorization.caller());
             run(() -> listener = Contexts.interceptCall(inner, this, headers, handler));
             return new Guard();
         }
@@ -255,7 +255,7 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
 
     private void finish(Status status, Metadata trailers) {
         closed = true;
-        admission.ended(status);
+        authorization.ended(status);
         super.close(status, trailers);
     }
 
@@ -279,7 +279,8 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     /**
      * Ends the call because this process is stopping. The handler is not notified, because the client has not
      * cancelled the call: a claim for a lock keeps its place in the queue until the client repeats the call.
-     * Only the handler of a session is, and it forgets the session without detaching it.
+     * The exception is the handler of a session stream: it is notified, and removes the session from this
+     * process without detaching it.
      */
     void breakOff() {
         if (kind == CallKind.SESSION) {
@@ -320,7 +321,7 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private void leave() {
         if (!over) {
             over = true;
-            admission.ended(Status.CANCELLED);
+            authorization.ended(Status.CANCELLED);
             request = null;
             forgetKept();
             if (waits != null) {
@@ -358,7 +359,7 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
 
         @Override
         public void onMessage(Q message) {
-            StatusRuntimeException denial = over ? null : admission.denial(message);
+            StatusRuntimeException denial = over ? null : authorization.denial(message);
             if (denial != null) {
                 giveUp(denial);
                 return;

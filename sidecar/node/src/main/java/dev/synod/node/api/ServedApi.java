@@ -29,34 +29,34 @@ public interface ServedApi {
     }
 
     /** The part that members and agents have in common. */
-    CommonApi entrance();
+    CommonApi common();
 
     /** All services: coordination, health and reflection. */
     List<ServerServiceDefinition> services();
 
     /** The service that carries calls to the coordination services over one stream. */
     default ServerServiceDefinition callStreams(Trust trust) {
-        return entrance().callStreams(services(), trust);
+        return common().callStreams(services(), trust);
     }
 
     /** The interceptors, in the order for {@link ServerBuilder#intercept}. */
     default List<ServerInterceptor> interceptors(Trust trust) {
-        return entrance().interceptors(trust);
+        return common().interceptors(trust);
     }
 
     /** Counts the calls and sessions of each connection. */
     default ServerTransportFilter transportFilter() {
-        return entrance().transportFilter();
+        return common().transportFilter();
     }
 
     /** Counts the bytes of partly received requests. */
     default ServerStreamTracer.Factory requestTracers() {
-        return entrance().requestTracers();
+        return common().requestTracers();
     }
 
     /** The limits for clients. */
     default CallLimits limits() {
-        return entrance().limits();
+        return common().limits();
     }
 
     /** The sessions whose applications are attached to this process. */
@@ -65,10 +65,10 @@ public interface ServedApi {
     /**
      * The reason why an HTTP request on loopback is refused; null if its client is known.
      *
-     * @param request for the audit log, for example {@code GET /v1/status}
+     * @param request the request as the audit log shows it, for example {@code GET /v1/status}
      */
     default @Nullable StatusRuntimeException refusal(Metadata headers, String request) {
-        return entrance().refusal(headers, request);
+        return common().refusal(headers, request);
     }
 
     /** The status of this process; completed on the event loop, never exceptionally. */

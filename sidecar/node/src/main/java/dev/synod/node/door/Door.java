@@ -39,7 +39,7 @@ public final class Door {
     private final long patienceMillis;
     private final Routes routes;
     private final Routes probes;
-    private final ConnectionLimit places =
+    private final ConnectionLimit connectionLimit =
             new ConnectionLimit(CONNECTIONS_MAX, CONNECTIONS_MAX, WhenAllAreServed.REFUSE);
 
     /** Creates the door of {@code api}. */
@@ -87,7 +87,7 @@ public final class Door {
     }
 
     private void enter(Channel channel, DoorMemory room) {
-        ConnectionLimit.Place place = places.take(channel);
+        ConnectionLimit.Place place = connectionLimit.take(channel);
         if (place == null) {
             channel.close();
             return;

@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
  * The answer to a probe.
  *
  * @param status HTTP status
- * @param type of the body
+ * @param type the content type of the body
  */
 @SuppressWarnings("ArrayRecordComponent") // passed on, never compared
 record ProbeAnswer(int status, String type, byte[] body) {

@@ -40,7 +40,7 @@ public final class ProbeServer {
     private static final int SOCKET_BYTES = 16 << 10;
 
     private final Probes probes;
-    private final ConnectionLimit places = new ConnectionLimit(
+    private final ConnectionLimit connectionLimit = new ConnectionLimit(
             CONNECTIONS_MAX, CONNECTIONS_OF_ONE_ADDRESS_MAX, WhenAllAreServed.REPLACE);
 
     /** Creates a server for {@code probes}. */
@@ -68,7 +68,7 @@ public final class ProbeServer {
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        ConnectionLimit.Place place = places.take(channel);
+                        ConnectionLimit.Place place = connectionLimit.take(channel);
                         if (place == null) {
                             channel.close();
                             return;

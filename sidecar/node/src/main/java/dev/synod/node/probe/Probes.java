@@ -25,7 +25,7 @@ public final class Probes {
 
     private final EventExecutor own;
     private final Pulse pulse;
-    private final ProbeRequests questions;
+    private final ProbeRequests requests;
     private final BooleanSupplier started;
     private final BooleanSupplier ready;
     private final Metrics metrics;
@@ -45,7 +45,7 @@ public final class Probes {
             Metrics metrics, BiFunction<String, String, CompletableFuture<DoorReply>> elections) {
         this.own = own;
         this.pulse = new Pulse(loop);
-        this.questions = new ProbeRequests(own, loop);
+        this.requests = new ProbeRequests(own, loop);
         this.started = started;
         this.ready = ready;
         this.metrics = metrics;
@@ -70,7 +70,7 @@ public final class Probes {
         int query = uri.indexOf('?');
         String path = query < 0 ? uri : uri.substring(0, query);
         if (path.startsWith("/v1/")) {
-            return questions.put(() -> elections.apply(method, uri).thenApply(
+            return requests.put(() -> elections.apply(method, uri).thenApply(
                     reply -> new ProbeAnswer(reply.status(), "application/json", reply.json().array())));
         }
         if (!method.equals("GET") && !method.equals("HEAD")) {
@@ -85,7 +85,7 @@ public final class Probes {
             case "/healthz/ready" -> ready.getAsBoolean() && pulse.missed() < READY_BEATS
                     ? now(200, "ready")
                     : now(503, "not ready: there is no leader, or this member is behind, or it is stopping");
-            case "/metrics" -> questions.put(() -> metrics.scrape()
+            case "/metrics" -> requests.put(() -> metrics.scrape()
                     .thenApply(text -> new ProbeAnswer(200, METRICS_TYPE, text)));
             default -> now(404, """
                     not found; use /healthz/live, /healthz/ready, /healthz/started, /metrics or \

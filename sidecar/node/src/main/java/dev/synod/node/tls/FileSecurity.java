@@ -40,7 +40,10 @@ import org.slf4j.LoggerFactory;
 final class FileSecurity implements PeerSecurity {
     private static final Logger LOG = LoggerFactory.getLogger(FileSecurity.class);
     private static final String VERSION = "TLSv1.3";
-    /** In order of preference. Without C2, AES takes the JVM two to five times as long as ChaCha20. */
+    /**
+     * The cipher suites, in order of preference. Without C2, AES takes the JVM two to five times as long as
+     * ChaCha20.
+     */
     private static final List<String> CIPHERS = List.of(
             "TLS_CHACHA20_POLY1305_SHA256", "TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384");
     /**

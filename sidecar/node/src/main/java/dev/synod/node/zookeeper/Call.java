@@ -15,7 +15,7 @@ import java.util.List;
  * @param opcode see {@link Opcode}
  * @param operations the opcodes of the operations of a transaction; otherwise empty
  * @param client what the client had proved about itself before it sent the request
- * @param request for the member
+ * @param request the request for the member
  */
 record Call(int xid, int opcode, List<Integer> operations, List<AuthId> client, TreeRequest request) {
     /**

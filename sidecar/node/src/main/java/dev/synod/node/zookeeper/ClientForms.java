@@ -46,7 +46,7 @@ public final class ClientForms {
     /**
      * The header of each answer and notification.
      *
-     * @param xid of the request, or one of the constants of this class
+     * @param xid the number of the request, or one of the constants of this class
      * @param revision the zxid of the state or of the change
      * @param error 0 for none; a server of ZooKeeper has more errors than {@link ErrorCode}
      */

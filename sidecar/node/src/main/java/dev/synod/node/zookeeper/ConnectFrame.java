@@ -6,10 +6,10 @@ import io.netty.buffer.ByteBuf;
 /**
  * The first frame of a client, which has no header.
  *
- * @param lastRevision that the client has seen
- * @param timeoutMillis that it wants for its session
- * @param session that it had before; 0 for a new one
- * @param password of that session
+ * @param lastRevision the last revision that the client has seen
+ * @param timeoutMillis the timeout that it requests for its session
+ * @param session the session that it had before; 0 for a new one
+ * @param password the password of that session
  * @param knowsReadOnly whether it sends the last field of newer clients, and expects it in the answer
  */
 record ConnectFrame(long lastRevision, int timeoutMillis, long session, Bytes password,

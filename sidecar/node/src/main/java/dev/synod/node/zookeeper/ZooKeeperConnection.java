@@ -98,7 +98,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> {
     private long framesReceived;
     private long framesSent;
 
-    /** @param address of the client */
+    /** @param address the address of the client */
     ZooKeeperConnection(ZooKeeperDoor door, Channel channel, AuthId address) {
         this.door = door;
         this.channel = channel;

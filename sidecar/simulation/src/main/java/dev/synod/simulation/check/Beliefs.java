@@ -74,7 +74,7 @@ public final class Beliefs {
     }
 
     /**
-     * A client was told that it holds a lock, or that its guarantee is extended.
+     * A client was notified that it holds a lock, or that its guarantee is extended.
      *
      * @param untilLocalNanos the end of the guarantee by the clock of its machine
      */
@@ -99,7 +99,7 @@ public final class Beliefs {
     }
 
     /**
-     * A client starts again: it no longer considers itself the holder of anything that it was told before.
+     * A client starts again: it no longer considers itself the holder of any earlier grant.
      */
     public void endOf(String claimant) {
         for (List<Belief> all : byLock.values()) {

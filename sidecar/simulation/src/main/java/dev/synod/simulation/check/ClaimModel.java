@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * it was not free.
  */
 public final class ClaimModel implements Model<ClaimModel.Input, ClaimModel.Output, ClaimModel.State> {
-    /** The token of a grant that no client was told about. */
+    /** The token of a grant that no client received. */
     static final long UNTOLD = -1;
 
     /**
@@ -40,8 +40,8 @@ public final class ClaimModel implements Model<ClaimModel.Input, ClaimModel.Outp
     /**
      * A request.
      *
-     * @param name of the lock or election
-     * @param token of the grant to release; 0 for any
+     * @param name the name of the lock or election
+     * @param token the token of the grant to release; 0 for any
      */
     public record Input(Kind kind, String name, long session, String owner, long token) {}
 
@@ -59,7 +59,7 @@ public final class ClaimModel implements Model<ClaimModel.Input, ClaimModel.Outp
         /** The named client did not hold it, or not with the named token. */
         record NotHeld() implements Output {}
 
-        /** Who held it. */
+        /** The holders that a read returned. */
         record Seen(List<Hold> holds) implements Output {}
     }
 
@@ -78,8 +78,8 @@ public final class ClaimModel implements Model<ClaimModel.Input, ClaimModel.Outp
     /**
      * The holders.
      *
-     * @param holds in the order of sessions and owners
-     * @param newest the greatest token that any client was told
+     * @param holds the grants, in the order of sessions and owners
+     * @param newest the greatest token that any client received
      */
     public record State(List<Hold> holds, long newest) {}
 

@@ -48,7 +48,7 @@ public final class RegisterModel
      * An answer.
      *
      * @param done false only if a swap found another value than expected
-     * @param state of the key after the operation
+     * @param state the state of the key after the operation
      */
     public record Output(boolean done, State state) {
         @Override
@@ -60,9 +60,9 @@ public final class RegisterModel
     /**
      * The state of a key.
      *
-     * @param value of the register, 0 at first
-     * @param length of the list
-     * @param digest of the elements of the list in their order
+     * @param value the value of the register, 0 at first
+     * @param length the length of the list
+     * @param digest the digest of the elements of the list in their order
      */
     public record State(long value, long length, long digest) {
         /** The state of a new key. */

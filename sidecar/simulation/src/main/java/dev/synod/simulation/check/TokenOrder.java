@@ -20,9 +20,9 @@ public final class TokenOrder {
     public TokenOrder() {}
 
     /**
-     * A client was told that it holds {@code lock}.
+     * A client was notified that it holds {@code lock}.
      *
-     * @param claimant the client, which may be told about a grant several times
+     * @param claimant the client, which may be notified of a grant several times
      * @param alone whether it is the only holder. With other holders, a client that acquires the lock again
      *     may have an older token
      */

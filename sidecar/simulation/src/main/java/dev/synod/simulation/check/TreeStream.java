@@ -31,7 +31,7 @@ public final class TreeStream {
     private final List<Notice> late = new ArrayList<>();
     private int next;
 
-    /** @param name of the connection, for reports */
+    /** @param name the name of the connection, for reports */
     public TreeStream(String name, TreeChanges changes) {
         this.name = name;
         this.changes = changes;
@@ -103,8 +103,9 @@ public final class TreeStream {
         of(Watch.PERSISTENT).addAll(wanted.persistent());
         of(Watch.RECURSIVE).addAll(wanted.recursive());
         if (!missed.equals(late)) {
-            throw violation("set its watches again and was notified that it missed " + late + ", but it missed "
-                    + missed);
+            throw violation(
+                    "set its watches again and was notified that it missed " + late + ", but it missed "
+                            + missed);
         }
         late.clear();
     }

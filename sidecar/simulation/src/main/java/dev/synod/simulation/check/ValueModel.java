@@ -38,8 +38,8 @@ public final class ValueModel implements Model<ValueModel.Input, ValueModel.Outp
      * An answer.
      *
      * @param done false only if a swap found another revision, or if there was nothing to delete
-     * @param revision for a change its own revision; for a read that of the last change of the key, or 0 if
-     *     it does not exist
+     * @param revision the revision of a change; for a read, that of the last change of the key, or 0 if it
+     *     does not exist
      * @param value the result of a read; empty if the key does not exist
      */
     public record Output(boolean done, long revision, String value) {}
@@ -48,7 +48,7 @@ public final class ValueModel implements Model<ValueModel.Input, ValueModel.Outp
      * The state of a key.
      *
      * @param value empty if the key does not exist
-     * @param revision of its last change; 0 if it does not exist
+     * @param revision the revision of its last change; 0 if it does not exist
      */
     public record State(String value, long revision) {}
 

@@ -11,7 +11,7 @@ public final class ViewStream {
     /**
      * A command that changed the watched object.
      *
-     * @param index of the command
+     * @param index the index of the command
      * @param revision after it
      * @param events as texts that differ if the events differ
      * @param view the text of the object after the command
@@ -28,7 +28,7 @@ public final class ViewStream {
     /**
      * Creates the check of one watch.
      *
-     * @param who for messages
+     * @param who the name of the watch in messages
      * @param unused the text of the object before the first step
      * @param truth all steps, by index
      */
@@ -61,7 +61,7 @@ public final class ViewStream {
         next++;
     }
 
-    /** The watch was told that it has everything up to {@code revision}. */
+    /** The watch was notified that it has everything up to {@code revision}. */
     public void bookmark(long revision) {
         require(begun && !ended, "has a bookmark " + (ended ? "after its end" : "too early"));
         require(next >= truth.size() || truth.get(next).revision() >= revision,

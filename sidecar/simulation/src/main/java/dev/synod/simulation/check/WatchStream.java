@@ -28,7 +28,7 @@ public final class WatchStream {
     /**
      * Creates the check of one watch.
      *
-     * @param who for messages
+     * @param who the name of the watch in messages
      * @param truth all changes, by revision
      * @param wanted the watched keys
      * @param from the first wanted revision; 0 for new changes only
@@ -79,7 +79,7 @@ public final class WatchStream {
         position = revision;
     }
 
-    /** The watch was told that it has everything up to {@code revision}. */
+    /** The watch was notified that it has everything up to {@code revision}. */
     public void bookmark(long revision) {
         requireOpen();
         require(revision >= bookmark, "went back from bookmark " + bookmark + " to " + revision);

@@ -132,7 +132,8 @@ final class AnswersOracle implements Oracle {
             Ask ask = asked.get(decided.getKey());
             for (Occurrence occurrence : decided.getValue()) {
                 require(ask != null && isOf(ask, occurrence.command()), "exactly-once",
-                        "entry " + occurrence.index() + " is " + occurrence.command() + ", but the request was "
+                        "entry " + occurrence.index() + " is " + occurrence.command()
+                                + ", but the request was "
                                 + (ask == null ? "nothing with this number" : ask));
             }
         }
@@ -188,7 +189,7 @@ final class AnswersOracle implements Oracle {
         return reply instanceof Reply.Refused refused && refused.reason() == Refusal.SESSION_ENDED;
     }
 
-    /** The position in the log of the grant that an application was told about. */
+    /** The position in the log of the grant that an application received. */
     private long granted(Seen seen, long token, List<Occurrence> occurrences) {
         Grant grant = log.grant(seen.ask().name(), seen.claimant(), token);
         require(!occurrences.isEmpty(), "acknowledged-lost", seen + " is not in the log");

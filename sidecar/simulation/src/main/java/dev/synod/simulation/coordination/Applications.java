@@ -203,7 +203,7 @@ final class Applications {
         }
     }
 
-    /** An application stops its work before it sends this request, wherever it was told about the grant. */
+    /** An application stops its work before it sends this request, wherever it received the grant. */
     private void letGo(Ask ask) {
         AttachedSession session = sessions.get(ask.session());
         if (ask.kind() == Ask.Kind.RELEASE || ask.kind() == Ask.Kind.RESIGN || ask.kind() == Ask.Kind.CLOSE) {

@@ -14,17 +14,17 @@ import org.jspecify.annotations.Nullable;
  * @param secret the secret with which it attaches to the session
  * @param home the member to which it was last attached
  * @param request the number under which the session remembers the answer
- * @param name of a lock, an election or a key; for {@link Kind#POLL} the watched lock or election, or empty
- *     for all values
+ * @param name the name of a lock, an election or a key; for {@link Kind#POLL} the watched lock or election,
+ *     or empty for all values
  * @param owner the owner of a lock within the session
- * @param permits for a lock: 0 shared, 1 exclusive, more for a semaphore. For a value: its size in bytes
- *     without the tag
- * @param token of the grant; 0 for any
+ * @param permits the mode of a lock: 0 shared, 1 exclusive, more for a semaphore. For a value: its size in
+ *     bytes without the tag
+ * @param token the token of the grant; 0 for any
  * @param value to put or proclaim; never used twice in a run. For {@link Kind#TRANSFER}, the candidate. For
  *     {@link Kind#TREE}, requests as {@link TreeScript} writes them
  * @param number a TTL in milliseconds, a wait in nanoseconds, or a revision. For {@link Kind#TREE}, how many
  *     requests it has sent on this connection before
- * @param watch for {@link Kind#POLL}: the watch to continue; for {@link Kind#TREE}, the connection; 0 for a
+ * @param watch the watch to continue for {@link Kind#POLL}; for {@link Kind#TREE}, the connection; 0 for a
  *     new one
  * @param heard how many notices of that watch, or answers on that connection, it already has
  */
@@ -146,7 +146,7 @@ record Ask(
         return by < 0 ? claim : claim.substring(0, by);
     }
 
-    /** Who claims. */
+    /** The owner that a claim names. */
     static String ownerOf(String claim) {
         int by = claim.indexOf(BY);
         return by < 0 ? OWNER : claim.substring(by + 1);

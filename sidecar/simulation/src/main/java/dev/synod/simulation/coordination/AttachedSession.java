@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * A session that is attached to the sidecar of a machine, and the grants that its application was told about.
+ * A session that is attached to the sidecar of a machine, and the grants that its application received.
  */
 final class AttachedSession {
     /**
      * A held lock or leadership.
      *
-     * @param token of the grant
+     * @param token the token of the grant
      * @param permits as in {@link Ask#permits}
      */
     record Holding(long token, int permits) {}
@@ -28,7 +28,7 @@ final class AttachedSession {
     record GivenUp(long request, Claim claim, long atNanos) {}
 
     final long id;
-    /** The key of the session, which only its application was told; 0 if it has none. */
+    /** The key of the session, which only its application knows; 0 if it has none. */
     final long key;
     final long generation;
     final long app;
@@ -37,7 +37,7 @@ final class AttachedSession {
     /** The held locks and leaderships, by {@link Ask#claim()}. */
     final TreeMap<String, Holding> holdings = new TreeMap<>();
     /**
-     * The newest token that the application was told here, by claim. The grant remains with the application
+     * The newest token that the application received here, by claim. The grant remains with the application
      * until a release succeeds: a release with a stale token is refused and changes nothing.
      */
     final TreeMap<String, Long> tokensTold = new TreeMap<>();

@@ -4,7 +4,10 @@ import dev.synod.member.Member;
 import dev.synod.simulation.driver.ReplicaView;
 import org.jspecify.annotations.Nullable;
 
-/** The state of a {@link CoordinationMember} for oracles: the replica, and what applications were told. */
+/**
+ * The state of a {@link CoordinationMember} for oracles: the replica, and the answers that applications
+ * received.
+ */
 final class CoordinationView extends ReplicaView {
     private @Nullable Applications applications;
     private @Nullable CoordinationMember owner;

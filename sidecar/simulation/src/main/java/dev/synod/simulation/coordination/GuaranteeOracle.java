@@ -43,7 +43,7 @@ final class GuaranteeOracle implements Oracle {
      */
     static final String OVERLAP_BEYOND = "two believe, clocks beyond the model";
 
-    /** Counts reads that showed the application that was told about the grant as the holder. */
+    /** Counts reads that showed the application that received the grant as the holder. */
     static final String BELIEFS = "believes to hold";
 
     private static final long SECOND_NANOS = 1_000_000_000;
@@ -63,11 +63,11 @@ final class GuaranteeOracle implements Oracle {
 
     private final ChosenLog chosen;
     private final List<Seat> seats = new ArrayList<>();
-    /** The newest attachment of each session that its application was told about. */
+    /** The newest attachment of each session that was reported to its application. */
     private final Map<Long, Long> generations = new TreeMap<>();
     /** The tokens of grants that were released or taken away. */
     private final Map<String, Set<Long>> taken = new TreeMap<>();
-    /** The tokens that applications were told, with the application. */
+    /** The tokens that applications received, with the application. */
     private final Map<String, Map<Long, String>> known = new TreeMap<>();
     private long chosenSeen;
     private @Nullable StateMachine state;
@@ -204,12 +204,27 @@ final class GuaranteeOracle implements Oracle {
                     take(transfer.name(), leader == null ? 0 : leader.token());
                 }
                 // None of these may take a grant from a holder that still relies on it.
-                case Reply.Refused _, Command.OpenSession _, Command.AttachSession _, Command.CloseSession _,
-                        Command.ExpireSession _, Command.LeaderEstablished _, Command.AcquireLock _,
-                        Command.CancelLock _, Command.ReleaseLock _, Command.WithdrawLock _,
-                        Command.Campaign _, Command.Proclaim _, Command.Resign _, Command.Commit _,
-                        Command.Compact _, Command.ChangeTree _, Command.SetTreeClock _, Command.PruneTree _,
-                        Command.PlantTree _, Command.ImportTree _, Command.NewEra _ -> {}
+                case Reply.Refused refused -> {}
+                case Command.OpenSession c -> {}
+                case Command.AttachSession c -> {}
+                case Command.CloseSession c -> {}
+                case Command.ExpireSession c -> {}
+                case Command.LeaderEstablished c -> {}
+                case Command.AcquireLock c -> {}
+                case Command.CancelLock c -> {}
+                case Command.ReleaseLock c -> {}
+                case Command.WithdrawLock c -> {}
+                case Command.Campaign c -> {}
+                case Command.Proclaim c -> {}
+                case Command.Resign c -> {}
+                case Command.Commit c -> {}
+                case Command.Compact c -> {}
+                case Command.ChangeTree c -> {}
+                case Command.SetTreeClock c -> {}
+                case Command.PruneTree c -> {}
+                case Command.PlantTree c -> {}
+                case Command.ImportTree c -> {}
+                case Command.NewEra c -> {}
             }
             state().apply(chosenSeen, command.body());
         }

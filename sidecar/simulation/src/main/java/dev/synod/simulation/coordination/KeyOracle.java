@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tries to act for the sessions of applications without their keys. Everybody can see the number of a session
- * in a list, but only its own application was told the key. Every member must refuse the number alone, and
- * must find the session by its key.
+ * in a list, but only its own application knows the key. Every member must refuse the number alone, and must
+ * find the session by its key.
  */
 final class KeyOracle implements Oracle {
     /** Counts refused attempts. */
@@ -22,7 +22,7 @@ final class KeyOracle implements Oracle {
 
     private static final String INVARIANT = "session-key";
 
-    /** The keys that applications were told, by the number of the session. */
+    /** The keys that applications received, by the number of the session. */
     private final TreeMap<Long, Long> keys = new TreeMap<>();
     private long lastTried;
     private @Nullable WorldFacts facts;

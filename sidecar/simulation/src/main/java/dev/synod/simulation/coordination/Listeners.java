@@ -35,7 +35,7 @@ final class Listeners {
     }
 
     /**
-     * @param all in the order of the requests
+     * @param all the listeners, in the order of the requests
      */
     void check(List<Seen> all) {
         for (Seen seen : all) {

@@ -24,7 +24,7 @@ final class Listening {
     private long last;
 
     /**
-     * @param id of the watch at its member
+     * @param id the id of the watch at its member
      * @param watch the number for the application, unique in a run
      * @param from the first wanted revision; 0 for new changes only
      */
@@ -78,7 +78,7 @@ final class Listening {
     }
 
     /**
-     * @param state of the member after the step that created the notice
+     * @param state the state of the member after the step that created the notice
      */
     void heard(WatchNotice notice, StateMachine state) {
         switch (notice) {

@@ -31,7 +31,7 @@ record Seen(History.Operation operation, Ask ask, @Nullable Told told) {
         };
     }
 
-    /** Who claims. */
+    /** The claimant of the request. */
     Claimant claimant() {
         String owner = ask.kind() == Ask.Kind.CAMPAIGN || ask.kind() == Ask.Kind.RESIGN
                 ? AppCommands.candidate(ask.app())

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param home the member to ask instead, for {@link Status#ELSEWHERE}; for a session, the member to which it
  *     is attached
  * @param index the last entry that the member had applied
- * @param reply of the state machine, if there was one
+ * @param reply the reply of the state machine, if there was one
  * @param failure the reason if there was none
  * @param holds the holders of the lock or the leader of the election that was read
  * @param text the state that was read, as a text
@@ -57,7 +57,7 @@ record Told(
      *
      * @param number counted for each watch from 1
      * @param revision depends on the kind
-     * @param changes for {@link Kind#CHANGES}
+     * @param changes the changes, for {@link Kind#CHANGES}
      */
     record Notice(long number, Kind kind, long revision, List<Change> changes) {
         /** The kinds, as in {@link dev.synod.member.MemberEffects.WatchNotice}. */

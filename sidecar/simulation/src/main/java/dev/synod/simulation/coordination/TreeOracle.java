@@ -23,7 +23,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks what clients of the tree were told on each connection. <ol>
+ * Checks what clients of the tree received on each connection. <ol>
  * <li>Requests are answered in their order, and the changes among them take effect in that order, once.
  * <li>Nothing of a connection takes effect that its client did not ask for.
  * <li>Revisions never fall, also when a client continues its session at another member.

@@ -13,7 +13,7 @@ public interface OperationHook {
      * The operation is about to begin.
      *
      * @param number number of the operation on this disk, from 1
-     * @param name of the file; empty for the folder
+     * @param name the name of the file; empty for the folder
      */
     void before(long number, DiskOperation operation, String name);
 }

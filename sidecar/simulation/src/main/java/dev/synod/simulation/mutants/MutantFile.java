@@ -29,7 +29,7 @@ final class MutantFile {
     /**
      * Reads a mutant.
      *
-     * @param name of the file, without its ending
+     * @param name the name of the file, without its ending
      * @throws IllegalArgumentException if a line is invalid
      */
     static Mutant read(String name, List<String> lines) {

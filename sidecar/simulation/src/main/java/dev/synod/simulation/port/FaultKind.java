@@ -102,10 +102,10 @@ public enum FaultKind {
     WANT_VOTERS(FaultFamily.MEMBERSHIP),
     /** The desired number of observers becomes {@code amount}. */
     WANT_OBSERVERS(FaultFamily.MEMBERSHIP),
-    /** Target is to be replaced, even if it is healthy. */
+    /** The operator replaces the target, even if it is healthy. */
     WANT_REPLACED(FaultFamily.MEMBERSHIP),
 
-    /** The leadership is to be transferred to target. */
+    /** The operator transfers the leadership to the target. */
     TRANSFER(FaultFamily.TRANSFER),
 
     /** {@code amount} additional clients send requests to target, spread over the duration. */

@@ -45,7 +45,7 @@ public final class History {
             this.invokedNanos = invokedNanos;
         }
 
-        /** Who asked. */
+        /** The client that sent the request. */
         public long client() {
             return client;
         }

@@ -84,9 +84,16 @@ public final class Comparison {
             case Command.ExpireSession c -> everything = true;
             case Command.NewEra c -> everything = true;
             // The reply and the events show their effects; the next complete comparison checks the rest.
-            case Command.OpenSession _, Command.AttachSession _, Command.LeaderEstablished _,
-                    Command.Commit _, Command.Compact _, Command.ChangeTree _, Command.SetTreeClock _,
-                    Command.PruneTree _, Command.PlantTree _, Command.ImportTree _ -> {}
+            case Command.OpenSession c -> {}
+            case Command.AttachSession c -> {}
+            case Command.LeaderEstablished c -> {}
+            case Command.Commit c -> {}
+            case Command.Compact c -> {}
+            case Command.ChangeTree c -> {}
+            case Command.SetTreeClock c -> {}
+            case Command.PruneTree c -> {}
+            case Command.PlantTree c -> {}
+            case Command.ImportTree c -> {}
         }
         if (everything) {
             everything();

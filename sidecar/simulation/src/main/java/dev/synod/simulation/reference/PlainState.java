@@ -160,12 +160,21 @@ public final class PlainState {
             case Command.PlantTree c -> !c.nodes().elements().isEmpty();
             case Command.ImportTree c -> !c.nodes().elements().isEmpty();
             // The tree refuses single transactions, and never the whole command.
-            case Command.ChangeTree _ -> false;
-            case Command.AttachSession _, Command.CloseSession _, Command.ExpireSession _,
-                    Command.LeaderEstablished _, Command.CancelLock _, Command.ReleaseLock _,
-                    Command.WithdrawLock _, Command.BreakLock _, Command.Resign _,
-                    Command.TransferLeadership _, Command.Compact _, Command.SetTreeClock _,
-                    Command.PruneTree _, Command.NewEra _ -> false;
+            case Command.ChangeTree c -> false;
+            case Command.AttachSession c -> false;
+            case Command.CloseSession c -> false;
+            case Command.ExpireSession c -> false;
+            case Command.LeaderEstablished c -> false;
+            case Command.CancelLock c -> false;
+            case Command.ReleaseLock c -> false;
+            case Command.WithdrawLock c -> false;
+            case Command.BreakLock c -> false;
+            case Command.Resign c -> false;
+            case Command.TransferLeadership c -> false;
+            case Command.Compact c -> false;
+            case Command.SetTreeClock c -> false;
+            case Command.PruneTree c -> false;
+            case Command.NewEra c -> false;
         };
     }
 

@@ -21,7 +21,7 @@ final class Pending {
     /**
      * A read whose result is known.
      *
-     * @param index from which it may be served; -1 if it was refused
+     * @param index the index from which it may be served; -1 if it was refused
      * @param status whether the operator sent it, with the number {@code request}
      */
     record GrantedRead(long client, long request, byte[] body, long index, Admin.@Nullable Status status) {}

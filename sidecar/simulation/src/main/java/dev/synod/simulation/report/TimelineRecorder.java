@@ -26,7 +26,7 @@ public final class TimelineRecorder implements TraceSink {
      * @param number counts all recorded events, from 0
      * @param source number of the event that sent the delivered frame; -1 for none
      * @param text what happened
-     * @param state of the process after it; empty if none runs
+     * @param state the state of the process after it; empty if none runs
      */
     record Row(
             long number,

@@ -104,7 +104,8 @@ final class Oracle {
         for (View view : views) {
             LogNode known = view.witness.decided();
             if (known.index > 0 && (most == null || !known.isPrefixOf(most))) {
-                return "I10: member " + (view.slot + 1) + " treats " + known + " as decided, but the chosen log is "
+                return "I10: member " + (view.slot + 1) + " treats " + known
+                        + " as decided, but the chosen log is "
                         + (most == null ? "nothing" : most);
             }
         }

@@ -7,7 +7,7 @@ package dev.synod.simulation.walk;
 final class Share implements Keyed {
     final int id;
     final MemberState member;
-    /** By receiver. */
+    /** Indexed by the receiver. */
     final Outbox[] to;
     /** The part of this share in the fingerprint of a state of the group. */
     final long part;

@@ -68,7 +68,7 @@ public final class WalkOptions implements Cloneable {
         return copy;
     }
 
-    /** With this number of linearizable reads. */
+    /** Returns these options with this number of linearizable reads. */
     public WalkOptions withReads(int reads) {
         WalkOptions copy = copy();
         copy.readsMax = reads;
@@ -112,7 +112,7 @@ public final class WalkOptions implements Cloneable {
 
     // ---- the bounds ---------------------------------------------------------------------------------------
 
-    /** For reports. */
+    /** The name of the search in reports. */
     public String name() {
         return name;
     }

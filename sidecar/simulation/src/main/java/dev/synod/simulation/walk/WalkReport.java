@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of a search.
  *
- * @param name of the search
+ * @param name the name of the search
  * @param states distinct states of the group
  * @param transitions steps between them
  * @param depth steps to the farthest state

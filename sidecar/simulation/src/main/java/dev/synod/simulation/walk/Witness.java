@@ -8,7 +8,7 @@ import java.util.Arrays;
  *
  * @param decided the log that it knows to be decided; in searches with reads, the longest one that it ever
  *     knew
- * @param voted for each ballot, the longest log that its volume ever had
+ * @param voted the longest log that its volume ever had, for each ballot
  * @param led the log with which it began to lead, by ballot, only for its current leadership
  * @param floor the index that its current read must reach; -1 for none
  */

@@ -4,19 +4,21 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Addresses of IPv4 and IPv6 in access control lists, each alone or with the length of a prefix. */
+/**
+ * Parses and matches the IPv4 and IPv6 addresses of access control lists, with or without a prefix length.
+ */
 final class Addresses {
     private static final int V4_BYTES = 4;
     private static final int V6_GROUPS = 8;
 
     private Addresses() {}
 
-    /** Whether {@code range} is an address, or an address, a slash and a number of bits. */
+    /** Whether {@code range} is an address with an optional prefix length, such as {@code 10.0.0.0/8}. */
     static boolean isValid(String range) {
         return prefixBits(range) >= 0;
     }
 
-    /** Whether {@code address} begins with the bits of the valid {@code range}. */
+    /** Whether {@code address} lies in {@code range}, which must be valid. */
     static boolean contains(String range, String address) {
         int bits = prefixBits(range);
         byte[] of = bytesOf(withoutPrefix(range));
@@ -38,7 +40,7 @@ final class Addresses {
         return slash < 0 ? range : range.substring(0, slash);
     }
 
-    /** How many bits of the address count; -1 when the range is not valid. */
+    /** Returns the prefix length in bits; -1 if the range is invalid. */
     private static int prefixBits(String range) {
         byte[] address = bytesOf(withoutPrefix(range));
         if (address == null) {
@@ -70,7 +72,7 @@ final class Addresses {
         return bytes;
     }
 
-    /** Eight groups of up to four hexadecimal digits; one {@code ::} stands for groups of zeros. */
+    /** Parses eight groups of up to four hexadecimal digits; one {@code ::} stands for groups of zeros. */
     private static byte @Nullable [] v6(String address) {
         int gap = address.indexOf("::");
         List<Integer> head = groups(gap < 0 ? address : address.substring(0, gap));
@@ -108,7 +110,7 @@ final class Addresses {
         return groups;
     }
 
-    /** A number of 1 to {@code digitsMax} digits; -1 for anything else. */
+    /** Parses a number of 1 to {@code digitsMax} digits; -1 for anything else. */
     private static int number(String text, int radix, int digitsMax) {
         if (text.isEmpty() || text.length() > digitsMax) {
             return -1;

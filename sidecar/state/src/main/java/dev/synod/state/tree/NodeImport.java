@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class NodeImport {
     private final TreeHost host;
-    private final Accounting books;
+    private final Accounting accounting;
     private final Nodes nodes;
     private final Transactions transactions;
 
-    NodeImport(TreeHost host, Accounting books, Nodes nodes, Transactions transactions) {
+    NodeImport(TreeHost host, Accounting accounting, Nodes nodes, Transactions transactions) {
         this.host = host;
-        this.books = books;
+        this.accounting = accounting;
         this.nodes = nodes;
         this.transactions = transactions;
     }
@@ -30,7 +30,7 @@ final class NodeImport {
     String plant(TreeImport imported) {
         List<String> deleted = imported.deleted();
         List<TreeElement> elements = imported.elements();
-        long weightBefore = books.weight();
+        long weightBefore = accounting.weight();
         String problem = imported.number() != 0 && imported.revision() >= host.nextRevision()
                 ? "the state has not reached revision " + imported.revision()
                 : null;
@@ -45,7 +45,7 @@ final class NodeImport {
                 case TreeElement.OfClock e -> "the clock cannot be imported";
             };
         }
-        if (problem == null && books.weight() > weightBefore && books.isFull()) {
+        if (problem == null && accounting.weight() > weightBefore && accounting.isFull()) {
             problem = Tree.FULL;
         }
         if (problem == null) {

@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
  * back what was not kept, so that a failed transaction leaves no trace.
  */
 final class Nodes {
-    private final Accounting books;
+    private final Accounting accounting;
     private final List<Runnable> undo = new ArrayList<>();
     private final TreeMap<Long, TreeMap<String, TreeNode>> bySession = new TreeMap<>();
     private final TreeMap<String, TreeNode> prunable = new TreeMap<>();
     private @Nullable TreeNode root;
 
-    Nodes(Accounting books) {
-        this.books = books;
+    Nodes(Accounting accounting) {
+        this.accounting = accounting;
     }
 
     // Finding.
@@ -64,11 +64,11 @@ final class Nodes {
 
     /** Adds a node below {@code parent}, or the root for null. */
     TreeNode add(@Nullable TreeNode parent, TreeElement.OfNode element) {
-        TreeNode node = new TreeNode(parent, books.add(element));
+        TreeNode node = new TreeNode(parent, accounting.add(element));
         link(node);
         undo.add(() -> {
             unlink(node);
-            books.remove(node.self);
+            accounting.remove(node.self);
         });
         return node;
     }
@@ -76,14 +76,14 @@ final class Nodes {
     /** Removes a node without children. */
     void remove(TreeNode node) {
         unlink(node);
-        books.remove(node.self);
+        accounting.remove(node.self);
         Counted<TreeElement.OfFamily> family = node.family;
         if (family != null) {
-            books.remove(family);
+            accounting.remove(family);
         }
         undo.add(() -> {
-            node.self = books.add(node.self.element());
-            node.family = family == null ? null : books.add(family.element());
+            node.self = accounting.add(node.self.element());
+            node.family = family == null ? null : accounting.add(family.element());
             link(node);
         });
     }
@@ -96,8 +96,8 @@ final class Nodes {
     }
 
     private void replace(TreeNode node, TreeElement.OfNode next) {
-        books.remove(node.self);
-        node.self = books.add(next);
+        accounting.remove(node.self);
+        node.self = accounting.add(next);
     }
 
     /** A child of {@code node} was created or deleted. */
@@ -109,9 +109,9 @@ final class Nodes {
 
     private void replace(TreeNode node, TreeElement.@Nullable OfFamily next) {
         if (node.family != null) {
-            books.remove(node.family);
+            accounting.remove(node.family);
         }
-        node.family = next == null ? null : books.add(next);
+        node.family = next == null ? null : accounting.add(next);
     }
 
     private void link(TreeNode node) {

@@ -28,13 +28,13 @@ final class Transactions {
             List.of(Paths.ROOT, "/zookeeper", "/zookeeper/quota", "/zookeeper/config");
 
     private final TreeHost host;
-    private final Accounting books;
+    private final Accounting accounting;
     private final Nodes nodes;
     private final List<TreeEvent> events = new ArrayList<>();
 
-    Transactions(TreeHost host, Accounting books, Nodes nodes) {
+    Transactions(TreeHost host, Accounting accounting, Nodes nodes) {
         this.host = host;
-        this.books = books;
+        this.accounting = accounting;
         this.nodes = nodes;
     }
 
@@ -54,11 +54,11 @@ final class Transactions {
 
     TreeOutcome carryOut(long session, List<AuthId> client, List<TreeOperation> operations, long millis) {
         List<Result> results = new ArrayList<>(operations.size());
-        long weightBefore = books.weight();
+        long weightBefore = accounting.weight();
         try {
             for (TreeOperation operation : operations) {
                 Result result = carryOut(session, client, operation, millis);
-                require(books.weight() <= weightBefore || !books.isFull(), ErrorCode.SYSTEM_ERROR);
+                require(accounting.weight() <= weightBefore || !accounting.isFull(), ErrorCode.SYSTEM_ERROR);
                 results.add(result);
             }
         } catch (FailedException e) {

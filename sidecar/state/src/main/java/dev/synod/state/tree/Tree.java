@@ -21,19 +21,19 @@ public final class Tree {
     /** Imports are counted like the writes of a session with this number, which no session has. */
     private static final long IMPORTS = 0;
 
-    private final Accounting books;
+    private final Accounting accounting;
     private final Nodes nodes;
     private final Transactions transactions;
-    private final NodeImport planting;
+    private final NodeImport nodeImport;
     private final TreeMap<Long, Counted<TreeElement.OfStream>> streams = new TreeMap<>();
     private @Nullable Counted<TreeElement.OfClock> clock;
 
     /** A tree without any node, which {@link #plant()} or {@link #restore} fills. */
     public Tree(TreeHost host) {
-        books = new Accounting(host);
-        nodes = new Nodes(books);
-        transactions = new Transactions(host, books, nodes);
-        planting = new NodeImport(host, books, nodes, transactions);
+        accounting = new Accounting(host);
+        nodes = new Nodes(accounting);
+        transactions = new Transactions(host, accounting, nodes);
+        nodeImport = new NodeImport(host, accounting, nodes, transactions);
     }
 
     // Changing.
@@ -48,9 +48,9 @@ public final class Tree {
     /** Sets the time at which nodes are created and changed from now on. */
     public void setClock(long millis) {
         if (clock != null) {
-            books.remove(clock);
+            accounting.remove(clock);
         }
-        clock = books.add(new TreeElement.OfClock(millis));
+        clock = accounting.add(new TreeElement.OfClock(millis));
     }
 
     /**
@@ -70,9 +70,9 @@ public final class Tree {
     }
 
     private void count(TreeElement.OfStream write) {
-        Counted<TreeElement.OfStream> last = streams.put(write.session(), books.add(write));
+        Counted<TreeElement.OfStream> last = streams.put(write.session(), accounting.add(write));
         if (last != null) {
-            books.remove(last);
+            accounting.remove(last);
         }
     }
 
@@ -90,7 +90,7 @@ public final class Tree {
     public void end(long session) {
         Counted<TreeElement.OfStream> last = streams.remove(session);
         if (last != null) {
-            books.remove(last);
+            accounting.remove(last);
         }
         transactions.end(session);
     }
@@ -112,7 +112,7 @@ public final class Tree {
      * @return why nothing was written; null if all was
      */
     public @Nullable String plant(TreeImport imported) {
-        String problem = planting.plant(imported);
+        String problem = nodeImport.plant(imported);
         if (problem == null && imported.number() != 0) {
             count(new TreeElement.OfStream(IMPORTS, imported.revision(), imported.number()));
         }
@@ -128,7 +128,7 @@ public final class Tree {
         Counted<TreeElement.OfStream> last = streams.get(IMPORTS);
         boolean isLate = last != null && imported.revision() < last.element().attachment();
         return !isLate && imported.number() == nextImport(imported.revision())
-                && planting.isCurrent(imported);
+                && nodeImport.isCurrent(imported);
     }
 
     // Reading.
@@ -208,7 +208,7 @@ public final class Tree {
             case TreeElement.OfNode e -> restore(e);
             case TreeElement.OfFamily e -> restore(e);
             case TreeElement.OfStream e -> {
-                if (e.number() < 1 || streams.put(e.session(), books.add(e)) != null) {
+                if (e.number() < 1 || streams.put(e.session(), accounting.add(e)) != null) {
                     throw new MalformedException("an invalid last write of a session");
                 }
             }

@@ -45,7 +45,7 @@ public sealed interface TreeElement {
      * What the children of a node change. It is an element of its own, so that creating a child does not hash
      * the data of the parent; only nodes that ever had a child have one.
      *
-     * @param path of the node
+     * @param path the path of the node
      * @param creates number of children that were ever created, which numbers sequential nodes. It wraps
      *     around, as in ZooKeeper
      * @param pzxid revision that created or deleted a child last
@@ -58,7 +58,7 @@ public sealed interface TreeElement {
      *
      * @param session its number; 0 for imports, whose writes are counted in the same way
      * @param attachment attach generation that sent the write; the revision that was read for an import
-     * @param number of the write, from 1 for each attachment
+     * @param number the number of the write, from 1 for each attachment
      */
     record OfStream(long session, long attachment, long number) implements TreeElement {}
 

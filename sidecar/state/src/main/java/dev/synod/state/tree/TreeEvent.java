@@ -3,14 +3,14 @@ package dev.synod.state.tree;
 import java.util.List;
 
 /**
- * A change that watches report. A change of an access control list is none.
+ * A change that watches report. Changes of access control lists are not reported.
  *
  * @param kind what happened
- * @param path of the node
- * @param revision of the change
- * @param acl of the node, or the one that it had when it was deleted: clients that may not read the node are
- *     not notified
- * @param parentAcl of its parent, for watches of the parent's children
+ * @param path the path of the node
+ * @param revision the revision of the change
+ * @param acl the access control list of the node, or the one that it had when it was deleted: clients that
+ *     may not read the node are not notified
+ * @param parentAcl the access control list of its parent, for watches of the parent's children
  */
 public record TreeEvent(Kind kind, String path, long revision, List<Acl> acl, List<Acl> parentAcl) {
     /** What happened to a node. */

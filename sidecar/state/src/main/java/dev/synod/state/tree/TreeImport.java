@@ -10,9 +10,10 @@ import java.util.List;
  * effect if it is not the next one, or if somebody has changed its nodes in the meantime. So an import that
  * is decided late or twice cannot undo later changes.
  *
- * @param revision at which the caller has read the tree. Nodes that were changed later are neither replaced
- *     nor deleted. With 0, nodes that exist must be equal
- * @param number from 1 for each revision; 0 for an import without a number, as before level 4
+ * @param revision the revision at which the caller has read the tree. Nodes that were changed later are
+ *     neither replaced nor deleted. With 0, nodes that exist must be equal
+ * @param number the number of the import, from 1 for each revision; 0 for an import without a number, as
+ *     before level 4
  * @param known the nodes to replace or delete, as the caller has read them
  * @param deleted paths of nodes to delete first, children before their parents
  * @param elements nodes, parents before their children, and the counters of nodes that exist by then

@@ -31,7 +31,7 @@ public final class TreeNode {
         return self.element().data();
     }
 
-    /** Who may do what with it. */
+    /** The access control list of the node. */
     public List<Acl> acl() {
         return self.element().acl();
     }

@@ -23,9 +23,9 @@ public sealed interface TreeOperation {
     /**
      * Creates a node.
      *
-     * @param path of the node; a sequential one gets a number behind it
+     * @param path the path of the node; a sequential one gets a number behind it
      * @param data null is not the same as no bytes
-     * @param acl who may do what
+     * @param acl the access control list of the node
      * @param flags the number of a {@link CreateMode}
      * @param ttlMillis time to live; -1 for modes without one
      */

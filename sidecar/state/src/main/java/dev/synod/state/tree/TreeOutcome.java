@@ -23,8 +23,8 @@ public sealed interface TreeOutcome {
     /**
      * The result of an operation.
      *
-     * @param path of the node, with its number if it is a sequential one
-     * @param stat of the node after the operation; null when it was deleted or only checked
+     * @param path the path of the node, with its number if it is a sequential one
+     * @param stat the counters of the node after the operation; null when it was deleted or only checked
      */
     record Result(String path, @Nullable Stat stat) {}
 }
