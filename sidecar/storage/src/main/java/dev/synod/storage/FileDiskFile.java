@@ -28,6 +28,12 @@ final class FileDiskFile implements DiskFile {
     private boolean resized;
 
     /**
+     * The file has at least this size. A write does not ask for the size each time: after such a question,
+     * Linux gives the file a new modification time with the next write, and the sync takes longer.
+     */
+    private long knownBytes;
+
+    /**
      * Takes ownership of the channel.
      *
      * @param created whether the file is new
@@ -50,7 +56,10 @@ final class FileDiskFile implements DiskFile {
 
     @Override
     public void write(long offsetBytes, byte[] source, int from, int length) throws IOException {
-        if (offsetBytes + length <= size()) {
+        if (offsetBytes + length > knownBytes) {
+            knownBytes = size();
+        }
+        if (offsetBytes + length <= knownBytes) {
             room.run("write", path, length, () -> writeAll(offsetBytes, source, from, length, PIECE_BYTES));
             return;
         }
@@ -96,6 +105,7 @@ final class FileDiskFile implements DiskFile {
     @Override
     public void truncate(long sizeBytes) throws IOException {
         resized = true;
+        knownBytes = 0;
         room.run("truncate", path, 1, () -> channel.truncate(sizeBytes));
     }
 
