@@ -41,7 +41,7 @@ final class SynodSessions implements AutoCloseable {
     private final List<Session> sessions = new ArrayList<>();
     private final ScheduledFuture<?> beating;
 
-    /** @param token of the client; empty for none */
+    /** @param token the token of the client; empty for none */
     SynodSessions(String endpoint, String token, int count) {
         connection = connect(endpoint);
         channel = with(token, connection);

@@ -123,7 +123,7 @@ final class WholeDoorTest {
     // spotless:off
     @ParameterizedTest(name = "{0} {1}")
     @CsvSource(delimiter = ';', quoteCharacter = '\0', value = {
-        "PUT;  /v1/values/a%20b; x; 400; NAME_INVALID; a b | is no name",
+        "PUT;  /v1/values/a%20b; x; 400; NAME_INVALID; a b | is not a valid name",
         "PUT;  /v1/values/a?namespace=x%2Fy; x; 400; NAME_INVALID; x/y",
         "PUT;  /v1/values/a?if_mod_revision=-1; x; 400; ARGUMENT_INVALID; -1",
         "PUT;  /v1/values/a?if_mod_revision=99; x; 409; REVISION_MISMATCH; 99",

@@ -111,7 +111,7 @@ public final class Validity {
         return Names.isName(name)
                 ? null
                 : new Reply.Refused(Refusal.NAME_INVALID,
-                        "%s %s is no name; allowed: 1 to %s characters of [A-Za-z0-9._/-]"
+                        "%s %s is not a valid name; allowed: 1 to %s characters of [A-Za-z0-9._/-]"
                                 .formatted(what, quoted(name), Limits.NAME_BYTES_MAX));
     }
 

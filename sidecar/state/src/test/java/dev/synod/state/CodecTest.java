@@ -96,7 +96,7 @@ final class CodecTest {
     void invalidValuesAreRefusedWithTheAllowedOnes() {
         Request request = new Request(1, 1, 0);
         assertRefusal(new Command.ReleaseLock(request, "no spaces", "x", 0), Refusal.NAME_INVALID,
-                "lock \"no spaces\" is no name; allowed: 1 to 256 characters of [A-Za-z0-9._/-]");
+                "lock \"no spaces\" is not a valid name; allowed: 1 to 256 characters of [A-Za-z0-9._/-]");
         assertRefusal(new Command.ReleaseLock(request, "", "x", 0), Refusal.NAME_INVALID, "256");
         assertRefusal(new Command.ReleaseLock(request, "l", "\u001b[2J", 0), Refusal.NAME_INVALID,
                 "owner \"?[2J\"");

@@ -28,7 +28,7 @@ public final class EncryptedDisk implements Disk {
         try {
             names = disk.list();
         } catch (IOException e) {
-            return encrypted; // whoever reads the volume reports this
+            return encrypted; // this is reported when the volume is read
         }
         for (String name : names) {
             encrypted.ensureReadable(name);

@@ -67,7 +67,7 @@ public final class FileDiskRenewal implements AutoCloseable {
     /**
      * Takes the folder.
      *
-     * @param keys of the old and the new volume
+     * @param keys the keys of the old and the new volume
      * @param cluster identity of the new cluster
      * @throws FolderRefusedException when another process uses it, it contains something else, or a renewal
      *     for another cluster was interrupted in it

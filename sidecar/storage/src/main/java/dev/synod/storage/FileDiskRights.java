@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Who may read files with data of a cluster: their owner alone. Files have mode 0600, folders 0700, whatever
- * the umask is; file systems without such modes are left as they are.
+ * Lets only their owner read files with data of a cluster. Files have mode 0600, folders 0700, whatever the
+ * umask is; file systems without such modes are left as they are.
  *
  * <p><b>The group gets no rights here.</b> Where Kubernetes gives a volume to a group (fsGroup), the kubelet
  * adds the group's rights when it mounts the volume, either each time or when the volume's own folder does

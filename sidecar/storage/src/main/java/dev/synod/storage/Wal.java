@@ -111,7 +111,7 @@ final class Wal implements AutoCloseable {
      * have been read from the page cache although it never reached the disk. When this returns, all recovered
      * data is durable and sealed, and files that are no longer needed are deleted.
      *
-     * @param names of all files
+     * @param names the names of all files
      */
     static Wal resume(
             CheckedDisk disk,

@@ -51,7 +51,7 @@ final class DiskThread {
     /** How long nothing must be written before the next segment is prepared, unless that is urgent. */
     private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private static final long UNTOLD = -1;
+    private static final long NOT_REPORTED = -1;
 
     /** Batches to write, or other work. */
     private sealed interface Job {
@@ -74,9 +74,9 @@ final class DiskThread {
     private volatile boolean abandoned;
     private boolean started;
     private boolean stopping;
-    private boolean toldFull;
-    private boolean toldStuck;
-    private long toldRoomBytes = UNTOLD;
+    private boolean reportedFull;
+    private boolean reportedStuck;
+    private long reportedBytes = NOT_REPORTED;
     private boolean recovered;
     private long sealAtNanos = Long.MAX_VALUE;
     private long replenishAtNanos = Long.MAX_VALUE;
@@ -106,9 +106,9 @@ final class DiskThread {
         jobs.add(new Job.Other(work));
     }
 
-    /** Called during work: the volume was recovered, and accepts batches from now on. */
-    void recovered(Listener told) {
-        listener = told;
+    /** Reports that the volume is recovered and accepts batches. Call on this thread. */
+    void recovered(Listener reportsTo) {
+        listener = reportsTo;
         recovered = true;
         checkFull();
     }
@@ -223,7 +223,7 @@ final class DiskThread {
         if (volume.mustReplenish()) {
             volume.replenish(); // after the report, so that no frame waits for it
         }
-        toldRoomBytes = UNTOLD; // report it again: the member subtracted entries that are included now
+        reportedBytes = NOT_REPORTED; // again, because the member subtracted entries that now count
         checkFull();
     }
 
@@ -250,13 +250,13 @@ final class DiskThread {
      */
     boolean awaitRoom(String what) {
         replenishAtNanos = System.nanoTime(); // afterwards the member is notified that there is space again
-        if (!toldStuck) {
-            toldStuck = true;
+        if (!reportedStuck) {
+            reportedStuck = true;
             LOG.warn("the volume waits for room: {}", what);
         }
-        if (listener != null && !(toldFull && toldRoomBytes == 0)) {
-            toldFull = true;
-            toldRoomBytes = 0;
+        if (listener != null && !(reportedFull && reportedBytes == 0)) {
+            reportedFull = true;
+            reportedBytes = 0;
             listener.full(true, 0);
         }
         try {
@@ -268,12 +268,12 @@ final class DiskThread {
     }
 
     private void checkFull() {
-        toldStuck = false;
+        reportedStuck = false;
         boolean full = volume.isFull();
         long roomBytes = full ? volume.roomBytes() : 0;
-        if (listener != null && (full != toldFull || full && roomBytes != toldRoomBytes)) {
-            toldFull = full;
-            toldRoomBytes = roomBytes;
+        if (listener != null && (full != reportedFull || full && roomBytes != reportedBytes)) {
+            reportedFull = full;
+            reportedBytes = roomBytes;
             listener.full(full, roomBytes);
         }
         if (full) {

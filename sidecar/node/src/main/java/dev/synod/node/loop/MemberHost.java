@@ -55,7 +55,7 @@ public final class MemberHost {
     /**
      * Opens a folder, but starts nothing yet. Call on any thread but the event loop.
      *
-     * @param name of the process, for the names of threads
+     * @param name the name of the process, for the names of threads
      * @param options timing and limits
      * @throws StartException if the folder cannot be used, or its content cannot be read
      */

@@ -100,7 +100,7 @@ public final class MemberLoop {
     /** The volume is empty, so there is no member until it is formatted. */
     void waitForFormat() {
         phase = Phase.EMPTY;
-        LOG.info("the volume is empty: waiting to be formatted over the administration's port");
+        LOG.info("the volume is empty: waiting to be formatted through the administration port");
     }
 
     /**

@@ -9,17 +9,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * The status of a member between two steps.
  *
- * @param phase of the process
+ * @param phase the phase of the process
  * @param cluster null while the volume is empty or unreadable
  * @param self null in the same cases
- * @param incarnation of this run
+ * @param incarnation the incarnation of this run
  * @param activated whether it may vote
  * @param role null without a running member
  * @param leader as far as it knows
  * @param established whether the leader of this epoch has decided an entry, so that the previous epoch is
  *     over
  * @param configuration the newest one that it knows
- * @param level of the formats that all members share; 0 without a running member
+ * @param level the level of the formats that all members share; 0 without a running member
  * @param levelSupported the highest level that every member supports; without a running member, the highest
  *     that this release supports
  * @param raisesLevelAfterNanos until this member raises the level automatically; {@link Long#MAX_VALUE} if it

@@ -3,7 +3,7 @@ package dev.synod.node.loop;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides when the member must be told the time of day: every second, and at once after the machine slept.
+ * Decides when the member must receive the time of day: every second, and at once after the machine slept.
  * Callers pass the monotonic clock, which may stop while the machine sleeps, and the time of day.
  */
 final class TimeOfDay {

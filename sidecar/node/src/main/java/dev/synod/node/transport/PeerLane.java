@@ -121,7 +121,7 @@ final class PeerLane {
 
     /**
      * Sends what the stream takes; it calls again when it takes more. Without memory for the buffers of
-     * connections gRPC cancels the stream, which is then opened anew; the frame is lost, as frames may be.
+     * connections gRPC cancels the stream, which is then opened again; the frame is lost, as frames may be.
      */
     private void flush() {
         try {

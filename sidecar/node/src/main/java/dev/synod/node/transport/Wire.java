@@ -47,7 +47,7 @@ final class Wire {
     static UUID member(Hello checked) {
         UUID member = uuid(checked.getMemberId());
         if (member == null) {
-            throw new IllegalStateException("let pass without a name");
+            throw new IllegalStateException("a peer without a name was accepted");
         }
         return member;
     }
