@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.synod.member.TreeRequest.Watch;
 import dev.synod.state.tree.Acls;
 import dev.synod.state.tree.TreeEvent;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryType;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -23,12 +25,17 @@ final class TreeWatchesTest {
         return watches;
     }
 
-    /** The serial collector removes all dead objects only in every fourth collection. */
+    /**
+     * The heap in use at the end of a collection; a moment later, other threads may have reserved megabytes.
+     * The serial collector removes all dead objects only in every fourth collection.
+     */
     private static long heapUsed() {
         for (int i = 0; i < 4; i++) {
             System.gc();
         }
-        return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
+        return ManagementFactory.getMemoryPoolMXBeans().stream()
+                .filter(pool -> pool.getType() == MemoryType.HEAP)
+                .mapToLong(pool -> pool.getCollectionUsage().getUsed()).sum();
     }
 
     @Test

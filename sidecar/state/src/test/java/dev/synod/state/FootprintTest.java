@@ -9,6 +9,8 @@ import dev.synod.paxos.Payload;
 import dev.synod.state.tree.Acl;
 import dev.synod.state.tree.Acls;
 import dev.synod.state.tree.TreeOperation;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryType;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntConsumer;
@@ -126,13 +128,17 @@ class FootprintTest {
         return new Command.Campaign(Request.unremembered(session), name, candidate, Machine.text("here"));
     }
 
-    /** The serial collector removes all dead objects only in every fourth collection. */
+    /**
+     * The heap in use at the end of a collection; a moment later, other threads may have reserved megabytes.
+     * The serial collector removes all dead objects only in every fourth collection.
+     */
     private static long heapUsed() {
         for (int i = 0; i < 4; i++) {
             System.gc();
         }
-        Runtime runtime = Runtime.getRuntime();
-        return runtime.totalMemory() - runtime.freeMemory();
+        return ManagementFactory.getMemoryPoolMXBeans().stream()
+                .filter(pool -> pool.getType() == MemoryType.HEAP)
+                .mapToLong(pool -> pool.getCollectionUsage().getUsed()).sum();
     }
 
     @Test
