@@ -40,7 +40,8 @@ final class InTerminalTest {
     private void interrupt(String text) throws Exception {
         Assumptions.assumeTrue(Files.isExecutable(SCRIPT), "the program script is not installed");
         Path file = Files.writeString(folder.resolve("command"), text);
-        ProcessBuilder builder = new ProcessBuilder(SCRIPT.toString(), "-qc",
+        // If a script started the tests in the background, all their processes would ignore Ctrl-C.
+        ProcessBuilder builder = new ProcessBuilder("env", "--default-signal=INT", SCRIPT.toString(), "-qc",
                 "exec " + Path.of(System.getProperty("java.home"), "bin", "java") + " -cp "
                         + System.getProperty("java.class.path") + " '" + Program.class.getName() + "' "
                         + file,
