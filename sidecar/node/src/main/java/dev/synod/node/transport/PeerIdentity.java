@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Identifies the member at the other end of a link by its certificate. */
 final class PeerIdentity {
-    /** Identifies the member that opened a link. */
+    /** The member that opened the link. */
     static final Context.Key<NamedMember> CALLER = Context.key("caller");
     /** The address of the caller. */
     static final Context.Key<SocketAddress> ADDRESS = Context.key("address");
