@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Checks that a run depends only on its seed: the same seeds run twice in this JVM and once in another one
@@ -48,9 +49,11 @@ final class Determinism {
 
     /** Runs all three; returns the number of seeds with different hashes. */
     long run() {
+        // At the same time, because one long seed would otherwise leave processors idle three times.
+        CompletableFuture<Map<Long, Long>> inOtherJvm = CompletableFuture.supplyAsync(this::hashesElsewhere);
         Map<Long, Long> first = hashes(setup, firstSeed, seeds, threads);
         Map<Long, Long> second = hashes(setup, firstSeed, seeds, threads);
-        Map<Long, Long> elsewhere = hashesElsewhere();
+        Map<Long, Long> elsewhere = inOtherJvm.join();
         long differ = 0;
         for (Map.Entry<Long, Long> hash : first.entrySet()) {
             Long again = second.get(hash.getKey());
