@@ -14,6 +14,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class UpstreamTest {
@@ -90,6 +91,7 @@ class UpstreamTest {
     }
 
     @Test
+    @Tag("long") // waits for the growing pauses between rounds
     void eachOutageIsLoggedOnceWhicheverMemberWasTriedLast() throws Exception {
         failRoundsUntilWarning(1);
         failRound("second");
