@@ -84,7 +84,7 @@ final class OperatorLivesTest {
     void whicheverWriteKillsTheOperatorTheNextOneFinishesTheWork() {
         create("");
         killUntil(() -> isReady(3));
-        assertThat(writes).as("the first voters are no change").allMatch(write -> write.change() == null);
+        assertThat(writes).as("the initial voters are no change").allMatch(write -> write.change() == null);
         pods.put("kept", "yes");
 
         patch("{voters: {replicas: 5}}");

@@ -16,11 +16,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bootstrap record of a cluster, in a ConfigMap that the cluster owns: its identity, its first voters,
+ * The bootstrap record of a cluster, in a ConfigMap that the cluster owns: its identity, its initial voters,
  * and whether they may vote. It also contains the recorded image and the memory of the members. The status of
  * a cluster may be lost, but this record must not be.
  *
- * @param latch identity, first voters and whether they may vote
+ * @param latch identity, initial voters and whether they may vote
  * @param image the image of the sidecar: the last desired image that all members ran; before that, the
  *     default image when the cluster was created
  * @param provisionedBytes size of the state for which members need memory
@@ -56,7 +56,7 @@ public record BootstrapRecord(
     }
 
     /**
-     * Returns the record of the created cluster, whose first voters may vote.
+     * Returns the record of the created cluster, whose initial voters may vote.
      *
      * @param defaultImage the operator's default image, which may have changed since the first pass
      */

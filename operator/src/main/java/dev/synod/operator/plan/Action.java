@@ -9,7 +9,7 @@ import java.util.UUID;
  * which it was decided.
  */
 public sealed interface Action {
-    /** Chooses the identities of the cluster and of its first voters, and records them. No pod runs yet. */
+    /** Chooses the identities of the cluster and of its initial voters, and records them. No pod runs yet. */
     record WriteLatch(int voters) implements Action {}
 
     /** Records the identity of the cluster to which the existing volumes belong, as already initialised. */
@@ -106,8 +106,8 @@ public sealed interface Action {
     record RunRecovery(Latch.Recovery recovery) implements Action {}
 
     /**
-     * Makes the bootstrap record that of the new cluster: initialised and without first voters. The recovery
-     * stays in it.
+     * Makes the bootstrap record that of the new cluster: initialised and without initial voters. The
+     * recovery stays in it.
      */
     record SwitchLatch(UUID cluster) implements Action {}
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>If there is no bootstrap record and no volume, the operator writes the record. It contains the
- *   identities of the cluster and of its first voters, and says that the cluster is not initialised.
+ *   identities of the cluster and of its initial voters, and says that the cluster is not initialised.
  *   <li>The operator creates the sets of pods.
  *   <li>It formats the empty volume of each first voter with the same first configuration. No voter may vote
  *   yet.

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * the cluster was ever initialised.
  *
  * @param cluster its identity
- * @param initial the first voters by ordinal
+ * @param initial the initial voters by ordinal
  * @param initialised whether they may vote
  * @param recovery the recovery in progress; null if there is none
  * @param notes what has to be remembered about a requested recovery

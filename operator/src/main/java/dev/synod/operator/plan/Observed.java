@@ -135,8 +135,8 @@ public record Observed(
     }
 
     /**
-     * Whether the first voters may vote, but have not elected a leader yet: a majority of them responds, and
-     * none has ever applied an entry.
+     * Whether the initial voters may vote, but have not elected a leader yet: a majority of them responds,
+     * and none has ever applied an entry.
      */
     public boolean isBeginning() {
         if (latch == null || confirmed != null) {

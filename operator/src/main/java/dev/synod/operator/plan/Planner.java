@@ -169,7 +169,7 @@ public final class Planner {
                 .anyMatch(member -> latch != null && latch.cluster().equals(member.cluster()));
         if (observed.isBeginning()) {
             return new Decision.Await(Reason.Bootstrapping,
-                    "the first voters are electing their first leader");
+                    "the initial voters are electing their first leader");
         }
         Decision lost = anyAnswers ? null : lostVolumes(observed, latch);
         if (lost != null) {

@@ -86,7 +86,7 @@ final class Recoveries {
             return null;
         }
         return refused(latch, wanted,
-                "a recovery from member %s is requested, but the cluster has a quorum and needs none"
+                "a recovery from member %s is requested, but the cluster still has a quorum"
                         .formatted(wanted));
     }
 

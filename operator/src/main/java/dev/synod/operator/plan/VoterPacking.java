@@ -47,7 +47,7 @@ final class VoterPacking implements Rule {
                 health.successor(voters.stream().filter(one -> !one.equals(outsider)).toList());
         if (health.isLeader(outsider) && successor != null) {
             return act(new Action.TransferLeadership(successor.id()),
-                    "the leader will be replaced in another pod, and transfers the leadership first");
+                    "a member in another pod will replace the leader, which transfers the leadership first");
         }
         List<UUID> next = new ArrayList<>(voters.stream().map(Configured::id).toList());
         next.set(next.indexOf(outsider.id()), newcomer.id());

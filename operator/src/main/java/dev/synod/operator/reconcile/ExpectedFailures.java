@@ -17,7 +17,7 @@ final class ExpectedFailures {
 
     private ExpectedFailures() {}
 
-    /** Empty for a defect. */
+    /** Empty for a bug. */
     static Optional<PassResult.Failed> of(RuntimeException thrown) {
         return switch (thrown) {
             case Obstacle it -> failed(it.reason(), it.getMessage());

@@ -16,7 +16,7 @@ public enum ExitStatus {
     /** No sidecar answers, or the cluster has no quorum. */
     UNAVAILABLE(69, "no sidecar answers, or the cluster has no quorum"),
     /** A bug. */
-    SOFTWARE(70, "a defect in Synod; please report it"),
+    SOFTWARE(70, "a bug in Synod; please report it"),
     /** The file or folder for the output cannot be created or written. */
     CANNOT_CREATE(73, "the file or folder for the output cannot be created or written"),
     /** Reading or writing failed. */

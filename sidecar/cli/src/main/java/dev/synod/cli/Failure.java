@@ -40,7 +40,7 @@ record Failure(ExitStatus status, String message) {
             case TextFile.NotTextException e -> new Failure(ExitStatus.CONFIGURATION, text(e));
             case IOException e -> new Failure(ExitStatus.IO, text(e));
             default -> new Failure(ExitStatus.SOFTWARE,
-                    "a defect: %s; please run the command again with SYNOD_DEBUG=1, and report its output"
+                    "a bug: %s; please run the command again with SYNOD_DEBUG=1, and report its output"
                             .formatted(failure));
         };
     }

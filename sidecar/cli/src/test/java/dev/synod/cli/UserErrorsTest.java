@@ -107,7 +107,7 @@ final class UserErrorsTest {
     private void assertSaid(Run run, int status, String said) {
         assertThat(run.status()).as(run.err()).isEqualTo(status);
         assertThat(run.err()).startsWith("synodctl: ").endsWith("\n").hasLineCount(1)
-                .doesNotContain("Exception", "io.grpc", "io exception", "CallOptions", "a defect");
+                .doesNotContain("Exception", "io.grpc", "io exception", "CallOptions", "a bug");
         for (String part : said.split("\\|", -1)) {
             assertThat(run.err()).contains(filled(part.strip()));
         }

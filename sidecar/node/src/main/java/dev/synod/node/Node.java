@@ -190,7 +190,7 @@ public final class Node implements Running {
     /**
      * Formats the empty volume for a new member, and returns when that is durable.
      *
-     * @param initial the first voters; {@link Configuration#NONE} for a new member of an existing cluster
+     * @param initial the initial voters; {@link Configuration#NONE} for a new member of an existing cluster
      */
     public MemberHost.Formatted format(UUID cluster, UUID member, Configuration initial) {
         CompletableFuture<MemberHost.Formatted> outcome = new CompletableFuture<>();

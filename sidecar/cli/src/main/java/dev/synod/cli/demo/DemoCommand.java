@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
         exitCodeListHeading = "Exit status:%n",
         exitCodeList = {"0:as many rounds as --rounds asks for are done",
             "65:the value of the key is not a number",
-            "70:a stale token was accepted: a defect in Synod"},
+            "70:a stale token was accepted: a bug in Synod"},
         footer = {"", "Examples:",
             "  synodctl demo",
             "  synodctl demo stock --every 200ms --rounds 100"})

@@ -71,8 +71,8 @@ public final class DevCommand implements Callable<Integer> {
 
     @Option(names = "--members", paramLabel = "HOST:PORT", split = ",",
             description = """
-                    Without -f, the peer addresses of the members that the agent forwards to; default are \
-                    those of a cluster that another synodctl dev runs on the default ports.""")
+                    Without -f, the peer addresses of the members that the agent forwards to. By default, \
+                    the agent uses a local cluster on the default ports.""")
     private List<String> peers = new ArrayList<>();
 
     @Option(names = "--as", paramLabel = "CLIENT",

@@ -40,11 +40,11 @@ final class Target {
 
     // spotless:off
     @Option(names = "--cluster-id", paramLabel = "UUID",
-            description = "Id of the new cluster, which was never used before; default is a random one.")
+            description = "The id of the new cluster. It must not have been used before; default is random.")
     private @Nullable UUID clusterId;
 
     @Option(names = "--member-id", paramLabel = "UUID",
-            description = "Id of the new member, which was never used before; default is a random one.")
+            description = "The id of the new member. It must not have been used before; default is random.")
     private @Nullable UUID memberId;
 
     @Option(names = "--address", paramLabel = "HOST:PORT",
@@ -55,11 +55,10 @@ final class Target {
 
     @Option(names = "--era", paramLabel = "N", defaultValue = "1",
             description = """
-                    How many clusters were started from volumes or backups of the old cluster, including \
-                    this one and those started from such a cluster; default ${DEFAULT-VALUE}. Give 2 for \
-                    the second one, and so on: otherwise fencing tokens could be issued twice. The \
-                    revision increases relative to the source, so check the plan: the new revision must be \
-                    at least 1,000,000,000 above that of every earlier cluster. If it is not, raise N.""")
+                    The number of this recovery: 1, the default, for the first cluster that is created from \
+                    the old one, 2 for the second, and so on. Clusters that are created from those count \
+                    too. Raise N until the printed new revision is at least 1,000,000,000 above that of \
+                    every earlier cluster. Otherwise fencing tokens can repeat.""")
     private int era = 1;
 
     @Option(names = "--yes",

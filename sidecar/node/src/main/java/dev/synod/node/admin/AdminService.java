@@ -210,7 +210,7 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
         }
         if (!uuids.contains(self)) {
             throw AdminErrors.invalid("""
-                    member_id %s is not one of the voters %s; name all first voters, or none for a new \
+                    member_id %s is not one of the voters %s; name all initial voters, or none for a new \
                     member of an existing cluster"""
                     .formatted(self, uuids));
         }

@@ -216,8 +216,8 @@ public final class MemberHost {
     /**
      * Formats an empty volume for this member, and starts it. Call on the event loop; completes there.
      *
-     * @param initial the first voters; {@link Configuration#NONE} for a new member, which is active from the
-     *     start
+     * @param initial the initial voters; {@link Configuration#NONE} for a new member, which is active from
+     *     the start
      */
     public CompletableFuture<Formatted> format(UUID cluster, UUID member, Configuration initial) {
         CompletableFuture<Formatted> outcome = new CompletableFuture<>();

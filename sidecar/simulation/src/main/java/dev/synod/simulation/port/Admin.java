@@ -14,9 +14,9 @@ public sealed interface Admin {
      * another member.
      *
      * @param uuid identity of the volume
-     * @param configuration the first voters; {@link Configuration#NONE} for a member that joins
+     * @param configuration the initial voters; {@link Configuration#NONE} for a member that joins
      * @param joining whether the member joins an existing cluster and is active from the start. Otherwise it
-     *     is one of the first voters, which may not vote before {@link Activate}
+     *     is one of the initial voters, which may not vote before {@link Activate}
      */
     record Format(UUID cluster, UUID uuid, Configuration configuration, boolean joining) implements Admin {}
 

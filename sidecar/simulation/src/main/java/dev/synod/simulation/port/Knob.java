@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * it, so that a new knob does not change the others. A knob may depend on knobs that are declared before it.
  */
 public enum Knob {
-    /** The number of first voters: 1, 3, 5 or 7, mostly 3 and 5. */
+    /** The number of initial voters: 1, 3, 5 or 7, mostly 3 and 5. */
     MEMBERS("members", Unit.COUNT,
             (r, k) -> Draw.weighted(r, new long[] {1, 3, 5, 7}, new int[] {11, 63, 21, 5})),
     /** The number of clients that send requests all the time. */

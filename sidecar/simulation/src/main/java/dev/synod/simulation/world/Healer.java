@@ -158,7 +158,7 @@ final class Healer {
         }
     }
 
-    /** A cluster that is still being created needs all of its first voters. */
+    /** A cluster that is still being created needs all of its initial voters. */
     private void chooseEverybody() {
         for (int index : world.existingMachines()) {
             core.add(index);

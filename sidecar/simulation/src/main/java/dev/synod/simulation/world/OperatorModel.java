@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The bootstrap has these steps:
  * <ol>
- * <li>It begins only when the volumes of all first voters are visible, and none of them is active.
+ * <li>It begins only when the volumes of all initial voters are visible, and none of them is active.
  * <li>Each empty volume is formatted with the identity of the cluster and of the member, and with the first
  * configuration. The member cannot vote yet.
  * <li>When all volumes are formatted, the latch is set. From then on, no empty volume can belong to a first
@@ -109,7 +109,7 @@ final class OperatorModel {
         return up;
     }
 
-    /** Whether all first voters have been activated. */
+    /** Whether all initial voters have been activated. */
     boolean isBootstrapped() {
         return bootstrapped;
     }

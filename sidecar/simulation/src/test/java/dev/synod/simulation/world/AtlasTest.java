@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class AtlasTest {
-    /** Counts damaged first voters after every step. */
+    /** Counts damaged initial voters after every step. */
     private static final class Count implements Oracle {
         private @Nullable WorldFacts facts;
         private int most;
