@@ -119,7 +119,7 @@ public final class MemberAdmin implements AutoCloseable {
     }
 
     /**
-     * Formats an empty volume for a first voter or a new member. Returns when this is durable.
+     * Formats an empty volume for an initial voter or a new member. Returns when this is durable.
      *
      * @param initialVoters the initial voters in the order of their pods; empty for a new member
      */
@@ -134,7 +134,7 @@ public final class MemberAdmin implements AutoCloseable {
         new MemberCommand(channels, target, "format the volume").at(slot, stub -> stub.format(built));
     }
 
-    /** Allows a first voter to vote. Returns when this is durable. */
+    /** Allows an initial voter to vote. Returns when this is durable. */
     public void activate(Target target, Slot slot, UUID cluster) {
         ActivateRequest request = ActivateRequest.newBuilder().setClusterId(cluster.toString()).build();
         new MemberCommand(channels, target, "activate the member").at(slot,

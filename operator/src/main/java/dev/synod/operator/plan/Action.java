@@ -18,7 +18,7 @@ public sealed interface Action {
     /** Creates a set of pods. */
     record CreateSet(PodSet set, int replicas) implements Action {}
 
-    /** Formats an empty volume for a first voter. */
+    /** Formats an empty volume for an initial voter. */
     record Format(Slot slot, UUID member) implements Action {}
 
     /**
@@ -27,7 +27,7 @@ public sealed interface Action {
      */
     record SetLatch() implements Action {}
 
-    /** Allows a first voter to vote. */
+    /** Allows an initial voter to vote. */
     record Activate(Slot slot) implements Action {}
 
     /** Formats an empty volume for a new member, with a new identity. */

@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  *   <li>If there is no bootstrap record and no volume, the operator writes the record. It contains the
  *   identities of the cluster and of its initial voters, and says that the cluster is not initialised.
  *   <li>The operator creates the sets of pods.
- *   <li>It formats the empty volume of each first voter with the same first configuration. No voter may vote
- *   yet.
+ *   <li>It formats the empty volume of each initial voter with the same first configuration. No voter may
+ *   vote yet.
  *   <li>The record now says that the cluster is initialised.
- *   <li>The operator allows each first voter to vote.
+ *   <li>The operator allows each initial voter to vote.
  * </ol>
  *
  * <p>After a crash between two steps, the operator continues from what it observes. If volumes exist without

@@ -67,7 +67,7 @@ public record Latch(
      * @param slot the place of that volume
      * @param survivor the member of the old cluster
      * @param cluster identity of the new cluster
-     * @param member identity of its first voter, in the same place
+     * @param member identity of its initial voter, in the same place
      * @param writing whether a Job may exist. From then on the volume may belong to the new cluster, even if
      *     the Job is deleted, so the recovery cannot be cancelled
      */

@@ -115,7 +115,7 @@ final class StateFolder implements AutoCloseable {
     }
 
     /**
-     * Whether the cluster was created. After that, an empty volume is never formatted for a first voter
+     * Whether the cluster was created. After that, an empty volume is never formatted for an initial voter
      * again.
      */
     boolean isInitialised(UUID cluster) throws IOException {

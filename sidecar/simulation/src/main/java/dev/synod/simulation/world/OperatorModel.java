@@ -222,7 +222,7 @@ final class OperatorModel {
         }
     }
 
-    /** Activates a formatted first voter; returns false if there is none. */
+    /** Activates a formatted initial voter; returns false if there is none. */
     private boolean activateNext() {
         boolean all = true;
         for (int slot = 0; slot < initial.voters().size(); slot++) {
