@@ -16,7 +16,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -31,6 +33,8 @@ public final class MemberProcess implements AutoCloseable {
     private static final int PORTS = 5;
     private static final int PORT_LEAST = 20_000;
     private static final int PORT_MOST = 32_000;
+    /** The ports of all members. Those of a member that does not run are not in use, but not free either. */
+    private static final Set<Integer> CHOSEN = ConcurrentHashMap.newKeySet();
 
     private final Distribution distribution;
     private final Path folder;
@@ -68,6 +72,9 @@ public final class MemberProcess implements AutoCloseable {
         try {
             while (sockets.size() < PORTS) {
                 int port = ThreadLocalRandom.current().nextInt(PORT_LEAST, PORT_MOST);
+                if (!CHOSEN.add(port)) {
+                    continue;
+                }
                 try {
                     sockets.add(new ServerSocket(port, 1, InetAddress.getLoopbackAddress()));
                 } catch (BindException e) {
