@@ -58,7 +58,9 @@ final class Admission {
             ballot = now;
             inherit();
         }
-        next.forEach(admitted -> count(admitted, -1));
+        for (Admitted admitted : next) {
+            count(admitted, -1);
+        }
         next.clear();
     }
 

@@ -357,13 +357,11 @@ final class Attachments {
         if (member.nowNanos() >= lookAtNanos) {
             look();
         }
-        if (!departed.isEmpty()) {
-            departed.values().removeIf(departure -> departure.forgottenAtNanos <= member.nowNanos());
-        }
         boolean some = !attachments.isEmpty() || !departed.isEmpty();
         if (some && member.nowNanos() >= renewAtNanos) {
             renewAtNanos = member.nowNanos() + intervalNanos;
             renew();
+            departed.values().removeIf(departure -> departure.forgottenAtNanos <= member.nowNanos());
             tellDepartures();
         }
     }

@@ -7,6 +7,7 @@ import dev.synod.state.Reply;
 import dev.synod.state.ReplyCodec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 
@@ -105,8 +106,10 @@ final class ForwardedCommands {
 
     /** Sends the outcomes of this step. */
     void flush() {
-        outcomes.forEach(this::send);
-        outcomes.clear();
+        while (!outcomes.isEmpty()) {
+            Map.Entry<Sender, List<PeerMessage.Outcome>> first = outcomes.pollFirstEntry();
+            send(first.getKey(), first.getValue());
+        }
     }
 
     private void send(Sender to, List<PeerMessage.Outcome> known) {

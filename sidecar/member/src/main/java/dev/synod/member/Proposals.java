@@ -204,7 +204,9 @@ final class Proposals {
 
     private static List<Bytes> bodiesOf(List<Proposal> proposals) {
         List<Bytes> bodies = new ArrayList<>(proposals.size());
-        proposals.forEach(proposal -> bodies.add(proposal.body));
+        for (Proposal proposal : proposals) {
+            bodies.add(proposal.body);
+        }
         return bodies;
     }
 

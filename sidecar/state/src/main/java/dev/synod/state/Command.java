@@ -200,7 +200,7 @@ public sealed interface Command extends Decoded, Fields.Listed {
         public void list(Fields fields) {
             fields.add(TYPE, CommandType.ACQUIRE_LOCK).add(REQUEST, request).add(LOCK, name).add(OWNER, owner)
                     .add(MODE, mode).add(HOLDERS_MAX, holdersMax).add(FLAG, queue)
-                    .check(() -> Validity.holders(mode, holdersMax));
+                    .check(this, c -> Validity.holders(c.mode, c.holdersMax));
         }
 
         @Override
@@ -422,8 +422,8 @@ public sealed interface Command extends Decoded, Fields.Listed {
         @Override
         public void list(Fields fields) {
             fields.add(TYPE, CommandType.COMMIT).add(ANY_REQUEST, request).addAll(compares).addAll(success)
-                    .addAll(failure).addAll(fences).check(() -> Validity.branch(success))
-                    .check(() -> Validity.branch(failure));
+                    .addAll(failure).addAll(fences).check(success, Validity::branch)
+                    .check(failure, Validity::branch);
         }
 
         @Override

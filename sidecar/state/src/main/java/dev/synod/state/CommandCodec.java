@@ -37,7 +37,9 @@ public final class CommandCodec {
         @Override
         public Fields addAll(List<? extends Listed> parts) {
             bytes.writeNaturalInt(parts.size());
-            parts.forEach(part -> part.list(this));
+            for (Listed part : parts) {
+                part.list(this);
+            }
             return this;
         }
     }

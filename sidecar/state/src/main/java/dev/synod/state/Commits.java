@@ -36,7 +36,7 @@ final class Commits {
         List<Outcome> outcomes = carryOut(operations, revision);
         if (values.changedAt(revision)) {
             ledger.advance();
-            values.report(revision);
+            values.reportNewest();
         }
         return new Reply.Committed(ledger.revision(), succeeded, outcomes);
     }

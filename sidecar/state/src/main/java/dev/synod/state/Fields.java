@@ -1,7 +1,7 @@
 package dev.synod.state;
 
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,8 +21,8 @@ interface Fields {
     /** Visits a list of parts, and the fields of each. */
     Fields addAll(List<? extends Listed> parts);
 
-    /** Visits a rule about several fields; {@code refusal} returns null when they are valid together. */
-    default Fields check(Supplier<Reply.@Nullable Refused> refusal) {
+    /** Visits a rule about several fields in {@code value}; it returns null when they are valid together. */
+    default <T> Fields check(T value, Function<T, Reply.@Nullable Refused> rule) {
         return this;
     }
 }

@@ -32,6 +32,10 @@ final class History {
     /** The version that was current at {@code revision}; null for none. */
     @Nullable
     Version at(long revision) {
+        Version newest = newest();
+        if (newest == null || newest.modRevision() <= revision) {
+            return newest;
+        }
         int after = firstAfter(revision);
         return after == 0 ? null : versions.get(after - 1);
     }

@@ -6,7 +6,7 @@ import dev.synod.state.tree.AuthId;
 import dev.synod.state.tree.TreeLimits;
 import java.util.List;
 import java.util.TreeSet;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,10 +36,10 @@ public final class Validity {
 
         @Override
         public Fields addAll(List<? extends Listed> parts) {
-            check(() -> parts.size() <= Limits.OPERATIONS_MAX
-                    ? null
-                    : invalid(parts.size() + " compares, operations or fences",
-                            "allowed: at most " + Limits.OPERATIONS_MAX + " of each"));
+            if (refused == null && parts.size() > Limits.OPERATIONS_MAX) {
+                refused = invalid(parts.size() + " compares, operations or fences",
+                        "allowed: at most " + Limits.OPERATIONS_MAX + " of each");
+            }
             for (int i = 0; i < parts.size() && refused == null; i++) {
                 parts.get(i).list(this);
             }
@@ -47,8 +47,8 @@ public final class Validity {
         }
 
         @Override
-        public Fields check(Supplier<Reply.@Nullable Refused> refusal) {
-            refused = refused == null ? refusal.get() : refused;
+        public <T> Fields check(T value, Function<T, Reply.@Nullable Refused> rule) {
+            refused = refused == null ? rule.apply(value) : refused;
             return this;
         }
     }
@@ -71,6 +71,9 @@ public final class Validity {
 
     /** One revision has one change of a key, or watches could not tell which was the last (etcd's rule). */
     static Reply.@Nullable Refused branch(List<Operation> operations) {
+        if (operations.size() < 2) {
+            return null;
+        }
         var put = new TreeSet<String>();
         for (Operation operation : operations) {
             if (operation instanceof Operation.Put p && !put.add(p.key())) {

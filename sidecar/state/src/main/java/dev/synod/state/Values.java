@@ -75,26 +75,25 @@ final class Values {
 
     /** Sets a value at {@code revision}, which must not be lower than that of any other change. */
     void put(String key, Bytes value, long session, long revision) {
-        Version before = newest(key);
+        History history = historyOf(key);
+        Version before = history.newest();
         Version after = before == null || before.isDeletion()
                 ? new Version(revision, revision, 1, value, session)
                 : new Version(revision, before.createRevision(), before.number() + 1, value, session);
-        add(key, after);
+        add(history, after);
     }
 
     /** Deletes all keys in {@code range} at {@code revision}, and returns their number. */
     int delete(KeyRange range, long revision) {
-        List<String> existing = new ArrayList<>();
-        for (Map.Entry<String, History> entry : in(range).entrySet()) {
-            Version newest = entry.getValue().newest();
+        int deleted = 0;
+        for (History history : in(range).values()) {
+            Version newest = history.newest();
             if (newest != null && !newest.isDeletion()) {
-                existing.add(entry.getKey());
+                add(history, Version.deletion(revision));
+                deleted++;
             }
         }
-        for (String key : existing) {
-            add(key, Version.deletion(revision));
-        }
-        return existing.size();
+        return deleted;
     }
 
     /** Deletes the keys bound to a session that ended, all at one revision. */
@@ -105,19 +104,19 @@ final class Values {
         }
         long revision = ledger.advance();
         for (String key : names) {
-            add(key, Version.deletion(revision));
+            add(historyOf(key), Version.deletion(revision));
         }
-        report(revision);
+        reportNewest();
     }
 
-    /** Whether anything changed at {@code revision}. */
+    /** Whether the newest change is at {@code revision}. */
     boolean changedAt(long revision) {
-        return changes.containsKey(revision);
+        return !changes.isEmpty() && changes.lastKey() == revision;
     }
 
-    /** Reports the changes at {@code revision} to watches. */
-    void report(long revision) {
-        for (StateEvent event : eventsAt(revision)) {
+    /** Reports the changes of the newest revision that has any to watches. */
+    void reportNewest() {
+        for (StateEvent event : eventsOf(changes.lastEntry())) {
             ledger.report(event);
         }
     }
@@ -243,11 +242,11 @@ final class Values {
         }
         List<StateEvent> events = new ArrayList<>();
         long bytes = 0;
-        for (long revision : changes.tailMap(from).keySet()) {
+        for (Map.Entry<Long, Collection<String>> changed : changes.tailMap(from).entrySet()) {
             if (events.size() >= eventsEnough || bytes >= REPLAY_BYTES_ENOUGH) {
-                return new Replay.Changes(List.copyOf(events), revision);
+                return new Replay.Changes(List.copyOf(events), changed.getKey());
             }
-            for (StateEvent.OfValue event : eventsAt(revision)) {
+            for (StateEvent.OfValue event : eventsOf(changed)) {
                 if (range.contains(event.key())) {
                     events.add(event);
                     bytes += bytesOf(event);
@@ -257,13 +256,13 @@ final class Values {
         return new Replay.Changes(List.copyOf(events), Math.max(from, ledger.nextRevision()));
     }
 
-    private List<StateEvent.OfValue> eventsAt(long revision) {
+    private List<StateEvent.OfValue> eventsOf(Map.Entry<Long, Collection<String>> changed) {
+        long revision = changed.getKey();
         List<StateEvent.OfValue> events = new ArrayList<>();
-        for (String key : changes.getOrDefault(revision, List.of())) {
+        for (String key : changed.getValue()) {
             KeyValue value = get(key, revision);
             events.add(value == null
-                    ? new StateEvent.ValueDeleted(key,
-                            revision)
+                    ? new StateEvent.ValueDeleted(key, revision)
                     : new StateEvent.ValuePut(value));
         }
         return events;
@@ -276,13 +275,14 @@ final class Values {
         return range.end().isEmpty() ? keys.tailMap(range.from()) : keys.subMap(range.from(), range.end());
     }
 
-    private @Nullable Version newest(String key) {
-        History history = keys.get(key);
-        return history == null ? null : history.newest();
+    /** The history of a key that gets a new version; an empty one is added for a new key. */
+    private History historyOf(String key) {
+        return keys.computeIfAbsent(key, History::new);
     }
 
-    private void add(String key, Version version) {
-        Version before = newest(key);
+    private void add(History history, Version version) {
+        String key = history.key();
+        Version before = history.newest();
         if (before != null && before.session() != 0) {
             bound.remove(before.session(), key, "");
         }
@@ -295,10 +295,9 @@ final class Values {
         if (version.isDeletion()) {
             countHistory(key, version, 1);
         }
-        History history = keys.computeIfAbsent(key, History::new);
         history.add(version);
         if (version.modRevision() > compacted) {
-            changes.merge(version.modRevision(), List.of(history.key()), Values::joined);
+            changes.merge(version.modRevision(), List.of(key), Values::joined);
         }
         ledger.add(new Element.OfVersion(key, version));
     }
@@ -317,7 +316,7 @@ final class Values {
         if (element.version().modRevision() > ledger.revision()) {
             throw new MalformedException("a value with a revision above that of the state");
         }
-        add(element.key(), element.version());
+        add(historyOf(element.key()), element.version());
     }
 
     /** Checks what can be checked only when all elements are restored. */

@@ -3,12 +3,14 @@ package dev.synod.node.api;
 import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.Context.CancellableContext;
+import io.grpc.KnownLength;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -42,6 +44,13 @@ public final class LocalCall<Q, R> extends ServerCall<Q, R> {
         void failed(StatusRuntimeException why);
     }
 
+    /** If the length of a stream is unknown, gRPC allocates 4 KiB to decode it, however short it is. */
+    private static final class Request extends ByteArrayInputStream implements KnownLength {
+        Request(byte[] bytes) {
+            super(bytes);
+        }
+    }
+
     private LocalCall(MethodDescriptor<Q, R> method, Attributes attributes, CancellableContext context,
             Result result) {
         this.method = method;
@@ -57,7 +66,7 @@ public final class LocalCall<Q, R> extends ServerCall<Q, R> {
      * @param context the context of the call, which nothing else uses. The handler ends the call before the
      *     deadline if it can; if its response still waits for memory then, the call fails
      */
-    public static <Q, R> LocalCall<Q, R> start(ServerMethodDefinition<Q, R> definition, InputStream request,
+    public static <Q, R> LocalCall<Q, R> start(ServerMethodDefinition<Q, R> definition, byte[] request,
             Metadata headers, Attributes attributes, CancellableContext context, Result result) {
         var call = new LocalCall<Q, R>(definition.getMethodDescriptor(), attributes, context, result);
         if (context.getDeadline() != null) {
@@ -74,7 +83,7 @@ public final class LocalCall<Q, R> extends ServerCall<Q, R> {
             if (call.over) {
                 listener.onComplete();
             } else if (!call.closed) {
-                listener.onMessage(call.method.parseRequest(request));
+                listener.onMessage(call.method.parseRequest(new Request(request)));
                 listener.onHalfClose();
             }
         } finally {

@@ -16,7 +16,6 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
-import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.util.HashMap;
 import java.util.Map;
@@ -67,7 +66,7 @@ final class Services {
             throw new IllegalArgumentException("no method " + name);
         }
         var answer = new CompletableFuture<byte[]>();
-        LocalCall<?, ?> call = LocalCall.start(method, new ByteArrayInputStream(request), headers, attributes,
+        LocalCall<?, ?> call = LocalCall.start(method, request, headers, attributes,
                 Context.ROOT.withCancellation(), new Answer(answer, share));
         answer.whenComplete((bytes, error) -> {
             if (answer.isCancelled()) {

@@ -97,7 +97,9 @@ final class Transactions {
             long _ = host.advance();
             nodes.keep();
         }
-        events.forEach(host::report);
+        for (TreeEvent event : events) {
+            host.report(event);
+        }
         events.clear();
     }
 
