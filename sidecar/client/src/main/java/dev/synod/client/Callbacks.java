@@ -4,35 +4,21 @@ import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /** The threads that call the application's listeners, which may block them. */
 final class Callbacks implements Executor, AutoCloseable {
-    private final AtomicLong threads = new AtomicLong();
+    private final CallbackThreads threads = new CallbackThreads();
     private final AtomicInteger pending = new AtomicInteger();
     private final ConcurrentLinkedQueue<CompletableFuture<Void>> waitingForIdle =
             new ConcurrentLinkedQueue<>();
     private final ThreadLocal<Boolean> inside = ThreadLocal.withInitial(() -> false);
-    private final ExecutorService executor = Executors.newCachedThreadPool(task -> {
-        Thread created = new Thread(task, "synod-callback-" + threads.incrementAndGet());
-        created.setDaemon(true);
-        return created;
-    });
 
     @Override
     public void execute(Runnable task) {
-        try {
-            executor.execute(() -> runReporting(task));
-        } catch (RejectedExecutionException closed) {
-            // The client is closed, but a promised callback still comes.
-            runReporting(task);
-        }
+        threads.execute(() -> runReporting(task));
     }
 
     /** Returns whether the current thread runs a listener. It must not wait for other callbacks. */
@@ -58,7 +44,7 @@ final class Callbacks implements Executor, AutoCloseable {
     /** Stops the threads after the callbacks that already wait. */
     @Override
     public void close() {
-        executor.shutdown();
+        threads.close();
     }
 
     /** Passes an exception of the application's code to the thread's handler for uncaught exceptions. */

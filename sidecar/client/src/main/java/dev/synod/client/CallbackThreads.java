@@ -1,0 +1,77 @@
+package dev.synod.client;
+
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Runs tasks that may block, so that none waits for another one to end. Waking a thread for each task would
+ * take longer than most tasks. So a thread continues with the next waiting task, and as long as tasks wait,
+ * one more thread is on its way to them.
+ */
+final class CallbackThreads {
+    private final AtomicLong created = new AtomicLong();
+    private final ExecutorService pool = Executors.newCachedThreadPool(this::newThread);
+    private final ConcurrentLinkedQueue<Runnable> waiting = new ConcurrentLinkedQueue<>();
+    /** Whether a thread was called that has not looked at the waiting tasks yet. */
+    private final AtomicBoolean isCalled = new AtomicBoolean();
+
+    /** Runs a task that throws nothing. After {@link #close}, it runs on the calling thread. */
+    void execute(Runnable task) {
+        if (pool.isShutdown()) {
+            task.run();
+        } else {
+            waiting.add(task);
+            callThread();
+        }
+    }
+
+    /** Ends the threads after the tasks that already wait. */
+    void close() {
+        pool.shutdown();
+    }
+
+    private void callThread() {
+        if (waiting.isEmpty() || !isCalled.compareAndSet(false, true)) {
+            return;
+        }
+        boolean comes = false;
+        try {
+            start(this::work);
+            comes = true;
+        } finally {
+            if (!comes) {
+                isCalled.set(false); // the JVM could not start a thread; the next task tries again
+            }
+        }
+    }
+
+    private void start(Runnable work) {
+        try {
+            pool.execute(work);
+        } catch (RejectedExecutionException closed) {
+            newThread(work).start();
+        }
+    }
+
+    private void work() {
+        isCalled.set(false);
+        for (Runnable task = waiting.poll(); task != null; task = waiting.poll()) {
+            try {
+                callThread(); // before the task, because it may block
+            } finally {
+                task.run();
+            }
+            Thread.interrupted(); // an interrupt of one task must not reach the next one
+        }
+    }
+
+    private Thread newThread(Runnable work) {
+        Thread thread = new Thread(work, "synod-callback-" + created.incrementAndGet());
+        thread.setDaemon(true);
+        return thread;
+    }
+}
