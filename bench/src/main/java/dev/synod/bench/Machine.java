@@ -6,56 +6,33 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
  * The machine of the measurement, with the two costs that no system can avoid.
  *
- * @param syncMicros the median time to write and sync 4 KiB
+ * @param syncMicros the median time until a majority of the members could have synced a write
  * @param roundTripMicros the median time to send a byte and its answer over loopback
  */
 record Machine(
         String processor, int processors, long memoryGib, String kernel, String fileSystem, double syncMicros,
         double roundTripMicros) {
-    private static final int SYNCS = 300;
-    /** A busy disk may take much longer for all of them. */
-    private static final long SYNCS_NANOS_MOST = 2_000_000_000;
     private static final int ROUND_TRIPS = 3_000;
 
     /** Measures this machine. The disk is that of an existing folder. */
-    static Machine look(Path folder) throws IOException, InterruptedException {
+    static Machine look(Path folder, int members) throws IOException, InterruptedException {
         return new Machine(line("/proc/cpuinfo", "model name"), Runtime.getRuntime().availableProcessors(),
                 Long.parseLong(line("/proc/meminfo", "MemTotal").replaceAll("\\D", "")) >> 20,
                 System.getProperty("os.name") + " " + System.getProperty("os.version"),
-                Files.getFileStore(folder).type(), syncOnce(folder), roundTripOnce());
+                Files.getFileStore(folder).type(), Syncs.majorityMicros(folder, members), roundTripOnce());
     }
 
     private static String line(String file, String name) throws IOException {
         return Files.readAllLines(Path.of(file)).stream().filter(line -> line.startsWith(name))
                 .map(line -> line.substring(line.indexOf(':') + 1).strip()).findFirst().orElse("unknown");
-    }
-
-    private static double syncOnce(Path folder) throws IOException {
-        Path file = Files.createTempFile(folder, "sync", "");
-        List<Double> seen = new ArrayList<>();
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-            long first = System.nanoTime();
-            while (seen.size() < SYNCS && System.nanoTime() - first < SYNCS_NANOS_MOST) {
-                long began = System.nanoTime();
-                channel.write(ByteBuffer.allocate(4_096));
-                channel.force(false);
-                seen.add((System.nanoTime() - began) / 1e3);
-            }
-        } finally {
-            Files.delete(file);
-        }
-        return Ratio.median(seen);
     }
 
     private static double roundTripOnce() throws IOException, InterruptedException {
@@ -90,7 +67,9 @@ record Machine(
 
     @Override
     public String toString() {
-        return "%d processors (%s), %d GiB, %s, %s; a sync takes %.0f µs, a round trip on loopback %.0f µs"
+        return """
+                %d processors (%s), %d GiB, %s, %s; the syncs of a majority take %.0f µs, a round trip on \
+                loopback %.0f µs"""
                 .formatted(processors, processor, memoryGib, kernel, fileSystem, syncMicros, roundTripMicros);
     }
 }

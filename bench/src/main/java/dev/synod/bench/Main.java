@@ -46,7 +46,7 @@ public final class Main {
         Path work = Path.of(arguments[0]);
         Options options =
                 Options.parse(Arrays.asList(arguments).subList(OWN_ARGUMENTS, arguments.length));
-        Machine machine = Machine.look(work);
+        Machine machine = Machine.look(work, options.members());
         Systems systems = new Systems(options, work, Path.of(arguments[1]), Path.of(arguments[2]));
         Benchmark benchmark = new Benchmark(systems, options, Boolean.getBoolean("synod.bench.terminal"));
         benchmark.run();
