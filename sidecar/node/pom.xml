@@ -34,6 +34,11 @@
             <groupId>io.grpc</groupId>
             <artifactId>grpc-netty</artifactId>
         </dependency>
+        <!-- Faster sockets on Linux. sidecar/image/build adds their native library to the runtime. -->
+        <dependency>
+            <groupId>io.netty</groupId>
+            <artifactId>netty-transport-classes-epoll</artifactId>
+        </dependency>
         <!-- Key and trust managers whose certificates can be changed while connections stand. -->
         <dependency>
             <groupId>io.grpc</groupId>
@@ -80,6 +85,19 @@
             <artifactId>jspecify</artifactId>
         </dependency>
 
+        <!-- The native library of these sockets. -->
+        <dependency>
+            <groupId>io.netty</groupId>
+            <artifactId>netty-transport-native-epoll</artifactId>
+            <classifier>linux-x86_64</classifier>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.netty</groupId>
+            <artifactId>netty-transport-native-epoll</artifactId>
+            <classifier>linux-aarch_64</classifier>
+            <scope>test</scope>
+        </dependency>
         <!-- Test engine. -->
         <dependency>
             <groupId>org.junit.jupiter</groupId>

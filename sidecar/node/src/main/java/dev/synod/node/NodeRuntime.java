@@ -1,10 +1,10 @@
 package dev.synod.node;
 
 import dev.synod.node.loop.BulkThread;
+import dev.synod.node.socket.Sockets;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
@@ -29,22 +29,30 @@ final class NodeRuntime implements AutoCloseable {
     private final Halt halt;
     private final ArrayDeque<AutoCloseable> owned = new ArrayDeque<>();
 
-    private NodeRuntime(String name, Halt halt) {
+    private NodeRuntime(String name, Sockets sockets, Halt halt) {
         this.name = name;
-        this.loops = loops(name + "-loop");
+        this.loops = loops(name + "-loop", sockets);
         this.loop = loops.next();
-        this.probes = loops(name + "-probes");
+        this.probes = loops(name + "-probes", Sockets.JAVA);
         this.halt = halt;
         this.bulk = new BulkThread(name, halt);
     }
 
     static NodeRuntime of(Settings settings, Halt halt) {
-        return new NodeRuntime(settings.memberName(), new Once(halt));
+        return new NodeRuntime(settings.memberName(), socketsFor(settings), new Once(halt));
     }
 
-    private static EventLoopGroup loops(String name) {
-        return new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory(name, true),
-                NioIoHandler.newFactory());
+    /**
+     * Only the sockets of Java report the user of a Unix socket by name. An agent needs them because it must
+     * forward all that a client sent before it closed, but only as fast as the member reads.
+     */
+    private static Sockets socketsFor(Settings settings) {
+        boolean needsJava = settings.isAgent() || settings.path(Setting.NATIVE_SOCKET) != null;
+        return needsJava ? Sockets.JAVA : Sockets.fastest();
+    }
+
+    private static EventLoopGroup loops(String name, Sockets sockets) {
+        return new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory(name, true), sockets.handlers());
     }
 
     /** Passes on only the first failure that is reported. */

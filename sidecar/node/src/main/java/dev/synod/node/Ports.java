@@ -12,6 +12,7 @@ import dev.synod.node.api.ServedApi.Trust;
 import dev.synod.node.api.SocketUser;
 import dev.synod.node.door.Door;
 import dev.synod.node.probe.ProbeServer;
+import dev.synod.node.socket.Sockets;
 import dev.synod.node.tls.NamedMember;
 import dev.synod.node.tls.PeerRole;
 import dev.synod.node.tls.PeerSecurity;
@@ -30,7 +31,6 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.NetUtil;
 import java.io.IOException;
@@ -229,8 +229,7 @@ public final class Ports implements AutoCloseable {
         if (path != null) {
             serve(path, api);
         }
-        listen(Setting.LISTEN_HTTP,
-                door.listen(address(Setting.LISTEN_HTTP), loops, NioServerSocketChannel.class));
+        listen(Setting.LISTEN_HTTP, door.listen(address(Setting.LISTEN_HTTP), loops));
     }
 
     /**
@@ -276,7 +275,7 @@ public final class Ports implements AutoCloseable {
 
     private void serve(Setting setting, Connections clients, @Nullable SslContext security,
             Consumer<NettyServerBuilder> content) throws StartException {
-        NettyServerBuilder builder = builder(address(setting), clients, NioServerSocketChannel::new);
+        NettyServerBuilder builder = builder(address(setting), clients, Sockets.of(loops)::newServer);
         if (security != null) {
             builder.sslContext(security);
         }

@@ -14,12 +14,12 @@ import dev.synod.node.api.Received;
 import dev.synod.node.api.ServedApi;
 import dev.synod.node.api.ServedCoordinator;
 import dev.synod.node.api.Shown;
+import dev.synod.node.socket.Sockets;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -49,7 +49,7 @@ final class ConnectionsTest {
         var builder = NettyServerBuilder
                 .forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .bossEventLoopGroup(served.group()).workerEventLoopGroup(served.group())
-                .channelFactory(connections.countedBy(NioServerSocketChannel::new));
+                .channelFactory(connections.countedBy(Sockets.of(served.group())::newServer));
         served.api.serveBy(builder, ServedApi.Trust.TOKEN);
         server = builder.build().start();
     }

@@ -2,6 +2,7 @@ package dev.synod.node.agent;
 
 import com.google.protobuf.ByteString;
 import dev.synod.node.api.Uncaught;
+import dev.synod.node.socket.Sockets;
 import dev.synod.node.zookeeper.ZooKeeperDoor;
 import dev.synod.transport.v1.TunnelRequest;
 import dev.synod.transport.v1.TunnelResponse;
@@ -20,7 +21,6 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +50,7 @@ final class Tunnels {
     ChannelFuture listen(InetSocketAddress address, EventLoopGroup loops) {
         return new ServerBootstrap()
                 .group(loops)
-                .channel(NioServerSocketChannel.class)
+                .channelFactory(Sockets.of(loops)::newServer)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.AUTO_READ, false)
                 .childHandler(new ChannelInitializer<Channel>() {

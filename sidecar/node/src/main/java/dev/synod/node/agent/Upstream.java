@@ -1,11 +1,11 @@
 package dev.synod.node.agent;
 
 import dev.synod.node.agent.Link.Standing;
+import dev.synod.node.socket.Sockets;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslContext;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -208,7 +208,7 @@ final class Upstream {
         NettyChannelBuilder builder = NettyChannelBuilder.forAddress(target.address)
                 .overrideAuthority(target.authority)
                 .eventLoopGroup(eventLoop)
-                .channelType(NioSocketChannel.class, InetSocketAddress.class)
+                .channelFactory(Sockets.of(eventLoop)::newClient, InetSocketAddress.class)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
                 .executor(eventLoop)
                 .offloadExecutor(Runnable::run)

@@ -5,6 +5,8 @@ import dev.synod.node.api.Viewer;
 import dev.synod.node.http.ConnectionLimit;
 import dev.synod.node.http.ConnectionLimit.WhenAllAreServed;
 import dev.synod.node.http.PacedAnswer;
+import dev.synod.node.socket.ReadPause;
+import dev.synod.node.socket.Sockets;
 import dev.synod.paxos.Bytes;
 import io.grpc.Attributes;
 import io.grpc.Status;
@@ -15,7 +17,6 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.FixedRecvByteBufAllocator;
-import io.netty.channel.ServerChannel;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.timeout.IdleStateHandler;
 import java.net.InetSocketAddress;
@@ -61,8 +62,7 @@ public final class Door {
      * @param loop the event loop of {@code api}
      * @throws IllegalArgumentException if {@code address} is not on loopback
      */
-    public ChannelFuture listen(InetSocketAddress address, EventLoopGroup loop,
-            Class<? extends ServerChannel> channelType) {
+    public ChannelFuture listen(InetSocketAddress address, EventLoopGroup loop) {
         if (address.getAddress() == null || !address.getAddress().isLoopbackAddress()) {
             throw new IllegalArgumentException("""
                     the HTTP API has no TLS, so it cannot listen on %s; use a loopback address such as \
@@ -72,7 +72,7 @@ public final class Door {
         DoorMemory room = new DoorMemory(loop.next(), patienceMillis);
         return new ServerBootstrap()
                 .group(loop)
-                .channel(channelType)
+                .channelFactory(Sockets.of(loop)::newServer)
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.SO_SNDBUF, SEND_BYTES)
@@ -95,6 +95,7 @@ public final class Door {
         PacedAnswer.prepare(channel);
         DoorConnection connection = new DoorConnection(routes, room, place, channel);
         channel.pipeline().addLast(
+                new ReadPause(),
                 new IdleStateHandler(0, 0, IDLE_SECONDS),
                 new HttpServerCodec(),
                 new Bodies(connection),

@@ -2,12 +2,13 @@ package dev.synod.node.transport;
 
 import dev.synod.node.HostPort;
 import dev.synod.node.Resolver;
+import dev.synod.node.socket.Sockets;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.handler.ssl.SslContext;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -91,11 +92,13 @@ public final class Dialer implements AutoCloseable {
                 .overrideAuthority(address.toString())
                 .eventLoopGroup(eventLoops)
                 .channelFactory(() -> {
-                    Channel opened = new NioSocketChannel();
+                    Channel opened = Sockets.of(eventLoops).newClient();
                     connection.set(opened);
                     return opened;
                 }, InetSocketAddress.class)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
+                // gRPC would set it even for the sockets of Java, and Netty would warn at each connection.
+                .withOption(EpollChannelOption.TCP_USER_TIMEOUT, null)
                 .directExecutor()
                 .offloadExecutor(Runnable::run)
                 .maxInboundMessageSize(MESSAGE_BYTES_MAX)

@@ -3,6 +3,8 @@ package dev.synod.node.zookeeper;
 import dev.synod.node.Coordinator;
 import dev.synod.node.TreeCoordinator;
 import dev.synod.node.loop.NodeStatus;
+import dev.synod.node.socket.ReadPause;
+import dev.synod.node.socket.Sockets;
 import dev.synod.state.tree.AuthId;
 import dev.synod.transport.v1.TunnelServiceGrpc;
 import io.grpc.Grpc;
@@ -19,7 +21,6 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.DuplexChannel;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.security.SecureRandom;
@@ -90,7 +91,7 @@ public final class ZooKeeperDoor {
     public ChannelFuture listen(InetSocketAddress wanted, EventLoopGroup loops) {
         ChannelFuture binding = new ServerBootstrap()
                 .group(loops)
-                .channel(NioServerSocketChannel.class)
+                .channelFactory(Sockets.of(loops)::newServer)
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childHandler(new ChannelInitializer<Channel>() {
@@ -153,6 +154,7 @@ public final class ZooKeeperDoor {
         connections.add(connection);
         channel.closeFuture().addListener(closed -> connections.remove(connection));
         channel.pipeline().addLast(
+                new ReadPause(),
                 new FourLetterWord(this),
                 new Frames(connection),
                 connection);

@@ -7,6 +7,7 @@ import dev.synod.coordination.v1.AttachSessionResponse;
 import dev.synod.coordination.v1.LockServiceGrpc;
 import dev.synod.coordination.v1.SessionServiceGrpc;
 import dev.synod.coordination.v1.SessionState;
+import dev.synod.node.socket.Sockets;
 import io.grpc.Server;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse;
@@ -16,7 +17,6 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -41,7 +41,7 @@ final class ScriptedMember implements AutoCloseable {
                     .forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                     .bossEventLoopGroup(group)
                     .workerEventLoopGroup(group)
-                    .channelType(NioServerSocketChannel.class)
+                    .channelFactory(Sockets.of(group)::newServer)
                     .permitKeepAliveTime(1, TimeUnit.SECONDS)
                     .permitKeepAliveWithoutCalls(true)
                     .addService(health()).addService(sessions()).addService(locks())

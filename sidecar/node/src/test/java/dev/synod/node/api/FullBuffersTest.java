@@ -9,6 +9,7 @@ import dev.synod.coordination.v1.PutValueRequest;
 import dev.synod.coordination.v1.ValueServiceGrpc;
 import dev.synod.coordination.v1.WatchValuesRequest;
 import dev.synod.coordination.v1.WatchValuesResponse;
+import dev.synod.node.socket.Sockets;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
@@ -16,7 +17,6 @@ import io.netty.buffer.AbstractByteBufAllocator;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -63,7 +63,7 @@ final class FullBuffersTest {
         var builder = NettyServerBuilder
                 .forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .bossEventLoopGroup(served.group()).workerEventLoopGroup(served.group())
-                .channelType(NioServerSocketChannel.class)
+                .channelFactory(Sockets.of(served.group())::newServer)
                 .withChildOption(ChannelOption.ALLOCATOR, new Full());
         served.api.serveBy(builder, ServedApi.Trust.TOKEN);
         full = builder.build().start();

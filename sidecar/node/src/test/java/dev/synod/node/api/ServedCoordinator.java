@@ -10,6 +10,7 @@ import dev.synod.coordination.v1.LockServiceGrpc;
 import dev.synod.coordination.v1.SessionServiceGrpc;
 import dev.synod.coordination.v1.ValueServiceGrpc;
 import dev.synod.node.InMemoryCoordinator;
+import dev.synod.node.socket.Sockets;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.netty.NettyChannelBuilder;
@@ -17,9 +18,6 @@ import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -49,7 +47,7 @@ public final class ServedCoordinator implements AutoCloseable {
         var thread = new Thread(task, "event-loop");
         thread.setUncaughtExceptionHandler((t, e) -> defects.add(e));
         return thread;
-    }, NioIoHandler.newFactory());
+    }, Sockets.fastest().handlers());
     private final List<ManagedChannel> channels = new ArrayList<>();
     private final List<Server> servers = new ArrayList<>();
     private final Server server;
@@ -74,7 +72,7 @@ public final class ServedCoordinator implements AutoCloseable {
                 NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
                         .bossEventLoopGroup(group)
                         .workerEventLoopGroup(group)
-                        .channelType(NioServerSocketChannel.class);
+                        .channelFactory(Sockets.of(group)::newServer);
         served.serveBy(builder, ServedApi.Trust.TOKEN);
         try {
             Server started = builder.build().start();
@@ -101,7 +99,7 @@ public final class ServedCoordinator implements AutoCloseable {
         ManagedChannel connected = NettyChannelBuilder
                 .forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
                 .eventLoopGroup(group)
-                .channelType(NioSocketChannel.class)
+                .channelFactory(Sockets.of(group)::newClient)
                 .flowControlWindow(WINDOW_BYTES)
                 .usePlaintext()
                 .build();

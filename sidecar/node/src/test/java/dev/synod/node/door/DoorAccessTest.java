@@ -6,7 +6,6 @@ import dev.synod.node.access.Access;
 import dev.synod.node.api.ApiSettings;
 import dev.synod.node.api.ServedCoordinator;
 import io.grpc.MethodDescriptor;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -47,8 +46,8 @@ class DoorAccessTest {
         Path rules = Files.writeString(folder.resolve("rules"), "# none\n");
         served = new ServedCoordinator(ApiSettings.withAccess("c", "m", Access.of(null, clients, rules)));
         Door door = CompletableFuture.supplyAsync(() -> new Door(served.api), served.group()).join();
-        var channel = door.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), served.group(),
-                NioServerSocketChannel.class).syncUninterruptibly().channel();
+        var channel = door.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), served.group())
+                .syncUninterruptibly().channel();
         port = ((InetSocketAddress) channel.localAddress()).getPort();
     }
 

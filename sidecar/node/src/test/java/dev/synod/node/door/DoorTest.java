@@ -16,7 +16,6 @@ import dev.synod.node.api.ApiSettings;
 import dev.synod.node.api.AttachedSession;
 import dev.synod.node.api.Received;
 import dev.synod.node.api.ServedCoordinator;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -52,8 +51,8 @@ class DoorTest {
     private void open(ApiSettings settings) {
         served = new ServedCoordinator(settings);
         door = CompletableFuture.supplyAsync(() -> new Door(served.api), served.group()).join();
-        var channel = door.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), served.group(),
-                NioServerSocketChannel.class).syncUninterruptibly().channel();
+        var channel = door.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), served.group())
+                .syncUninterruptibly().channel();
         port = ((InetSocketAddress) channel.localAddress()).getPort();
     }
 
@@ -428,8 +427,7 @@ class DoorTest {
 
     @Test
     void theHttpApiListensOnLoopbackOnly() {
-        assertThatThrownBy(() -> door.listen(new InetSocketAddress("0.0.0.0", 0), served.group(),
-                NioServerSocketChannel.class))
+        assertThatThrownBy(() -> door.listen(new InetSocketAddress("0.0.0.0", 0), served.group()))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("127.0.0.1");
     }

@@ -7,7 +7,6 @@ import com.google.protobuf.ByteString;
 import dev.synod.coordination.v1.PutValueRequest;
 import dev.synod.node.api.ServedCoordinator;
 import dev.synod.node.http.RawAnswer;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -44,8 +43,8 @@ class UnreadAnswersTest {
         served = new ServedCoordinator();
         Door door = CompletableFuture.supplyAsync(() -> new Door(served.api, patienceMillis), served.group())
                 .join();
-        var channel = door.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), served.group(),
-                NioServerSocketChannel.class).syncUninterruptibly().channel();
+        var channel = door.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), served.group())
+                .syncUninterruptibly().channel();
         port = ((InetSocketAddress) channel.localAddress()).getPort();
         for (int i = 0; i < 3; i++) {
             byte[] value = new byte[VALUE_BYTES + i];

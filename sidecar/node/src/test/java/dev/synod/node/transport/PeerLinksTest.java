@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.synod.node.Certificates;
 import dev.synod.node.Resolver;
+import dev.synod.node.socket.Sockets;
 import dev.synod.node.tls.PeerRole;
 import dev.synod.node.tls.PeerSecurity;
 import dev.synod.paxos.Configuration;
@@ -26,8 +27,6 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -64,7 +63,7 @@ final class PeerLinksTest {
         final UUID uuid = UUID.randomUUID();
         final List<String> frames = new CopyOnWriteArrayList<>();
         final List<UUID> closed = new CopyOnWriteArrayList<>();
-        final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+        final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, Sockets.fastest().handlers());
         final PeerSecurity security;
         final Dialer dialer;
         final PeerLinks links;
@@ -88,7 +87,7 @@ final class PeerLinksTest {
                     .forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
                     .bossEventLoopGroup(loops).workerEventLoopGroup(loops)
                     .channelFactory(() -> {
-                        ServerChannel listening = new NioServerSocketChannel();
+                        ServerChannel listening = Sockets.of(loops).newServer();
                         listening.pipeline().addLast(new Entry());
                         return listening;
                     }).directExecutor().addStreamTracerFactory(new Counter()).addService(service);
@@ -265,7 +264,10 @@ final class PeerLinksTest {
         awaitUp(one, slow);
         one.send(slow, "first");
         await().atMost(PATIENCE).until(() -> slow.frames.size() == 1);
-        slow.opened.values().forEach(connection -> connection.config().setAutoRead(false));
+        // On the event loop, because otherwise one more read follows, after which HTTP/2 asks for the next.
+        slow.loops.submit(
+                () -> slow.opened.values().forEach(connection -> connection.config().setAutoRead(false)))
+                .sync();
         byte[] frame = new byte[8 << 10];
         await().atMost(PATIENCE).until(() -> one.on(() -> {
             for (int i = 0; i < 100; i++) {

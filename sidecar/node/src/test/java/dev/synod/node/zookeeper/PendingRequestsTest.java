@@ -9,6 +9,7 @@ import dev.synod.member.TreeRequest;
 import dev.synod.node.InMemoryCoordinator;
 import dev.synod.node.MemoryBudget;
 import dev.synod.node.TreeCoordinator;
+import dev.synod.node.socket.Sockets;
 import dev.synod.state.tree.AuthId;
 import dev.synod.state.tree.ErrorCode;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -19,7 +20,6 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.netty.channel.nio.NioIoHandler;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -96,7 +96,7 @@ final class PendingRequestsTest {
         }
     }
 
-    private final EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    private final EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, Sockets.fastest().handlers());
 
     @AfterEach
     void end() {
