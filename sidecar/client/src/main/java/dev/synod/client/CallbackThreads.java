@@ -10,14 +10,14 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Runs tasks that may block, so that none waits for another one to end. Waking a thread for each task would
  * take longer than most tasks. So a thread continues with the next waiting task, and as long as tasks wait,
- * one more thread is on its way to them.
+ * one more thread has been requested for them.
  */
 final class CallbackThreads {
     private final AtomicLong created = new AtomicLong();
     private final ExecutorService pool = Executors.newCachedThreadPool(this::newThread);
     private final ConcurrentLinkedQueue<Runnable> waiting = new ConcurrentLinkedQueue<>();
-    /** Whether a thread was called that has not looked at the waiting tasks yet. */
-    private final AtomicBoolean isCalled = new AtomicBoolean();
+    /** Whether a thread was requested that has not looked at the waiting tasks yet. */
+    private final AtomicBoolean isRequested = new AtomicBoolean();
 
     /** Runs a task that throws nothing. After {@link #close}, it runs on the calling thread. */
     void execute(Runnable task) {
@@ -25,7 +25,7 @@ final class CallbackThreads {
             task.run();
         } else {
             waiting.add(task);
-            callThread();
+            requestThread();
         }
     }
 
@@ -34,17 +34,17 @@ final class CallbackThreads {
         pool.shutdown();
     }
 
-    private void callThread() {
-        if (waiting.isEmpty() || !isCalled.compareAndSet(false, true)) {
+    private void requestThread() {
+        if (waiting.isEmpty() || !isRequested.compareAndSet(false, true)) {
             return;
         }
-        boolean comes = false;
+        boolean started = false;
         try {
             start(this::work);
-            comes = true;
+            started = true;
         } finally {
-            if (!comes) {
-                isCalled.set(false); // the JVM could not start a thread; the next task tries again
+            if (!started) {
+                isRequested.set(false); // the JVM could not start a thread; the next task tries again
             }
         }
     }
@@ -58,13 +58,14 @@ final class CallbackThreads {
     }
 
     private void work() {
-        isCalled.set(false);
+        isRequested.set(false);
         for (Runnable task = waiting.poll(); task != null; task = waiting.poll()) {
             try {
-                callThread(); // before the task, because it may block
-            } finally {
-                task.run();
+                requestThread(); // before the task, because it may block
+            } catch (OutOfMemoryError noThread) {
+                Callbacks.report(noThread); // this thread runs all tasks, one after the other
             }
+            task.run();
             Thread.interrupted(); // an interrupt of one task must not reach the next one
         }
     }

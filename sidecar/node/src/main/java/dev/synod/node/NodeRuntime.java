@@ -33,7 +33,7 @@ final class NodeRuntime implements AutoCloseable {
         this.name = name;
         this.loops = loops(name + "-loop", sockets);
         this.loop = loops.next();
-        this.probes = loops(name + "-probes", Sockets.JAVA);
+        this.probes = loops(name + "-probes", Sockets.NIO);
         this.halt = halt;
         this.bulk = new BulkThread(name, halt);
     }
@@ -43,12 +43,12 @@ final class NodeRuntime implements AutoCloseable {
     }
 
     /**
-     * Only the sockets of Java report the user of a Unix socket by name. An agent needs them because it must
-     * forward all that a client sent before it closed, but only as fast as the member reads.
+     * Only NIO reports the user of a Unix socket by name. An agent needs NIO because it must forward all that
+     * a client sent before it closed, but only as fast as the member reads.
      */
     private static Sockets socketsFor(Settings settings) {
-        boolean needsJava = settings.isAgent() || settings.path(Setting.NATIVE_SOCKET) != null;
-        return needsJava ? Sockets.JAVA : Sockets.fastest();
+        boolean needsNio = settings.isAgent() || settings.path(Setting.NATIVE_SOCKET) != null;
+        return needsNio ? Sockets.NIO : Sockets.fastest();
     }
 
     private static EventLoopGroup loops(String name, Sockets sockets) {

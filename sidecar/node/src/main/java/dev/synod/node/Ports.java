@@ -34,7 +34,6 @@ import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.NetUtil;
 import java.io.IOException;
-import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketAddress;
@@ -210,7 +209,7 @@ public final class Ports implements AutoCloseable {
 
     /**
      * Limits reads in a row, so that a flood on some connections does not delay frames and renewals on
-     * others.
+     * others. With epoll, the limit does not apply to the last data of a client that has closed its end.
      */
     private static NettyServerBuilder inTurns(NettyServerBuilder server, int reads) {
         return server.withChildOption(ChannelOption.RECVBUF_ALLOCATOR,
@@ -329,7 +328,7 @@ public final class Ports implements AutoCloseable {
     }
 
     private StartException refused(Setting setting, Throwable cause) {
-        String why = cause.getCause() instanceof BindException bind ? bind.getMessage() : cause.getMessage();
+        String why = cause.getCause() instanceof IOException bind ? bind.getMessage() : cause.getMessage();
         HostPort wanted = settings.address(setting);
         return new StartException(ExitCode.UNAVAILABLE, """
                 port %s of %s %s (%s) cannot be opened: %s. Probably another process uses it; find it with \

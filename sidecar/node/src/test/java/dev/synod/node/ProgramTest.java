@@ -165,8 +165,7 @@ final class ProgramTest {
     void aPortInUseIsNamedWithWhatToDo() throws Exception {
         try (var taken = new ServerSocket(port(2), 1, InetAddress.getLoopbackAddress())) {
             assertRefused(start(), ExitCode.UNAVAILABLE, String.valueOf(taken.getLocalPort()),
-                    "--listen-admin",
-                    "ss -ltnp");
+                    "--listen-admin", "already in use", "ss -ltnp");
         }
     }
 

@@ -5,7 +5,7 @@ import dev.synod.node.api.Viewer;
 import dev.synod.node.http.ConnectionLimit;
 import dev.synod.node.http.ConnectionLimit.WhenAllAreServed;
 import dev.synod.node.http.PacedAnswer;
-import dev.synod.node.socket.ReadPause;
+import dev.synod.node.socket.EndOfInput;
 import dev.synod.node.socket.Sockets;
 import dev.synod.paxos.Bytes;
 import io.grpc.Attributes;
@@ -95,7 +95,7 @@ public final class Door {
         PacedAnswer.prepare(channel);
         DoorConnection connection = new DoorConnection(routes, room, place, channel);
         channel.pipeline().addLast(
-                new ReadPause(),
+                new EndOfInput(),
                 new IdleStateHandler(0, 0, IDLE_SECONDS),
                 new HttpServerCodec(),
                 new Bodies(connection),

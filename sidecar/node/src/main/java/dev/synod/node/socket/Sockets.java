@@ -15,19 +15,19 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 
 /** The implementations of TCP sockets. All channels of an event loop must use the same one. */
 public enum Sockets {
-    /** The sockets of Java, which work everywhere. */
-    JAVA,
+    /** Java NIO, which works everywhere. */
+    NIO,
     /** Netty's library for Linux. A single request needs about a tenth less time with it. */
     EPOLL;
 
     /** The fastest implementation that this process can use. */
     public static Sockets fastest() {
-        return Epoll.isAvailable() ? EPOLL : JAVA;
+        return Epoll.isAvailable() ? EPOLL : NIO;
     }
 
     /** The implementation that these event loops were created for. */
     public static Sockets of(EventLoopGroup loops) {
-        return loops instanceof IoEventLoopGroup io && io.isIoType(EpollIoHandler.class) ? EPOLL : JAVA;
+        return loops instanceof IoEventLoopGroup io && io.isIoType(EpollIoHandler.class) ? EPOLL : NIO;
     }
 
     /** The part of an event loop that waits for such sockets. */

@@ -1,6 +1,5 @@
 /**
- * The choice between the sockets of Java and those of Netty's library for Linux, and what differs between
- * them.
+ * The choice between Java NIO and Netty's native library for epoll, and what differs between them.
  *
  * <p>In: event loops. Out: channels that fit them. May touch: Netty.
  */

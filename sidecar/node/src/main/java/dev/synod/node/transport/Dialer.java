@@ -6,6 +6,8 @@ import dev.synod.node.socket.Sockets;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.epoll.EpollChannelOption;
@@ -93,12 +95,11 @@ public final class Dialer implements AutoCloseable {
                 .eventLoopGroup(eventLoops)
                 .channelFactory(() -> {
                     Channel opened = Sockets.of(eventLoops).newClient();
+                    opened.pipeline().addLast(new NoUserTimeout());
                     connection.set(opened);
                     return opened;
                 }, InetSocketAddress.class)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
-                // gRPC would set it even for the sockets of Java, and Netty would warn at each connection.
-                .withOption(EpollChannelOption.TCP_USER_TIMEOUT, null)
                 .directExecutor()
                 .offloadExecutor(Runnable::run)
                 .maxInboundMessageSize(MESSAGE_BYTES_MAX)
@@ -112,6 +113,19 @@ public final class Dialer implements AutoCloseable {
             builder.sslContext(security);
         }
         return new Dialed(builder.build(), connection);
+    }
+
+    /**
+     * With epoll, gRPC lets the operating system abort a connection whose data is not accepted within
+     * {@link #KEEP_ALIVE_ANSWER_SECONDS}. That would end the link to a peer that is only busy.
+     */
+    private static final class NoUserTimeout extends ChannelInboundHandlerAdapter {
+        @Override
+        public void channelActive(ChannelHandlerContext context) {
+            context.channel().config().setOption(EpollChannelOption.TCP_USER_TIMEOUT, 0); // NIO ignores it
+            context.pipeline().remove(this);
+            context.fireChannelActive();
+        }
     }
 
     @Override

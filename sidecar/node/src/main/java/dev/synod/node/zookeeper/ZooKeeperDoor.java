@@ -3,7 +3,7 @@ package dev.synod.node.zookeeper;
 import dev.synod.node.Coordinator;
 import dev.synod.node.TreeCoordinator;
 import dev.synod.node.loop.NodeStatus;
-import dev.synod.node.socket.ReadPause;
+import dev.synod.node.socket.EndOfInput;
 import dev.synod.node.socket.Sockets;
 import dev.synod.state.tree.AuthId;
 import dev.synod.transport.v1.TunnelServiceGrpc;
@@ -154,7 +154,7 @@ public final class ZooKeeperDoor {
         connections.add(connection);
         channel.closeFuture().addListener(closed -> connections.remove(connection));
         channel.pipeline().addLast(
-                new ReadPause(),
+                new EndOfInput(),
                 new FourLetterWord(this),
                 new Frames(connection),
                 connection);

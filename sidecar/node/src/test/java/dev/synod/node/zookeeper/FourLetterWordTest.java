@@ -104,6 +104,18 @@ final class FourLetterWordTest {
     }
 
     @Test
+    void aClientThatClosesItsOutputAfterTheWordGetsTheAnswer() throws IOException {
+        for (int i = 0; i < 20; i++) { // the word and the end do not always arrive together
+            try (var socket = new Socket(InetAddress.getLoopbackAddress(), member.zooKeeperPort())) {
+                socket.getOutputStream().write("dump".getBytes(StandardCharsets.US_ASCII));
+                socket.shutdownOutput();
+                assertThat(socket.getInputStream()).asString(StandardCharsets.US_ASCII)
+                        .startsWith("Sessions with Ephemerals");
+            }
+        }
+    }
+
+    @Test
     void manyEphemeralNodesAreCutButConnectionsFollow() throws IOException {
         try (var many = new RawClient(member.zooKeeperPort());
                 var later = new RawClient(member.zooKeeperPort())) {

@@ -27,9 +27,10 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 @EnabledOnOs(OS.LINUX)
-final class ReadPauseTest {
+final class EndOfInputTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int READ_BYTES = 100;
+    private static final byte ANSWER = 7;
     private static final int SENT_BYTES = 10_000;
 
     private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, Sockets.EPOLL.handlers());
@@ -44,14 +45,24 @@ final class ReadPauseTest {
 
     @Test
     void whatAClientSentBeforeItClosedIsNotReadDuringAPause() throws Exception {
-        Channel connection;
         try (Socket client = connect()) {
             client.getOutputStream().write(new byte[SENT_BYTES]);
-            connection = paused.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-        }
+            client.shutdownOutput();
+            Channel connection = paused.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
 
-        assertThat(connection.closeFuture().await(PATIENCE.toMillis())).isTrue();
+            assertThat(connection.closeFuture().await(PATIENCE.toMillis())).isTrue();
+        }
         assertThat(received).hasValue(READ_BYTES);
+    }
+
+    @Test
+    void aClientThatClosesItsOutputStillGetsTheAnswer() throws Exception {
+        try (Socket client = connect()) {
+            client.getOutputStream().write(new byte[READ_BYTES]);
+            client.shutdownOutput();
+
+            assertThat(client.getInputStream().readAllBytes()).containsExactly(ANSWER);
+        }
     }
 
     @Test
@@ -75,7 +86,7 @@ final class ReadPauseTest {
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        channel.pipeline().addLast(new ReadPause(), new Pausing());
+                        channel.pipeline().addLast(new EndOfInput(), new Pausing());
                     }
                 })
                 .bind(InetAddress.getLoopbackAddress(), 0).syncUninterruptibly().channel();
@@ -89,7 +100,10 @@ final class ReadPauseTest {
             received.addAndGet(bytes.readableBytes());
             if (!paused.isDone()) {
                 context.channel().config().setAutoRead(false);
-                context.executor().execute(() -> paused.complete(context.channel()));
+                context.executor().execute(() -> { // in a task, as the member answers
+                    context.writeAndFlush(context.alloc().buffer().writeByte(ANSWER));
+                    paused.complete(context.channel());
+                });
             }
         }
     }
