@@ -13,6 +13,7 @@ import dev.synod.node.api.SocketUser;
 import dev.synod.node.door.Door;
 import dev.synod.node.probe.ProbeServer;
 import dev.synod.node.socket.Sockets;
+import dev.synod.node.socket.SpareBuffers;
 import dev.synod.node.tls.NamedMember;
 import dev.synod.node.tls.PeerRole;
 import dev.synod.node.tls.PeerSecurity;
@@ -310,6 +311,7 @@ public final class Ports implements AutoCloseable {
             ChannelFactory<? extends ServerChannel> type) {
         return NettyServerBuilder.forAddress(address).bossEventLoopGroup(loops).workerEventLoopGroup(loops)
                 .channelFactory(clients.countedBy(type)).directExecutor()
+                .withChildOption(ChannelOption.ALLOCATOR, SpareBuffers.ALLOCATOR)
                 .handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS)
                 .permitKeepAliveTime(KEEP_ALIVE_SECONDS - 1, TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true)

@@ -6,11 +6,14 @@ import java.util.UUID;
 /** Sends frames. Call on the event loop. */
 public interface FrameSender {
     /**
-     * Sends a frame, or drops it; never blocks.
+     * Sends a frame, at the latest with the next {@link #flush}, or drops it; never blocks.
      *
      * @param bulk whether to use the connection for snapshots
      */
     void send(UUID to, byte[] frame, boolean bulk);
+
+    /** Sends the frames that wait for further ones to the same peer. */
+    void flush();
 
     /** Sets the members of the cluster and their addresses. */
     void configured(UUID cluster, UUID self, Configuration configuration);

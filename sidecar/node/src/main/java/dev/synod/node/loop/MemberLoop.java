@@ -203,6 +203,7 @@ public final class MemberLoop {
 
     void durable(long sequence) {
         frames.durable(sequence);
+        sender.flush();
         add(new MemberEvent.Durable(sequence));
     }
 
@@ -277,6 +278,7 @@ public final class MemberLoop {
         for (Outgoing frame : effects.outgoing()) {
             frames.send(frame);
         }
+        sender.flush();
         tell(running.state());
         String found = effects.fault();
         if (found != null && effects.isOutdated()) {

@@ -1,5 +1,6 @@
 /**
- * The choice between Java NIO and Netty's native library for epoll, and what differs between them.
+ * The choice between Java NIO and Netty's native library for epoll, what differs between them, and the
+ * buffers of sockets.
  *
  * <p>In: event loops. Out: channels that fit them. May touch: Netty.
  */

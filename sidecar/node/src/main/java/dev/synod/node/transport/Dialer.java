@@ -3,6 +3,7 @@ package dev.synod.node.transport;
 import dev.synod.node.HostPort;
 import dev.synod.node.Resolver;
 import dev.synod.node.socket.Sockets;
+import dev.synod.node.socket.SpareBuffers;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.Channel;
@@ -100,6 +101,7 @@ public final class Dialer implements AutoCloseable {
                     return opened;
                 }, InetSocketAddress.class)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
+                .withOption(ChannelOption.ALLOCATOR, SpareBuffers.ALLOCATOR)
                 .directExecutor()
                 .offloadExecutor(Runnable::run)
                 .maxInboundMessageSize(MESSAGE_BYTES_MAX)

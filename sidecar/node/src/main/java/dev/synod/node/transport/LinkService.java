@@ -70,12 +70,10 @@ final class LinkService extends TransportServiceGrpc.TransportServiceImplBase {
             lane = links.accept(message.getHello());
             // Before the answer, so that the peer knows how to send when the link is open.
             Channel connection = links.connectionFrom(address);
-            if (connection != null) {
-                lane.receivePlain(connection, stream);
-            }
+            PlainFrames frames = connection == null ? null : lane.receivePlain(connection, stream);
             stream.onNext(ConnectResponse.newBuilder()
                     .setHello(links.hello(null, message.getHello().getLane())).build());
-            lane.accepted(stream, caller);
+            lane.accepted(stream, frames, caller);
         }
 
         private void refuse(Status status, String why) {

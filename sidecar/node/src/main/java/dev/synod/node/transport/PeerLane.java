@@ -30,6 +30,9 @@ import org.slf4j.LoggerFactory;
  * Frames use the first one, and the second one while the first is not open. So a member whose address is
  * unknown here is answered over its own link.
  *
+ * <p>One of the two members answers over the link on which the frames of the other arrive. If frames go in
+ * both directions of one connection, TCP needs no packets of its own to acknowledge them.
+ *
  * <p>A link that fails is opened again after a random pause that doubles from 20 ms to 1 s, or at once if the
  * peer becomes active.
  */
@@ -66,8 +69,11 @@ final class PeerLane {
     private @Nullable ClientCallStreamObserver<ConnectRequest> own;
     /** Carries the frames of the own link in place of its stream, once the peer has announced that it can. */
     private @Nullable PlainFrames plain;
+    /** The same for the link that the peer opened. */
+    private @Nullable PlainFrames theirPlain;
+    /** Whether frames use the link that the peer opened although the own one may be open. */
+    private boolean answering;
     private boolean flushDue;
-    private final Runnable flushing = this::flushAtEnd;
     private @Nullable ServerCallStreamObserver<ConnectResponse> theirs;
     /** The members at the other ends, according to their certificates. */
     private NamedMember ownEnd = NamedMember.of(null);
@@ -95,21 +101,30 @@ final class PeerLane {
             open();
         }
         if (flushDue && queue.bytes() + frame.length > PlainFrames.WRITE_BYTES) {
-            flush(); // frames that wait only for the end of the turn must not use up the queue
+            flush(); // frames that wait only for the end of the step must not use up the queue
         }
         if (!canSendSoon() || !queue.add(frame)) {
             meters.dropped();
             return;
         }
-        if (plain == null || !plain.announced() || queue.bytes() >= PlainFrames.WRITE_BYTES) {
+        if (plainNow() == null || queue.bytes() >= PlainFrames.WRITE_BYTES) {
             flush();
         } else if (!flushDue) {
             flushDue = true;
-            links.afterThis(flushing);
+            links.flushLater(this);
         }
     }
 
-    private void flushAtEnd() {
+    /** The connection that carries frames past its stream now; null if they are messages of a stream. */
+    private @Nullable PlainFrames plainNow() {
+        if (answering) {
+            return theirPlain;
+        }
+        return state == State.OPEN && plain != null && plain.announced() ? plain : null;
+    }
+
+    /** Sends the frames that waited for the end of a step. */
+    void flushAtEnd() {
         flushDue = false;
         flush();
     }
@@ -127,8 +142,9 @@ final class PeerLane {
         try {
             ClientCallStreamObserver<ConnectRequest> ours = own;
             ServerCallStreamObserver<ConnectResponse> answers = theirs;
-            if (state == State.OPEN && plain != null && plain.announced()) {
-                plain.send(queue, meters);
+            PlainFrames connection = plainNow();
+            if (connection != null) {
+                connection.send(queue, meters);
             } else if (state == State.OPEN && ours != null) {
                 flush(ours, frame -> ConnectRequest.newBuilder().setFrame(frame).build());
             } else if (answers != null) {
@@ -232,7 +248,7 @@ final class PeerLane {
                 greeted = true;
                 Channel connection = dialed.connection().get();
                 if (lane == Lane.LANE_CONSENSUS && connection != null) {
-                    plain = PlainFrames.on(connection, PeerLane.this::flush);
+                    plain = PlainFrames.on(connection, this::arrived, PeerLane.this::flush);
                 }
                 stream.onNext(ConnectRequest.newBuilder().setHello(links.hello(peer, lane)).build());
             }
@@ -258,7 +274,14 @@ final class PeerLane {
                 }
                 opened();
             } else if (message.hasFrame()) {
-                received(message.getFrame());
+                arrived(Wire.frame(message.getFrame()));
+            }
+        }
+
+        private void arrived(byte[] frame) {
+            if (current == attempt && state == State.OPEN) {
+                answering = false;
+                received(frame);
             }
         }
 
@@ -277,6 +300,7 @@ final class PeerLane {
 
     private void opened() {
         state = State.OPEN;
+        answering = false; // the peer may have been restarted, and its earlier link be dead without a sign
         wasOpen = true;
         pauseNanos = PAUSE_NANOS_MIN;
         lastFailure = "";
@@ -336,9 +360,12 @@ final class PeerLane {
     // ---- the link that the peer opens ---------------------------------------------------------------------
 
     /** The peer has opened a link and identified itself. */
-    void accepted(ServerCallStreamObserver<ConnectResponse> stream, NamedMember caller) {
+    void accepted(ServerCallStreamObserver<ConnectResponse> stream, @Nullable PlainFrames frames,
+            NamedMember caller) {
         ServerCallStreamObserver<ConnectResponse> before = theirs;
+        forgetTheirs();
         theirs = stream;
+        theirPlain = frames;
         theirEnd = caller;
         if (before != null) {
             before.onError(Status.ABORTED.withDescription("a newer link took its place").asException());
@@ -360,20 +387,34 @@ final class PeerLane {
     /** The link that the peer opened has ended. */
     void acceptedClosed(ServerCallStreamObserver<ConnectResponse> stream) {
         if (stream == theirs) {
-            theirs = null;
+            forgetTheirs();
             links.closed(peer, lane);
         }
     }
 
+    private void forgetTheirs() {
+        theirs = null;
+        theirPlain = null;
+        answering = false;
+    }
+
     /** Takes frames past the stream that the peer has opened, as long as that is open. */
-    void receivePlain(Channel connection, ServerCallStreamObserver<ConnectResponse> stream) {
-        if (lane == Lane.LANE_CONSENSUS) {
-            PlainFrames.receive(connection, frame -> {
-                if (stream == theirs) {
-                    received(frame);
-                }
-            });
+    @Nullable
+    PlainFrames receivePlain(Channel connection, ServerCallStreamObserver<ConnectResponse> stream) {
+        if (lane != Lane.LANE_CONSENSUS) {
+            return null;
         }
+        boolean answers = links.answers(peer);
+        PlainFrames frames = PlainFrames.on(connection, frame -> {
+            if (stream == theirs) {
+                answering = answers;
+                received(frame);
+            }
+        }, this::flush);
+        if (frames != null) {
+            frames.announce();
+        }
+        return frames;
     }
 
     void received(ByteString bytes) {
@@ -411,7 +452,7 @@ final class PeerLane {
             retry = null;
         }
         ServerCallStreamObserver<ConnectResponse> answers = theirs;
-        theirs = null;
+        forgetTheirs();
         if (answers != null) {
             answers.onError(Status.UNAVAILABLE.withDescription(why).asException());
         }

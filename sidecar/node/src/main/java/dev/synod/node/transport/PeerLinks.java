@@ -14,6 +14,8 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import java.net.SocketAddress;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class PeerLinks implements FrameSender {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLinks.class);
+    private static final Comparator<PeerLane> BY_BYTES = Comparator.comparingLong(PeerLane::queuedBytes);
 
     /** The links with one peer. */
     private record Peer(PeerLane consensus, PeerLane bulk, PeerMeters meters) {
@@ -51,6 +54,8 @@ public final class PeerLinks implements FrameSender {
     private final int queueBytesMax;
     private final Map<UUID, Peer> peers = new HashMap<>();
     private final MembershipCheck belonging = new MembershipCheck(System::nanoTime);
+    /** The lanes with frames that wait for {@link #flush}. */
+    private final List<PeerLane> due = new ArrayList<>();
     private PeerSecurity security = PeerSecurity.NONE;
     private Consumer<byte[]> onFrame = frame -> {};
     private Consumer<UUID> onClosed = peer -> {};
@@ -114,6 +119,15 @@ public final class PeerLinks implements FrameSender {
         Peer peer = peers.get(to);
         if (peer != null && !silent) {
             peer.lane(bulk ? Lane.LANE_BULK : Lane.LANE_CONSENSUS).send(frame);
+        }
+    }
+
+    /** The peer with the most bytes is first: it also gets answers, for which its clients wait. */
+    @Override
+    public void flush() {
+        due.sort(BY_BYTES);
+        while (!due.isEmpty()) {
+            due.removeLast().flushAtEnd();
         }
     }
 
@@ -183,12 +197,22 @@ public final class PeerLinks implements FrameSender {
         });
     }
 
+    /** The lane has frames for the next {@link #flush}. */
+    void flushLater(PeerLane lane) {
+        due.add(lane);
+    }
+
     Dialer dialer() {
         return dialer;
     }
 
     boolean isMember(UUID peer) {
         return !silent && configuration.member(peer) != null;
+    }
+
+    /** Whether this member is the one of the two that sends over the link of the other. */
+    boolean answers(UUID peer) {
+        return identity != null && identity.self().compareTo(peer) > 0;
     }
 
     Hello hello(@Nullable UUID meantFor, Lane lane) {
@@ -273,13 +297,8 @@ public final class PeerLinks implements FrameSender {
     void onLoop(Runnable work) {
         if (loop.inEventLoop()) {
             work.run();
-        } else {
-            afterThis(work);
+            return;
         }
-    }
-
-    /** Runs {@code work} in this turn of the event loop, after the current work. */
-    void afterThis(Runnable work) {
         try {
             loop.execute(work);
         } catch (RejectedExecutionException e) {

@@ -2,7 +2,6 @@ package dev.synod.node.transport;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -20,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  * times as much processor time. The stream still opens the link, says who is at each end, and ends it.
  *
  * <p>A frame is an extension frame of HTTP/2, or several if it is long. HTTP/2 requires that unknown types
- * are ignored, so the receiver announces with an empty one that it knows them. A sender that sees no
+ * are ignored, so the member that accepts a link announces that it knows them. A sender that sees no
  * announcement uses the gRPC stream: the peer is an older release, or a proxy between them drops extension
- * frames.
+ * frames. The member that opened the connection shows that it knows them by sending one.
  *
  * <p>Everything on the event loop.
  */
@@ -31,6 +30,8 @@ final class PlainFrames extends ChannelInboundHandlerAdapter {
     private static final byte TYPE = (byte) 0xf5;
     /** A flag: the frame continues in the next extension frame. */
     private static final short CONTINUES = 1;
+    /** A flag: this is no frame, but the announcement. */
+    private static final short ANNOUNCES = 2;
     private static final int HEADER_BYTES = 9;
     /** What every receiver of HTTP/2 accepts in one extension frame. */
     private static final int PART_BYTES_MAX = 16_384;
@@ -46,33 +47,32 @@ final class PlainFrames extends ChannelInboundHandlerAdapter {
         this.onWritable = onWritable;
     }
 
-    // ---- sending ------------------------------------------------------------------------------------------
-
     /**
-     * Waits for the announcement on a connection that this member opened. Must be called before the peer can
-     * answer.
+     * Prepares a connection for such frames in both directions. Must be called before the peer can send any.
      *
+     * @param received called with each frame that arrives
      * @param onWritable called when the connection accepts frames again
      */
-    static @Nullable PlainFrames on(Channel connection, Runnable onWritable) {
+    static @Nullable PlainFrames on(Channel connection, Consumer<byte[]> received, Runnable onWritable) {
         Http2ConnectionHandler handler = connection.pipeline().get(Http2ConnectionHandler.class);
         if (handler == null) {
             return null;
         }
         ChannelHandlerContext http = connection.pipeline().context(handler);
         PlainFrames frames = new PlainFrames(http, onWritable);
-        handler.decoder().frameListener(new Http2FrameListenerDecorator(handler.decoder().frameListener()) {
-            @Override
-            public void onUnknownFrame(ChannelHandlerContext context, byte type, int stream, Http2Flags flags,
-                    ByteBuf payload) {
-                frames.announced |= type == TYPE;
-            }
-        });
+        handler.decoder().frameListener(frames.new Receiver(handler, received));
         connection.pipeline().addBefore(http.name(), null, frames);
         return frames;
     }
 
-    /** Whether the peer has announced that it knows these frames. */
+    /** Tells the member that opened the connection that this one knows these frames. */
+    void announce() {
+        http.writeAndFlush(header(http.alloc().directBuffer(HEADER_BYTES), 0, ANNOUNCES));
+    }
+
+    // ---- sending ------------------------------------------------------------------------------------------
+
+    /** Whether the peer has shown that it knows these frames, by an announcement or by sending one. */
     boolean announced() {
         return announced;
     }
@@ -104,10 +104,13 @@ final class PlainFrames extends ChannelInboundHandlerAdapter {
         do {
             int bytes = Math.min(frame.length - from, PART_BYTES_MAX);
             int flags = from + bytes < frame.length ? CONTINUES : 0;
-            out.writeMedium(bytes).writeByte(TYPE).writeByte(flags).writeInt(0);
-            out.writeBytes(frame, from, bytes);
+            header(out, bytes, flags).writeBytes(frame, from, bytes);
             from += bytes;
         } while (from < frame.length);
+    }
+
+    private static ByteBuf header(ByteBuf out, int bytes, int flags) {
+        return out.writeMedium(bytes).writeByte(TYPE).writeByte(flags).writeInt(0);
     }
 
     @Override
@@ -120,19 +123,7 @@ final class PlainFrames extends ChannelInboundHandlerAdapter {
 
     // ---- receiving ----------------------------------------------------------------------------------------
 
-    /** Receives frames on a connection that the peer opened, and announces that. */
-    static void receive(Channel connection, Consumer<byte[]> frames) {
-        Http2ConnectionHandler handler = connection.pipeline().get(Http2ConnectionHandler.class);
-        if (handler != null) {
-            handler.decoder().frameListener(new Receiver(handler, frames));
-            ChannelHandlerContext http = connection.pipeline().context(handler);
-            handler.encoder().writeFrame(http, TYPE, 0, new Http2Flags(), Unpooled.EMPTY_BUFFER,
-                    http.newPromise());
-            http.flush();
-        }
-    }
-
-    private static final class Receiver extends Http2FrameListenerDecorator {
+    private final class Receiver extends Http2FrameListenerDecorator {
         private final Consumer<byte[]> frames;
         /** The parts of a long frame that have arrived. */
         private @Nullable ByteArrayOutputStream begun;
@@ -146,6 +137,10 @@ final class PlainFrames extends ChannelInboundHandlerAdapter {
         public void onUnknownFrame(ChannelHandlerContext context, byte type, int stream, Http2Flags flags,
                 ByteBuf payload) throws Http2Exception {
             if (type != TYPE) {
+                return;
+            }
+            announced = true;
+            if ((flags.value() & ANNOUNCES) != 0) {
                 return;
             }
             byte[] part = ByteBufUtil.getBytes(payload);

@@ -5,6 +5,7 @@ import dev.synod.node.TreeCoordinator;
 import dev.synod.node.loop.NodeStatus;
 import dev.synod.node.socket.EndOfInput;
 import dev.synod.node.socket.Sockets;
+import dev.synod.node.socket.SpareBuffers;
 import dev.synod.state.tree.AuthId;
 import dev.synod.transport.v1.TunnelServiceGrpc;
 import io.grpc.Grpc;
@@ -94,6 +95,7 @@ public final class ZooKeeperDoor {
                 .channelFactory(Sockets.of(loops)::newServer)
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .childOption(ChannelOption.TCP_NODELAY, true)
+                .childOption(ChannelOption.ALLOCATOR, SpareBuffers.ALLOCATOR)
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {

@@ -21,6 +21,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -36,6 +37,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -45,10 +47,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 final class PeerLinksTest {
@@ -71,6 +76,10 @@ final class PeerLinksTest {
         final Map<SocketAddress, Channel> opened = new ConcurrentHashMap<>();
         /** Messages of gRPC that peers sent, those included that open links. */
         final AtomicInteger messages = new AtomicInteger();
+        /** Bytes that arrived on these connections. */
+        final AtomicInteger bytes = new AtomicInteger();
+        /** Whether all that arrives on these connections is hidden, and so is their end. */
+        volatile boolean deaf;
         Server server;
 
         Side(PeerSecurity security) throws IOException {
@@ -99,7 +108,27 @@ final class PeerLinksTest {
             @Override
             public void channelRead(ChannelHandlerContext context, Object connection) {
                 opened.put(((Channel) connection).remoteAddress(), (Channel) connection);
+                ((Channel) connection).pipeline().addFirst(new Tap());
                 context.fireChannelRead(connection);
+            }
+        }
+
+        private final class Tap extends ChannelInboundHandlerAdapter {
+            @Override
+            public void channelRead(ChannelHandlerContext context, Object message) {
+                bytes.addAndGet(((ByteBuf) message).readableBytes());
+                if (deaf) {
+                    ((ByteBuf) message).release();
+                } else {
+                    context.fireChannelRead(message);
+                }
+            }
+
+            @Override
+            public void channelInactive(ChannelHandlerContext context) {
+                if (!deaf) {
+                    context.fireChannelInactive();
+                }
             }
         }
 
@@ -129,6 +158,7 @@ final class PeerLinksTest {
         void send(Side to, String frame) {
             on(() -> {
                 links.send(to.uuid, frame.getBytes(StandardCharsets.UTF_8), false);
+                links.flush();
                 return true;
             });
         }
@@ -142,7 +172,7 @@ final class PeerLinksTest {
         }
 
         void end() throws InterruptedException {
-            server.shutdownNow().awaitTermination();
+            server.shutdownNow();
             dialer.close();
             loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).await();
         }
@@ -223,9 +253,9 @@ final class PeerLinksTest {
         assertThat(two.messages).hasValue(1);
     }
 
-    /** The first frame waits only for the end of the turn, so it must not use up the queue. */
+    /** The first frame waits only for the flush, so it must not use up the queue. */
     @Test
-    void aFrameAsLargeAsTheQueueArrivesAfterAnotherOfTheSameTurn() throws Exception {
+    void aFrameAsLargeAsTheQueueArrivesAfterAnotherOfTheSameStep() throws Exception {
         Side one = side();
         Side two = side();
         two.configured(CLUSTER, Configuration.NONE);
@@ -234,11 +264,67 @@ final class PeerLinksTest {
         long dropped = one.on(() -> {
             one.links.send(two.uuid, new byte[1], false);
             one.links.send(two.uuid, new byte[QUEUE_BYTES_MAX], false);
+            one.links.flush();
             return one.links.framesDropped(two.uuid);
         });
         assertThat(dropped).isZero();
         await().atMost(PATIENCE).until(() -> two.frames.size() == 2);
         assertThat(two.frames.getLast()).hasSize(QUEUE_BYTES_MAX);
+    }
+
+    /** Two members with both links, of which {@code answerer} has received a frame from {@code caller}. */
+    private record Pair(Side caller, Side answerer) {}
+
+    private Pair pair(PeerSecurity security) throws IOException {
+        List<Side> both = Stream.of(side(security), side(security))
+                .sorted(Comparator.comparing(side -> side.uuid)).toList();
+        Pair pair = new Pair(both.getFirst(), both.getLast());
+        both.forEach(side -> side.configured(CLUSTER, Configuration.NONE));
+        pair.answerer.configured(CLUSTER, of(pair.caller, pair.answerer));
+        pair.answerer.send(pair.caller, "hello");
+        await().atMost(PATIENCE).until(() -> pair.caller.frames.contains("hello"));
+        pair.caller.configured(CLUSTER, of(pair.caller, pair.answerer));
+        String filler = "x".repeat(20_000); // longer than all that opens a link
+        await().atMost(PATIENCE).until(() -> {
+            pair.caller.send(pair.answerer, filler); // over the other link until the own one is open
+            return pair.answerer.bytes.get() > filler.length();
+        });
+        pair.caller.send(pair.answerer, "question");
+        await().atMost(PATIENCE).until(() -> pair.answerer.frames.contains("question"));
+        return pair;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void oneOfTwoMembersAnswersOverTheLinkOfTheOther(boolean tls, @TempDir Path folder) throws Exception {
+        Pair pair = pair(
+                tls ? PeerSecurity.of(new Certificates(folder).issue(PeerRole.MEMBER)) : PeerSecurity.NONE);
+        String answer = "x".repeat(1 << 20);
+        pair.answerer.send(pair.caller, answer);
+        await().atMost(PATIENCE).until(() -> pair.caller.frames.contains(answer));
+        assertThat(pair.caller.bytes).hasValueLessThan(answer.length());
+    }
+
+    @Test
+    void aMemberUsesItsOwnLinkAgainWhenThatOfTheOtherIsClosed() throws Exception {
+        Pair pair = pair(PeerSecurity.NONE);
+        pair.answerer.server.shutdownNow().awaitTermination();
+        await().atMost(PATIENCE).until(() -> pair.answerer.closed.contains(pair.caller.uuid));
+        pair.answerer.send(pair.caller, "answer");
+        await().atMost(PATIENCE).until(() -> pair.caller.frames.contains("answer"));
+    }
+
+    /** The answerer does not notice that the caller has closed its link, as after the loss of a node. */
+    @Test
+    void aMemberUsesItsOwnLinkAgainWhenFramesArriveOnIt() throws Exception {
+        Pair pair = pair(PeerSecurity.NONE);
+        pair.answerer.deaf = true;
+        pair.caller.configured(CLUSTER, Configuration.initial(List.of(pair.caller.uuid, pair.answerer.uuid),
+                List.of(pair.caller.address(), pair.caller.address())));
+        pair.caller.send(pair.answerer, "second question");
+        await().atMost(PATIENCE).until(() -> pair.answerer.frames.contains("second question"));
+        pair.answerer.send(pair.caller, "answer");
+        await().atMost(PATIENCE).until(() -> pair.caller.frames.contains("answer"));
     }
 
     @Test
@@ -273,6 +359,7 @@ final class PeerLinksTest {
             for (int i = 0; i < 100; i++) {
                 one.links.send(slow.uuid, frame, false);
             }
+            one.links.flush();
             return one.links.framesDropped(slow.uuid) > 1_000;
         }));
         assertThat(one.on(() -> one.links.queuedBytes(slow.uuid))).isPositive()
