@@ -32,6 +32,8 @@ final class Outage {
     static final Duration LONGEST = Duration.ofSeconds(20);
 
     private static final long INTERVAL_MILLIS = 5;
+    /** With 2 ms, the answers to the probes would take a tenth of the processor time of a start. */
+    private static final Duration PROBE_PAUSE = Duration.ofMillis(20);
     private static final long BEFORE_MILLIS = 500;
     private static final long AFTER_MILLIS = 500;
     private static final int UNDER_WAY_MAX = 4_000;
@@ -147,7 +149,7 @@ final class Outage {
     static void awaitServing(Cluster cluster) {
         for (int i = 0; i < cluster.members(); i++) {
             int member = i;
-            Patience.await("member " + member + " of " + cluster.name() + " to serve",
+            Patience.await("member " + member + " of " + cluster.name() + " to serve", PROBE_PAUSE,
                     () -> cluster.serves(member));
         }
     }
