@@ -13,6 +13,7 @@ import dev.synod.node.api.AttachedSession;
 import dev.synod.node.api.Received;
 import dev.synod.node.api.ServedCoordinator;
 import dev.synod.node.api.Shown;
+import dev.synod.node.socket.Sockets;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** How an agent handles members that answer late, or in an unusual order. */
 class AgentMovesTest {
     /** Provides the event loop and the servers. */
-    private final ServedCoordinator served = new ServedCoordinator();
+    private final ServedCoordinator served = new ServedCoordinator(Sockets.NIO);
     private final ScriptedMember first = new ScriptedMember(served.group());
     private final ScriptedMember second = new ScriptedMember(served.group());
     private Agent agent;

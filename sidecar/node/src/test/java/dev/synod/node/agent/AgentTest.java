@@ -36,6 +36,7 @@ import dev.synod.node.api.Received;
 import dev.synod.node.api.ServedCoordinator;
 import dev.synod.node.api.Shown;
 import dev.synod.node.door.Door;
+import dev.synod.node.socket.Sockets;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.Status;
@@ -62,7 +63,7 @@ class AgentTest {
     private static final ApiSettings SETTINGS = ApiSettings.of("orders", "app-7", null);
 
     /** Two members with the same state. */
-    private final ServedCoordinator first = new ServedCoordinator();
+    private final ServedCoordinator first = new ServedCoordinator(Sockets.NIO);
     private final AtomicBoolean secondFit = new AtomicBoolean(false);
     private NativeApi second;
     private Server secondServer;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.synod.node.api.ServedCoordinator;
+import dev.synod.node.socket.Sockets;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 class UpstreamTest {
     /** Provides the event loop. */
-    private final ServedCoordinator served = new ServedCoordinator();
+    private final ServedCoordinator served = new ServedCoordinator(Sockets.NIO);
     private final ScriptedMember member = new ScriptedMember(served.group());
     /** Look-ups that wait until the test lets them continue. */
     private final LinkedBlockingQueue<CompletableFuture<Boolean>> lookUps = new LinkedBlockingQueue<>();

@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
 /** A native API with the in-memory coordinator, with a real server on loopback and one connection to it. */
@@ -43,27 +44,42 @@ public final class ServedCoordinator implements AutoCloseable {
     private static final int WINDOW_BYTES = 65_535;
 
     private final List<Throwable> defects = new CopyOnWriteArrayList<>();
-    private final EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, task -> {
-        var thread = new Thread(task, "event-loop");
-        thread.setUncaughtExceptionHandler((t, e) -> defects.add(e));
-        return thread;
-    }, Sockets.fastest().handlers());
+    private final EventLoopGroup group;
     private final List<ManagedChannel> channels = new ArrayList<>();
     private final List<Server> servers = new ArrayList<>();
     private final Server server;
-    public final InMemoryCoordinator coordinator = new InMemoryCoordinator(group.next());
+    public final InMemoryCoordinator coordinator;
     public final AtomicBoolean ready = new AtomicBoolean(true);
     public final NativeApi api;
     public final ManagedChannel channel;
 
     public ServedCoordinator() {
-        this(ApiSettings.of("orders", "orders-0", null));
+        this(Sockets.fastest());
+    }
+
+    public ServedCoordinator(Sockets sockets) {
+        this(ApiSettings.of("orders", "orders-0", null), sockets);
     }
 
     public ServedCoordinator(ApiSettings settings) {
+        this(settings, Sockets.fastest());
+    }
+
+    public ServedCoordinator(ApiSettings settings, Sockets sockets) {
+        group = new MultiThreadIoEventLoopGroup(1, task -> {
+            var thread = new Thread(task, "event-loop");
+            thread.setUncaughtExceptionHandler((t, e) -> defects.add(e));
+            return thread;
+        }, sockets.handlers());
+        coordinator = new InMemoryCoordinator(group.next());
         api = new NativeApi(coordinator, settings, ready::get, group.next());
         server = serve(api, 0);
         channel = connect();
+    }
+
+    /** The kinds of sockets that this machine has. */
+    public static Stream<Sockets> sockets() {
+        return Stream.of(Sockets.NIO, Sockets.fastest()).distinct();
     }
 
     /** Starts another server with the same state, like another member of the same cluster. */

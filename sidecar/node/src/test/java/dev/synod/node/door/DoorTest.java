@@ -16,6 +16,7 @@ import dev.synod.node.api.ApiSettings;
 import dev.synod.node.api.AttachedSession;
 import dev.synod.node.api.Received;
 import dev.synod.node.api.ServedCoordinator;
+import dev.synod.node.socket.Sockets;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -36,12 +37,21 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
 
+@ParameterizedClass
+@MethodSource("dev.synod.node.api.ServedCoordinator#sockets")
 class DoorTest {
     private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final Sockets kind;
     private ServedCoordinator served;
     private Door door;
     private int port;
+
+    DoorTest(Sockets kind) {
+        this.kind = kind;
+    }
 
     @BeforeEach
     void open() {
@@ -49,7 +59,7 @@ class DoorTest {
     }
 
     private void open(ApiSettings settings) {
-        served = new ServedCoordinator(settings);
+        served = new ServedCoordinator(settings, kind);
         door = CompletableFuture.supplyAsync(() -> new Door(served.api), served.group()).join();
         var channel = door.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), served.group())
                 .syncUninterruptibly().channel();

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import dev.synod.coordination.v1.PutValueRequest;
 import dev.synod.node.api.ServedCoordinator;
 import dev.synod.node.http.RawAnswer;
+import dev.synod.node.socket.Sockets;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -23,24 +24,33 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Clients that send many requests to the HTTP API and read late or never, or send incomplete bodies. */
 @Timeout(120)
+@ParameterizedClass
+@MethodSource("dev.synod.node.api.ServedCoordinator#sockets")
 class UnreadAnswersTest {
     private static final int VALUE_BYTES = 700_000;
     private static final long SOON = 50;
     private static final long NEVER = 1_000_000;
 
     private final List<Socket> sockets = new ArrayList<>();
+    private final Sockets kind;
     private ServedCoordinator served;
     private int port;
+
+    UnreadAnswersTest(Sockets kind) {
+        this.kind = kind;
+    }
 
     /**
      * Starts a server that closes a connection that blocks others after this number of milliseconds without
      * traffic.
      */
     private void open(long patienceMillis) {
-        served = new ServedCoordinator();
+        served = new ServedCoordinator(kind);
         Door door = CompletableFuture.supplyAsync(() -> new Door(served.api, patienceMillis), served.group())
                 .join();
         var channel = door.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), served.group())
