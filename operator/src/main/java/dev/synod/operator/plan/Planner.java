@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A recovery in progress: {@link Recoveries}. Nothing else happens until it ends.
  *   <li>A pod of an outdated template that does not run is recreated, so that a bad image can be corrected in
  *   the spec alone.
- *   <li>Until the cluster is initialised: {@link Bootstrap}. After that, an empty volume never belongs to a
+ *   <li>Until the cluster is initialised: {@link Bootstrap}. After that, an empty volume never belongs to an
  *   initial voter.
  *   <li>If no quorum confirms the configuration, the operator only reports that, unless a person requested a
  *   recovery or more memory.

@@ -160,8 +160,7 @@ final class CallStream extends ServerCall.Listener<ExchangeCallsRequest> {
             }
             open.put(id, this);
             calls.begins();
-            call = LocalCall.start(method, message.getRequest().toByteArray(), headers,
-                    stream.getAttributes(),
+            call = LocalCall.start(method, message.getRequest(), headers, stream.getAttributes(),
                     context(message), this);
             if (ended) {
                 sent(call);

@@ -1,5 +1,6 @@
 package dev.synod.node.api;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.Context.CancellableContext;
@@ -10,7 +11,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import java.io.ByteArrayInputStream;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -45,9 +46,9 @@ public final class LocalCall<Q, R> extends ServerCall<Q, R> {
     }
 
     /** If the length of a stream is unknown, gRPC allocates 4 KiB to decode it, however short it is. */
-    private static final class Request extends ByteArrayInputStream implements KnownLength {
-        Request(byte[] bytes) {
-            super(bytes);
+    private static final class Request extends FilterInputStream implements KnownLength {
+        Request(ByteString bytes) {
+            super(bytes.newInput());
         }
     }
 
@@ -66,7 +67,7 @@ public final class LocalCall<Q, R> extends ServerCall<Q, R> {
      * @param context the context of the call, which nothing else uses. The handler ends the call before the
      *     deadline if it can; if its response still waits for memory then, the call fails
      */
-    public static <Q, R> LocalCall<Q, R> start(ServerMethodDefinition<Q, R> definition, byte[] request,
+    public static <Q, R> LocalCall<Q, R> start(ServerMethodDefinition<Q, R> definition, ByteString request,
             Metadata headers, Attributes attributes, CancellableContext context, Result result) {
         var call = new LocalCall<Q, R>(definition.getMethodDescriptor(), attributes, context, result);
         if (context.getDeadline() != null) {

@@ -4,6 +4,7 @@ import com.google.protobuf.Descriptors;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
+import com.google.protobuf.UnsafeByteOperations;
 import dev.synod.node.api.LocalCall;
 import dev.synod.node.api.ServedApi;
 import io.grpc.Attributes;
@@ -66,8 +67,8 @@ final class Services {
             throw new IllegalArgumentException("no method " + name);
         }
         var answer = new CompletableFuture<byte[]>();
-        LocalCall<?, ?> call = LocalCall.start(method, request, headers, attributes,
-                Context.ROOT.withCancellation(), new Answer(answer, share));
+        LocalCall<?, ?> call = LocalCall.start(method, UnsafeByteOperations.unsafeWrap(request), headers,
+                attributes, Context.ROOT.withCancellation(), new Answer(answer, share));
         answer.whenComplete((bytes, error) -> {
             if (answer.isCancelled()) {
                 call.cancel();
