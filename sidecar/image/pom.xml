@@ -56,8 +56,8 @@
                             <includeScope>runtime</includeScope>
                             <outputDirectory>${project.build.directory}/lib</outputDirectory>
                             <!-- Annotations for compilers, two empty jars, the binary format of Prometheus, 2 MB that no
-                                 client requests, and proxies, which no connection uses. -->
-                            <excludeArtifactIds>animal-sniffer-annotations,annotations,error_prone_annotations,j2objc-annotations,jsr305,jspecify,grpc-context,listenablefuture,prometheus-metrics-exposition-formats,netty-codec-socks,netty-handler-proxy</excludeArtifactIds>
+                                 client requests, and the SOCKS protocol, which gRPC never uses. -->
+                            <excludeArtifactIds>animal-sniffer-annotations,annotations,error_prone_annotations,j2objc-annotations,jsr305,jspecify,grpc-context,listenablefuture,prometheus-metrics-exposition-formats,netty-codec-socks</excludeArtifactIds>
                         </configuration>
                     </execution>
                     <execution>
