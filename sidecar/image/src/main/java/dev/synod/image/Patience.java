@@ -18,7 +18,7 @@ public final class Patience {
         await(what, LOOK, condition);
     }
 
-    /** The same with another pause, for a check that slows down what it waits for. */
+    /** Checks a condition after each {@code pause}, for a check that slows down what it waits for. */
     public static void await(String what, Duration pause, BooleanSupplier condition) {
         long began = System.nanoTime();
         while (!condition.getAsBoolean()) {

@@ -12,7 +12,7 @@ public interface FrameSender {
      */
     void send(UUID to, byte[] frame, boolean bulk);
 
-    /** Sends the frames that wait for further ones to the same peer. */
+    /** Sends all buffered frames. */
     void flush();
 
     /** Sets the members of the cluster and their addresses. */

@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
  * Frames use the first one, and the second one while the first is not open. So a member whose address is
  * unknown here is answered over its own link.
  *
- * <p>One of the two members answers over the link on which the frames of the other arrive. If frames go in
- * both directions of one connection, TCP needs no packets of its own to acknowledge them.
+ * <p>As an exception, one of the two members answers over the link on which the frames of the other arrive.
+ * If frames go in both directions of one connection, TCP needs no packets of its own to acknowledge them.
  *
  * <p>A link that fails is opened again after a random pause that doubles from 20 ms to 1 s, or at once if the
  * peer becomes active.
@@ -100,8 +100,8 @@ final class PeerLane {
         if (lane == Lane.LANE_BULK && state == State.IDLE) {
             open();
         }
-        if (flushDue && queue.bytes() + frame.length > PlainFrames.WRITE_BYTES) {
-            flush(); // frames that wait only for the end of the step must not use up the queue
+        if (queue.bytes() + frame.length > PlainFrames.WRITE_BYTES) {
+            flush(); // the queue may be full only until the end of the step, or because of a previous link
         }
         if (!canSendSoon() || !queue.add(frame)) {
             meters.dropped();
@@ -300,7 +300,7 @@ final class PeerLane {
 
     private void opened() {
         state = State.OPEN;
-        answering = false; // the peer may have been restarted, and its earlier link be dead without a sign
+        answering = false; // the link of the peer may have failed unnoticed
         wasOpen = true;
         pauseNanos = PAUSE_NANOS_MIN;
         lastFailure = "";

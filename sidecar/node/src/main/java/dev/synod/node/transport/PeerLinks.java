@@ -122,7 +122,7 @@ public final class PeerLinks implements FrameSender {
         }
     }
 
-    /** The peer with the most bytes is first: it also gets answers, for which its clients wait. */
+    /** The peer with the most bytes is first: it probably also gets answers, for which its clients wait. */
     @Override
     public void flush() {
         due.sort(BY_BYTES);

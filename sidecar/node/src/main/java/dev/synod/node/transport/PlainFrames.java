@@ -27,10 +27,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class PlainFrames extends ChannelInboundHandlerAdapter {
     /** HTTP/2 reserves the types from 0xf0 on for uses like this one. */
-    private static final byte TYPE = (byte) 0xf5;
+    private static final byte TYPE = (byte) 0xf6;
     /** A flag: the frame continues in the next extension frame. */
     private static final short CONTINUES = 1;
-    /** A flag: this is no frame, but the announcement. */
+    /** A flag: marks the announcement, which carries no frame. */
     private static final short ANNOUNCES = 2;
     private static final int HEADER_BYTES = 9;
     /** What every receiver of HTTP/2 accepts in one extension frame. */

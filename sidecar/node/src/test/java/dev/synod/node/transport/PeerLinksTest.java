@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.synod.node.Certificates;
 import dev.synod.node.Resolver;
 import dev.synod.node.socket.Sockets;
+import dev.synod.node.socket.SpareBuffers;
 import dev.synod.node.tls.PeerRole;
 import dev.synod.node.tls.PeerSecurity;
 import dev.synod.paxos.Configuration;
@@ -25,6 +26,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
@@ -99,7 +101,8 @@ final class PeerLinksTest {
                         ServerChannel listening = Sockets.of(loops).newServer();
                         listening.pipeline().addLast(new Entry());
                         return listening;
-                    }).directExecutor().addStreamTracerFactory(new Counter()).addService(service);
+                    }).withChildOption(ChannelOption.ALLOCATOR, SpareBuffers.ALLOCATOR)
+                    .directExecutor().addStreamTracerFactory(new Counter()).addService(service);
             SslContext tls = security.server();
             return (tls == null ? builder : builder.sslContext(tls)).build().start();
         }
@@ -312,6 +315,25 @@ final class PeerLinksTest {
         await().atMost(PATIENCE).until(() -> pair.answerer.closed.contains(pair.caller.uuid));
         pair.answerer.send(pair.caller, "answer");
         await().atMost(PATIENCE).until(() -> pair.caller.frames.contains("answer"));
+    }
+
+    @Test
+    void aQueueThatWasFullForTheLinkOfTheOtherIsSentOverTheOwnLink() throws Exception {
+        Pair pair = pair(PeerSecurity.NONE);
+        pair.answerer.loops.submit(() -> {
+            for (Channel connection : pair.answerer.opened.values()) {
+                connection.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
+            }
+            while (pair.answerer.links.framesDropped(pair.caller.uuid) == 0) {
+                pair.answerer.links.send(pair.caller.uuid, new byte[1 << 10], false);
+            }
+            pair.answerer.links.flush();
+        }).sync();
+        pair.answerer.server.shutdownNow().awaitTermination();
+        await().atMost(PATIENCE).until(() -> {
+            pair.answerer.send(pair.caller, "answer");
+            return pair.caller.frames.contains("answer");
+        });
     }
 
     /** The answerer does not notice that the caller has closed its link, as after the loss of a node. */
