@@ -6,6 +6,8 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.util.concurrent.FastThreadLocal;
 import io.netty.util.concurrent.FastThreadLocalThread;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * An allocator that keeps a few small buffers for each event loop, and takes all others from Netty's pool. A
@@ -23,19 +25,15 @@ public final class SpareBuffers extends AbstractByteBufAllocator {
 
     private static final ByteBufAllocator POOL = PooledByteBufAllocator.DEFAULT;
 
-    private final FastThreadLocal<ByteBuf[]> spares = new FastThreadLocal<>() {
+    private final FastThreadLocal<List<ByteBuf>> spares = new FastThreadLocal<>() {
         @Override
-        protected ByteBuf[] initialValue() {
-            return new ByteBuf[COUNT];
+        protected List<ByteBuf> initialValue() {
+            return new ArrayList<>(COUNT);
         }
 
         @Override
-        protected void onRemoval(ByteBuf[] buffers) {
-            for (ByteBuf spare : buffers) {
-                if (spare != null) {
-                    spare.release();
-                }
-            }
+        protected void onRemoval(List<ByteBuf> buffers) {
+            buffers.forEach(ByteBuf::release);
         }
     };
 
@@ -50,19 +48,19 @@ public final class SpareBuffers extends AbstractByteBufAllocator {
                 || !FastThreadLocalThread.currentThreadWillCleanupFastThreadLocals()) {
             return POOL.directBuffer(bytes, bytesMax);
         }
-        ByteBuf[] own = spares.get();
+        List<ByteBuf> own = spares.get();
         ByteBuf free = null;
-        for (int i = 0; i < COUNT; i++) {
-            if (own[i] != null && own[i].capacity() != BYTES) {
-                own[i].release(); // it has grown, so it returns to the pool when its user has finished
-                own[i] = null;
+        for (int i = own.size() - 1; i >= 0; i--) {
+            ByteBuf spare = own.get(i);
+            if (spare.capacity() != BYTES) {
+                own.remove(i).release(); // it has grown, so it returns to the pool when its user has finished
+            } else if (spare.refCnt() == 1) {
+                free = spare;
             }
-            if (free == null && own[i] == null) {
-                own[i] = POOL.directBuffer(BYTES);
-            }
-            if (free == null && own[i].refCnt() == 1) {
-                free = own[i];
-            }
+        }
+        if (free == null && own.size() < COUNT) {
+            free = POOL.directBuffer(BYTES);
+            own.add(free);
         }
         return free == null ? POOL.directBuffer(bytes) : free.clear().retain();
     }
