@@ -73,7 +73,6 @@ final class PeerLane {
     private @Nullable PlainFrames theirPlain;
     /** Whether frames use the link that the peer opened although the own one may be open. */
     private boolean answering;
-    private boolean flushDue;
     private @Nullable ServerCallStreamObserver<ConnectResponse> theirs;
     /** The members at the other ends, according to their certificates. */
     private NamedMember ownEnd = NamedMember.of(null);
@@ -109,8 +108,7 @@ final class PeerLane {
         }
         if (plainNow() == null || queue.bytes() >= PlainFrames.WRITE_BYTES) {
             flush();
-        } else if (!flushDue) {
-            flushDue = true;
+        } else {
             links.flushLater(this);
         }
     }
@@ -123,12 +121,6 @@ final class PeerLane {
         return state == State.OPEN && plain != null && plain.announced() ? plain : null;
     }
 
-    /** Sends the frames that waited for the end of a step. */
-    void flushAtEnd() {
-        flushDue = false;
-        flush();
-    }
-
     /** While a link fails, frames for it would be outdated when it is open. */
     private boolean canSendSoon() {
         return state == State.OPEN || state == State.OPENING || theirs != null;
@@ -138,7 +130,7 @@ final class PeerLane {
      * Sends what the stream takes; it calls again when it takes more. Without memory for the buffers of
      * connections gRPC cancels the stream, which is then opened again; the frame is lost, as frames may be.
      */
-    private void flush() {
+    void flush() {
         try {
             ClientCallStreamObserver<ConnectRequest> ours = own;
             ServerCallStreamObserver<ConnectResponse> answers = theirs;

@@ -127,7 +127,7 @@ public final class PeerLinks implements FrameSender {
     public void flush() {
         due.sort(BY_BYTES);
         while (!due.isEmpty()) {
-            due.removeLast().flushAtEnd();
+            due.removeLast().flush();
         }
     }
 
@@ -199,7 +199,9 @@ public final class PeerLinks implements FrameSender {
 
     /** The lane has frames for the next {@link #flush}. */
     void flushLater(PeerLane lane) {
-        due.add(lane);
+        if (!due.contains(lane)) {
+            due.add(lane);
+        }
     }
 
     Dialer dialer() {

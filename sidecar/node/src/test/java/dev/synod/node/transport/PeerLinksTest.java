@@ -82,6 +82,7 @@ final class PeerLinksTest {
         final AtomicInteger bytes = new AtomicInteger();
         /** Whether all that arrives on these connections is hidden, and so is their end. */
         volatile boolean deaf;
+        final List<ChannelHandlerContext> hiddenEnds = new CopyOnWriteArrayList<>();
         Server server;
 
         Side(PeerSecurity security) throws IOException {
@@ -129,7 +130,9 @@ final class PeerLinksTest {
 
             @Override
             public void channelInactive(ChannelHandlerContext context) {
-                if (!deaf) {
+                if (deaf) {
+                    hiddenEnds.add(context);
+                } else {
                     context.fireChannelInactive();
                 }
             }
@@ -175,7 +178,13 @@ final class PeerLinksTest {
         }
 
         void end() throws InterruptedException {
-            server.shutdownNow();
+            if (deaf) { // the server waits for the end of each connection
+                loops.submit(() -> {
+                    deaf = false;
+                    hiddenEnds.forEach(ChannelHandlerContext::fireChannelInactive);
+                }).sync();
+            }
+            server.shutdownNow().awaitTermination();
             dialer.close();
             loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).await();
         }
@@ -206,6 +215,7 @@ final class PeerLinksTest {
     }
 
     @AfterEach
+    @Timeout(60)
     void endAll() throws InterruptedException {
         for (Side side : sides) {
             side.end();
@@ -337,12 +347,30 @@ final class PeerLinksTest {
     }
 
     /** The answerer does not notice that the caller has closed its link, as after the loss of a node. */
-    @Test
-    void aMemberUsesItsOwnLinkAgainWhenFramesArriveOnIt() throws Exception {
+    private Pair pairWithUnnoticedLoss() throws IOException {
         Pair pair = pair(PeerSecurity.NONE);
         pair.answerer.deaf = true;
         pair.caller.configured(CLUSTER, Configuration.initial(List.of(pair.caller.uuid, pair.answerer.uuid),
                 List.of(pair.caller.address(), pair.caller.address())));
+        return pair;
+    }
+
+    @Test
+    void aMemberUsesItsOwnLinkAgainWhenThatWasReopened() throws Exception {
+        Pair pair = pairWithUnnoticedLoss();
+        for (Channel connection : pair.caller.opened.values()) {
+            // Past the handlers of gRPC, which would wait for the end of the stream.
+            pair.caller.loops.submit(() -> connection.unsafe().close(connection.voidPromise())).sync();
+        }
+        await().atMost(PATIENCE).until(() -> {
+            pair.answerer.send(pair.caller, "answer");
+            return pair.caller.frames.contains("answer");
+        });
+    }
+
+    @Test
+    void aMemberUsesItsOwnLinkAgainWhenFramesArriveOnIt() throws Exception {
+        Pair pair = pairWithUnnoticedLoss();
         pair.caller.send(pair.answerer, "second question");
         await().atMost(PATIENCE).until(() -> pair.answerer.frames.contains("second question"));
         pair.answerer.send(pair.caller, "answer");
