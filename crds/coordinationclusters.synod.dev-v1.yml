@@ -979,8 +979,8 @@ spec:
                 default:
                   heartbeat: "100ms"
                   electionTimeout: "1s"
-                description: "Timeouts of the protocol. The defaults are suitable\
-                  \ for one region."
+                description: "Timing of the members. The defaults are suitable for\
+                  \ one region."
                 properties:
                   electionTimeout:
                     default: "1s"
@@ -996,6 +996,13 @@ spec:
                       \ to 10s."
                     maxLength: 11
                     type: "string"
+                  polling:
+                    description: "Whether a busy member polls briefly for its next\
+                      \ event instead of sleeping. This shortens requests but takes\
+                      \ more processor time. If not set, members poll. Remove this\
+                      \ field before you go back to an operator that does not have\
+                      \ it."
+                    type: "boolean"
                 type: "object"
                 x-kubernetes-validations:
                 - fieldPath: ".heartbeat"

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param template the application beside the members; null for a cluster without one
  * @param sidecar the member's container
  * @param tls source of the certificates
- * @param tuning timeouts of the protocol
+ * @param tuning the timing of members
  * @param scheduling where pods may run
  * @param upgrade when the members start to use new data formats. The definition has no default for it,
  *     because the operator of the first release refuses a cluster with a field that it does not know
@@ -63,7 +63,7 @@ public record CoordinationClusterSpec(
         @JsonPropertyDescription("""
                 Source of the certificates of members, agents and the operator.""") @Default("{}") Tls tls,
         @JsonPropertyDescription("""
-                Timeouts of the protocol. The defaults are suitable for \
+                Timing of the members. The defaults are suitable for \
                 one region.""") @Default("{}") Tuning tuning,
         @JsonPropertyDescription("""
                 Where the pods may run. By default, they prefer different nodes and zones. Values set here \

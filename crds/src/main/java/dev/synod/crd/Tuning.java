@@ -8,12 +8,14 @@ import io.fabric8.generator.annotation.ValidationRule;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Timeouts of the protocol, as text: {@code 250ms}, {@code 10s}, {@code 1m}. The operator and the local mode
- * pass each field to the members as the setting of the same name. Give a new field no default: it is passed
- * only where it is set, so an upgrade of the operator restarts no member.
+ * The timing of members. Durations are text: {@code 250ms}, {@code 10s}, {@code 1m}. The operator and the
+ * local mode pass each field to the members as the setting of the same name. Give a new field no default: it
+ * is passed only where it is set, so an upgrade of the operator restarts no member. In the operator, pass it
+ * as a variable, which older members ignore.
  *
  * @param heartbeat time between two heartbeats of the leader
  * @param electionTimeout longest time without a message from the leader before a member starts an election
+ * @param polling whether a busy member polls for its next event; null for the default of the members
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @ValidationRule(
@@ -48,7 +50,11 @@ public record Tuning(
                 Longest time without a message from the leader before a member starts an election, 50ms to \
                 60s and at least five heartbeats. It matters only if the leader hangs or is disconnected: \
                 members notice the end of its process at once.""") @Size(
-                max = 11) @Default(Tuning.ELECTION_TIMEOUT) String electionTimeout) {
+                max = 11) @Default(Tuning.ELECTION_TIMEOUT) String electionTimeout,
+        @JsonPropertyDescription("""
+                Whether a busy member polls briefly for its next event instead of sleeping. This shortens \
+                requests but takes more processor time. If not set, members poll. Remove this field before \
+                you go back to an operator that does not have it.""") @Nullable Boolean polling) {
     /** Format of a duration, as a regular expression that the CRD contains too. */
     public static final String SPAN = "^[0-9]{1,9}(ms|s|m)$";
 
@@ -56,10 +62,11 @@ public record Tuning(
     private static final String ELECTION_TIMEOUT = "1s";
 
     /** The defaults for a spec without this part. */
-    public static final Tuning DEFAULT = new Tuning(null, null);
+    public static final Tuning DEFAULT = new Tuning(null, null, null);
 
-    public Tuning(@Nullable String heartbeat, @Nullable String electionTimeout) {
+    public Tuning(@Nullable String heartbeat, @Nullable String electionTimeout, @Nullable Boolean polling) {
         this.heartbeat = heartbeat == null ? HEARTBEAT : heartbeat;
         this.electionTimeout = electionTimeout == null ? ELECTION_TIMEOUT : electionTimeout;
+        this.polling = polling;
     }
 }

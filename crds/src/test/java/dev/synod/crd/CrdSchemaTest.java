@@ -79,7 +79,7 @@ final class CrdSchemaTest {
             if (ofSpec && schema.getDefault() == null) {
                 assertThat(path).isIn("spec.image", "spec.template", "spec.storage.storageClassName",
                         "spec.storage.encryptionKeySecret",
-                        "spec.sidecar.ports.zookeeper",
+                        "spec.sidecar.ports.zookeeper", "spec.tuning.polling",
                         "spec.scheduling.affinity", "spec.scheduling.topologySpreadConstraints",
                         "spec.scheduling.priorityClassName", "spec.upgrade", "spec.upgrade.level",
                         "spec.access", "spec.access.rules[].clients", "spec.access.rules[].verbs",

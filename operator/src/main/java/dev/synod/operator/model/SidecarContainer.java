@@ -1,8 +1,5 @@
 package dev.synod.operator.model;
 
-import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.synod.api.SettingFlags;
 import dev.synod.crd.Sidecar;
 import dev.synod.crd.Tuning;
 import io.fabric8.kubernetes.api.model.Container;
@@ -48,8 +45,6 @@ final class SidecarContainer {
     static final String ZOOKEEPER = "SYNOD_ZOOKEEPER";
 
     private static final String TLS_FOLDER = "/etc/synod/tls";
-
-    private static final ObjectMapper MAPPER = new ObjectMapper();
 
     private SidecarContainer() {}
 
@@ -136,6 +131,10 @@ final class SidecarContainer {
             // Clients in the pod connect from loopback, but access control lists name the pod's address.
             variables.add(field("SYNOD_POD_ADDRESS", "status.podIP"));
         }
+        Boolean polling = desired.spec().tuning().polling();
+        if (polling != null) {
+            variables.add(variable("SYNOD_POLLING", polling.toString()));
+        }
         variables.addAll(StateResources.size(desired));
         variables.addAll(StateResources.heap(desired));
         return variables;
@@ -165,11 +164,11 @@ final class SidecarContainer {
     }
 
     /**
-     * A flag for each field that has a value. A member does not start with a flag that its release does not
-     * know.
+     * The flags for the fields that the first release has. Newer fields are passed as variables, because an
+     * older member ignores an unknown variable, but does not start with an unknown flag.
      */
     static List<String> flags(Tuning tuning) {
-        return SettingFlags.of(MAPPER.convertValue(tuning, new TypeReference<>() {}));
+        return List.of("--heartbeat=" + tuning.heartbeat(), "--election-timeout=" + tuning.electionTimeout());
     }
 
     /** The address of ZooKeeper's protocol in the pod; null if the members do not serve it. */

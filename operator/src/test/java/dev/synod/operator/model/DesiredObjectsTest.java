@@ -89,6 +89,13 @@ final class DesiredObjectsTest {
     }
 
     @Test
+    void pollingIsAVariableSoThatAnOlderImageStarts() {
+        Container sidecar = pod("tuning: {polling: false}").getContainers().getFirst();
+        assertThat(sidecar.getEnv()).contains(SidecarContainer.variable(Setting.POLLING.variable(), "false"));
+        assertThat(sidecar.getArgs()).isEqualTo(pod("tuning: {}").getContainers().getFirst().getArgs());
+    }
+
+    @Test
     void settingsAreThoseOfTheConfigurationPage() throws IOException {
         String page = Files.readString(Path.of(Objects.requireNonNull(System.getProperty("synod.tree")),
                 "docs/operate/configuration.md"));

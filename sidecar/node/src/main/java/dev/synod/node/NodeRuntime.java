@@ -1,9 +1,11 @@
 package dev.synod.node;
 
 import dev.synod.node.loop.BulkThread;
+import dev.synod.node.socket.Polling;
 import dev.synod.node.socket.Sockets;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.ArrayDeque;
@@ -29,17 +31,23 @@ final class NodeRuntime implements AutoCloseable {
     private final Halt halt;
     private final ArrayDeque<AutoCloseable> owned = new ArrayDeque<>();
 
-    private NodeRuntime(String name, Sockets sockets, Halt halt) {
+    private NodeRuntime(String name, IoHandlerFactory handlers, Halt halt) {
         this.name = name;
-        this.loops = loops(name + "-loop", sockets);
+        this.loops = loops(name + "-loop", handlers);
         this.loop = loops.next();
-        this.probes = loops(name + "-probes", Sockets.NIO);
+        this.probes = loops(name + "-probes", Sockets.NIO.handlers());
         this.halt = halt;
         this.bulk = new BulkThread(name, halt);
     }
 
     static NodeRuntime of(Settings settings, Halt halt) {
-        return new NodeRuntime(settings.memberName(), socketsFor(settings), new Once(halt));
+        IoHandlerFactory handlers =
+                polls(settings) ? Polling.epollHandlers() : socketsFor(settings).handlers();
+        return new NodeRuntime(settings.memberName(), handlers, new Once(halt));
+    }
+
+    static boolean polls(Settings settings) {
+        return settings.flag(Setting.POLLING) && socketsFor(settings) == Sockets.EPOLL;
     }
 
     /**
@@ -51,8 +59,8 @@ final class NodeRuntime implements AutoCloseable {
         return needsNio ? Sockets.NIO : Sockets.fastest();
     }
 
-    private static EventLoopGroup loops(String name, Sockets sockets) {
-        return new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory(name, true), sockets.handlers());
+    private static EventLoopGroup loops(String name, IoHandlerFactory handlers) {
+        return new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory(name, true), handlers);
     }
 
     /** Passes on only the first failure that is reported. */

@@ -105,6 +105,10 @@ public enum Setting {
     ELECTION_TIMEOUT(new Kind.Span(50, 60_000), "1s", """
             longest time without a message from the leader before a member starts an election; at least \
             five heartbeats, the same on every member"""),
+    /** Whether the event loop polls. */
+    POLLING(new Kind.Flag(), "true", """
+            let a busy member poll briefly for its next event instead of sleeping, which shortens requests \
+            but takes more processor time; --polling=false turns it off; only with epoll"""),
     /** Size of the state. */
     STATE_SIZE(new Kind.Size(SidecarMemory.STATE_BYTES_MIN, SidecarMemory.STATE_BYTES_MAX), "16MiB", """
             size of the replicated state for which this member has memory; the smallest value of all \

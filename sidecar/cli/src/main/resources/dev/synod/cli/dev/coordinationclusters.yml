@@ -805,6 +805,8 @@ spec:
                     default: "100ms"
                     maxLength: 11
                     type: "string"
+                  polling:
+                    type: "boolean"
                 type: "object"
                 x-kubernetes-validations:
                 - fieldPath: ".heartbeat"

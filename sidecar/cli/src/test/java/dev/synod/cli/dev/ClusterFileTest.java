@@ -68,14 +68,15 @@ final class ClusterFileTest {
                 tuning:
                   heartbeat: 50ms
                   electionTimeout: 400ms
+                  polling: false
                 sidecar: {ports: {zookeeper: 2181}}
                 """);
         assertThat(file.zookeeper()).hasValue(2_181);
         assertThat(file.name()).isEqualTo("orders");
         assertThat(file.voters()).isEqualTo(5);
         assertThat(file.observers()).isEqualTo(2);
-        assertThat(file.tuning())
-                .containsAllEntriesOf(Map.of("heartbeat", "50ms", "electionTimeout", "400ms"));
+        assertThat(file.tuning()).containsAllEntriesOf(
+                Map.of("heartbeat", "50ms", "electionTimeout", "400ms", "polling", "false"));
     }
 
     @Test
