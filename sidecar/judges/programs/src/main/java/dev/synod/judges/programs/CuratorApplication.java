@@ -38,8 +38,9 @@ final class CuratorApplication implements AutoCloseable {
     private final AtomicLong writes = new AtomicLong();
     private final AtomicLong locks = new AtomicLong();
     private final AtomicLong terms = new AtomicLong();
-    private final Thread writer = new Thread(this::write, "writer");
-    private final Thread locker = new Thread(this::lock, "locker");
+    // Daemons, so that the program ends if its main thread fails.
+    private final Thread writer = Thread.ofPlatform().name("writer").daemon().unstarted(this::write);
+    private final Thread locker = Thread.ofPlatform().name("locker").daemon().unstarted(this::lock);
     private volatile boolean stopped;
     private LeaderLatch latch;
     private long session;
@@ -190,6 +191,8 @@ final class CuratorApplication implements AutoCloseable {
             }
         });
         latch.start();
+        // A latch joins in the background, but the applications must lead in the order of their calls.
+        Members.await("the candidacy on port " + port, () -> latch.getOurPath() != null);
     }
 
     // Rounds.
