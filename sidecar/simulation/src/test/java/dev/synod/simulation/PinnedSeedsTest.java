@@ -26,6 +26,7 @@ final class PinnedSeedsTest {
                     a copy was known from its Refused alone
                     0xeef8ba99, offered=93, coordination, a place in a queue remained after a move
                     0x9875a8f407, offered=105, coordination, an application returned to a removed member
+                    0xb9fb3b1915, offered=93, coordination, the run ended before a member learned of a put
                     """)
     void passes(String seed, String knobs, String subject, String fault) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();

@@ -155,7 +155,7 @@ final class Searches {
             }
         }
         for (Replayed.Put put : log.puts()) {
-            if (!toldChanges.contains(put.index())) {
+            if (!toldChanges.contains(put.index()) && wasLearned(put.index())) {
                 long time = decided.timeOf(put.index());
                 ValueModel.Kind kind = put.tag().isEmpty() ? ValueModel.Kind.DELETE : ValueModel.Kind.PUT;
                 values.computeIfAbsent(put.key(), key -> new ArrayList<>()).add(new Placed<>(
@@ -166,8 +166,13 @@ final class Searches {
         }
     }
 
+    /** A run can end with chosen entries that no member knows to be decided, so no answer reflects them. */
+    private boolean wasLearned(long index) {
+        return decided.timeOf(index) != Long.MAX_VALUE;
+    }
+
     private void at(String name, long index, ClaimModel.Kind kind, Hold hold, ClaimModel.Output output) {
-        if (name.equals("lock-3")) {
+        if (name.equals("lock-3") || !wasLearned(index)) {
             return;
         }
         long time = decided.timeOf(index);
