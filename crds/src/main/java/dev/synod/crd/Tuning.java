@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The timing of members. Durations are text: {@code 250ms}, {@code 10s}, {@code 1m}. The operator and the
  * local mode pass each field to the members as the setting of the same name. Give a new field no default: it
- * is passed only where it is set, so an upgrade of the operator restarts no member. In the operator, pass it
- * as a variable, which older members ignore.
+ * is passed only where it is set, so an upgrade of the operator restarts no member. The operator passes it as
+ * a variable, which older members ignore.
  *
  * @param heartbeat time between two heartbeats of the leader
  * @param electionTimeout longest time without a message from the leader before a member starts an election

@@ -1,5 +1,8 @@
 package dev.synod.operator.model;
 
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.synod.api.SettingFlags;
 import dev.synod.crd.Sidecar;
 import dev.synod.crd.Tuning;
 import io.fabric8.kubernetes.api.model.Container;
@@ -17,6 +20,7 @@ import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +49,8 @@ final class SidecarContainer {
     static final String ZOOKEEPER = "SYNOD_ZOOKEEPER";
 
     private static final String TLS_FOLDER = "/etc/synod/tls";
+
+    private static final ObjectMapper MAPPER = new ObjectMapper();
 
     private SidecarContainer() {}
 
@@ -131,10 +137,7 @@ final class SidecarContainer {
             // Clients in the pod connect from loopback, but access control lists name the pod's address.
             variables.add(field("SYNOD_POD_ADDRESS", "status.podIP"));
         }
-        Boolean polling = desired.spec().tuning().polling();
-        if (polling != null) {
-            variables.add(variable("SYNOD_POLLING", polling.toString()));
-        }
+        variables.addAll(variables(desired.spec().tuning()));
         variables.addAll(StateResources.size(desired));
         variables.addAll(StateResources.heap(desired));
         return variables;
@@ -163,12 +166,26 @@ final class SidecarContainer {
         return arguments;
     }
 
-    /**
-     * The flags for the fields that the first release has. Newer fields are passed as variables, because an
-     * older member ignores an unknown variable, but does not start with an unknown flag.
-     */
+    /** A flag for each field that has a default, which are those of the first release. */
     static List<String> flags(Tuning tuning) {
-        return List.of("--heartbeat=" + tuning.heartbeat(), "--election-timeout=" + tuning.electionTimeout());
+        Map<String, String> fields = fields(tuning);
+        fields.keySet().retainAll(fields(Tuning.DEFAULT).keySet());
+        return SettingFlags.of(fields);
+    }
+
+    /**
+     * A variable for each newer field that is set. An older member ignores an unknown variable, but does not
+     * start with an unknown flag.
+     */
+    private static List<EnvVar> variables(Tuning tuning) {
+        Map<String, String> fields = fields(tuning);
+        fields.keySet().removeAll(fields(Tuning.DEFAULT).keySet());
+        return fields.entrySet().stream()
+                .map(field -> variable(SettingFlags.variable(field.getKey()), field.getValue())).toList();
+    }
+
+    private static Map<String, String> fields(Tuning tuning) {
+        return MAPPER.convertValue(tuning, new TypeReference<>() {});
     }
 
     /** The address of ZooKeeper's protocol in the pod; null if the members do not serve it. */

@@ -17,6 +17,8 @@ final class TuningTest {
             assertThat(SettingFlags.of(Map.of(field.getName(), "1s")))
                     .isSubsetOf(
                             Arrays.stream(Setting.values()).map(setting -> setting.flag() + "=1s").toList());
+            assertThat(SettingFlags.variable(field.getName()))
+                    .isIn(Arrays.stream(Setting.values()).map(Setting::variable).toList());
         }
     }
 

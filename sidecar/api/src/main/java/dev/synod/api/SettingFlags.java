@@ -20,4 +20,9 @@ public final class SettingFlags {
                         field.getValue()))
                 .toList();
     }
+
+    /** Returns the member's variable for a field, such as {@code SYNOD_POLLING} for {@code polling}. */
+    public static String variable(String field) {
+        return "SYNOD_" + field.replaceAll("[A-Z]", "_$0").toUpperCase(Locale.ROOT);
+    }
 }
