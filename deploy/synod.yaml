@@ -18,7 +18,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.1.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.3.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 spec:
@@ -43,7 +43,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.1.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.3.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 spec:
@@ -65,7 +65,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.1.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.3.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 # The operator's pods request the token themselves.
@@ -79,7 +79,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.1.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.3.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
     rbac.authorization.k8s.io/aggregate-to-view: "true"
@@ -99,7 +99,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.1.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.3.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
@@ -120,7 +120,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.1.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.3.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 rules:
@@ -169,7 +169,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.1.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.3.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 roleRef:
@@ -191,7 +191,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.1.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.3.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 rules:
@@ -213,7 +213,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.1.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.3.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 roleRef:
@@ -235,7 +235,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.1.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.3.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 spec:
@@ -259,7 +259,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.1.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.3.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 spec:
@@ -277,7 +277,7 @@ spec:
         app.kubernetes.io/managed-by: kubectl
         app.kubernetes.io/name: synod
         app.kubernetes.io/part-of: synod
-        app.kubernetes.io/version: 0.1.0-SNAPSHOT
+        app.kubernetes.io/version: 0.3.0-SNAPSHOT
     spec:
       serviceAccountName: synod-operator
       automountServiceAccountToken: true
@@ -291,7 +291,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: operator
-          image: "synod/operator:0.1.0-SNAPSHOT"
+          image: "synod/operator:0.3.0-SNAPSHOT"
           imagePullPolicy: IfNotPresent
           env:
             - name: SYNOD_OPERATOR_NAMESPACE
@@ -307,7 +307,7 @@ spec:
             - name: SYNOD_OPERATOR_WATCH_NAMESPACES
               value: ""
             - name: SYNOD_OPERATOR_SIDECAR_IMAGE
-              value: "synod/sidecar:0.1.0-SNAPSHOT"
+              value: "synod/sidecar:0.3.0-SNAPSHOT"
             - name: SYNOD_OPERATOR_LEASE
               value: synod-operator
             - name: SYNOD_OPERATOR_LISTEN

@@ -45,7 +45,7 @@ spec:
               type: RuntimeDefault
           containers:
             - name: backup
-              image: synod/sidecar:0.1.0-SNAPSHOT
+              image: synod/sidecar:0.3.0-SNAPSHOT
               command: [synodctl, backup, --into=/backups, --keep=48]
               env:
                 # Any member can write the backup, because it confirms the revision with a quorum.

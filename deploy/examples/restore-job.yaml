@@ -40,7 +40,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: restore
-          image: synod/sidecar:0.1.0-SNAPSHOT
+          image: synod/sidecar:0.3.0-SNAPSHOT
           command: [synodctl, volume, restore]
           args:
             # The newest backup in this folder, if all are of one cluster, or a file:

@@ -9,7 +9,7 @@ import java.util.List;
 /** The commands in README.md. */
 public final class Readme {
     private static final String PART = "\n**On Kubernetes**";
-    private static final String RELEASED_CHART = " synod-0.1.0.tgz ";
+    private static final String RELEASED_CHART = " synod-0.3.0.tgz ";
     private static final String RELEASED_EXAMPLES = " examples/";
 
     private Readme() {}
