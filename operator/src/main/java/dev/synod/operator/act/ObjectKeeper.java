@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -60,6 +61,11 @@ public final class ObjectKeeper {
         T live = place.get();
         if (live != null) {
             Ownership.check(desired, live);
+            if (!live.hasOwnerReferenceFor(desired.owner().getUid())
+                    && !(live instanceof PodDisruptionBudget)) {
+                // OpenShift requires the permission to delete an object for changing its owners.
+                wanted.getMetadata().setOwnerReferences(List.of());
+            }
         }
         applier.apply(live, wanted, false);
     }

@@ -221,15 +221,13 @@ public final class SecretKeeper {
 
     /**
      * Sets the fields of the operator, and keeps the labels and annotations of others, for example of a
-     * program that copies the Secret to other namespaces.
+     * program that copies the Secret to other namespaces. The owners stay as they are, because OpenShift
+     * requires the permission to delete an object for changing them.
      */
     private static Secret replaced(Secret before, Secret wanted) {
-        boolean owned = before.getMetadata().getOwnerReferences().stream()
-                .anyMatch(owner -> Boolean.TRUE.equals(owner.getController()));
         return new SecretBuilder(before).editMetadata()
                 .addToLabels(wanted.getMetadata().getLabels())
                 .addToAnnotations(wanted.getMetadata().getAnnotations())
-                .addAllToOwnerReferences(owned ? List.of() : wanted.getMetadata().getOwnerReferences())
                 .endMetadata().withData(wanted.getData()).build();
     }
 

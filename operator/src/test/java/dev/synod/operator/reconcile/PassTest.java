@@ -31,6 +31,7 @@ import dev.synod.operator.status.PassResult;
 import dev.synod.operator.tls.MemberCertificates;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
@@ -44,6 +45,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -217,6 +219,27 @@ final class PassTest {
             outcome(api, read(spec));
             assertThat(ownersOfTheClaim()).as(spec).containsExactly("cluster-1");
         }
+    }
+
+    /** OpenShift refuses a change of the owners without the permission to delete the object. */
+    @Test
+    void objectsThatTheOperatorMayNotDeleteAreUpdatedWithoutGettingAnOwner() {
+        settle(api, cluster(3));
+        List<String> paths = api.stored().keySet().stream()
+                .filter(path -> path.matches(".*/(services|networkpolicies|secrets|configmaps)/.*")).toList();
+        for (String path : paths) {
+            GenericKubernetesResource orphan = api.client.getKubernetesSerialization()
+                    .convertValue(Objects.requireNonNull(api.stored().get(path)),
+                            GenericKubernetesResource.class);
+            orphan.getMetadata().setOwnerReferences(List.of());
+            api.has(path, orphan);
+        }
+        Map<String, JsonNode> before = api.stored();
+        now = now.plus(Duration.ofDays(85));
+        settle(api, cluster(3));
+        assertThat(written(before)).contains("orders-peers", "orders-member-tls");
+        assertThat(api.stored()).allSatisfy((path, object) -> assertThat(
+                object.at("/metadata/ownerReferences").isEmpty()).as(path).isEqualTo(paths.contains(path)));
     }
 
     private void hasClaim(String... owners) {
