@@ -32,6 +32,8 @@ final class Attachments {
         final long session;
         final long generation;
         final long ttlNanos;
+        /** The entry that attached the session. The reply of the leader may arrive long before it. */
+        final long index;
         /**
          * Grants up to this revision are older than the attachment, and may have been reported by another
          * process.
@@ -46,10 +48,11 @@ final class Attachments {
         /** When an absent application is considered gone. */
         long leavesAtNanos = Long.MAX_VALUE;
 
-        Attachment(Reply.Attached reply, long sinceRevision, MemberOptions options) {
+        Attachment(Reply.Attached reply, long index, long sinceRevision, MemberOptions options) {
             this.session = reply.session();
             this.generation = reply.attachGeneration();
             this.ttlNanos = reply.ttlMillis() * MILLISECOND_NANOS;
+            this.index = index;
             this.sinceRevision = sinceRevision;
             this.guarantee = new Guarantee(ttlNanos, options);
         }
@@ -187,7 +190,7 @@ final class Attachments {
 
     /** A session was attached here, by a command that was sent at {@code sentAt}. */
     private void attached(long index, long revision, Reply.Attached reply, Moment sentAt) {
-        Attachment attachment = new Attachment(reply, revision, member.options());
+        Attachment attachment = new Attachment(reply, index, revision, member.options());
         attachment.guarantee.acknowledged(sentAt, now());
         Attachment before = attachments.get(reply.session());
         if (before != null && before.generation >= attachment.generation) {
@@ -201,10 +204,8 @@ final class Attachments {
         setPace();
         renewAtNanos = Math.min(renewAtNanos, member.nowNanos() + intervalNanos);
         become(attachment, statusNow(attachment));
-        if (member.state().appliedIndex() >= index) {
-            compare(attachment, member.state());
-            removeOver();
-        }
+        compare(attachment, member.state());
+        removeOver();
     }
 
     void detach(long session, long generation, long graceNanos) {
@@ -305,6 +306,9 @@ final class Attachments {
     }
 
     private void compare(Attachment attachment, StateMachine state) {
+        if (state.appliedIndex() < attachment.index) {
+            return; // the session may be missing because it is newer than this state
+        }
         Session session = state.session(attachment.session);
         if (session == null) {
             become(attachment, SessionStatus.EXPIRED);

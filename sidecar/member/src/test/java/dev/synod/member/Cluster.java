@@ -61,6 +61,8 @@ final class Cluster {
         boolean paused;
         /** How long writing a snapshot takes. */
         long snapshotNanos = DELAY;
+        /** How long reading a snapshot of another member takes. */
+        long restoreNanos = DELAY;
         /** So many snapshots find the disk full. */
         int snapshotsWithoutRoom;
         int snapshotsWanted;
@@ -174,7 +176,7 @@ final class Cluster {
                     Restore into = new Restore();
                     into.accept(staged, 0, staged.length);
                     StateMachine state = into.finish();
-                    later(DELAY, () -> step(new MemberEvent.StateRestored(restore.snapshot(), state)));
+                    later(restoreNanos, () -> step(new MemberEvent.StateRestored(restore.snapshot(), state)));
                 }
                 case SnapshotAction.Take take -> throw new AssertionError("never among the effects");
             }

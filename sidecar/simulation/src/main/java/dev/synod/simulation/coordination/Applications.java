@@ -63,6 +63,7 @@ final class Applications {
     private final TreeMap<Long, Listening> listenersById = new TreeMap<>();
 
     private final List<Given> given = new ArrayList<>();
+    private final List<SessionNotice.Status> ends = new ArrayList<>();
     private final TreeConnections trees;
 
     /**
@@ -91,6 +92,13 @@ final class Applications {
     List<Given> takeGiven() {
         List<Given> taken = List.copyOf(given);
         given.clear();
+        return taken;
+    }
+
+    /** The notices since the last call that a session has expired or moved. */
+    List<SessionNotice.Status> takeEnds() {
+        List<SessionNotice.Status> taken = List.copyOf(ends);
+        ends.clear();
         return taken;
     }
 
@@ -426,6 +434,9 @@ final class Applications {
                 machine.count("session " + status.status());
                 boolean over = status.status() == SessionStatus.EXPIRED
                         || status.status() == SessionStatus.MOVED;
+                if (over) {
+                    ends.add(status);
+                }
                 if (over && session != null && session.generation == status.attachGeneration()) {
                     leave(session);
                 }

@@ -1,6 +1,8 @@
 package dev.synod.simulation.coordination;
 
 import dev.synod.member.Member;
+import dev.synod.member.MemberEffects.SessionNotice;
+import dev.synod.member.SessionStatus;
 import dev.synod.paxos.Entry;
 import dev.synod.paxos.Payload;
 import dev.synod.simulation.check.Beliefs;
@@ -17,6 +19,7 @@ import dev.synod.state.Command;
 import dev.synod.state.CommandCodec;
 import dev.synod.state.Leader;
 import dev.synod.state.Reply;
+import dev.synod.state.Session;
 import dev.synod.state.StateMachine;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -148,6 +151,7 @@ final class GuaranteeOracle implements Oracle {
             return;
         }
         notice();
+        process.applications().takeEnds().forEach(end -> checkEnd(machine, end));
         // This includes processes that ended in the step in which their applications released something.
         for (Seat any : seats) {
             CoordinationView there = any.view;
@@ -182,6 +186,16 @@ final class GuaranteeOracle implements Oracle {
         ended.forEach(beliefs::end);
         for (AttachedSession session : holding) {
             believe(machine, member, session, seat, before);
+        }
+    }
+
+    /** A wrong notice breaks no guarantee, so no other check finds it. But it costs every lock. */
+    private void checkEnd(int machine, SessionNotice.Status end) {
+        Session session = state().session(end.session());
+        if (session != null && (end.status() == SessionStatus.EXPIRED
+                || session.attachGeneration() <= end.attachGeneration())) {
+            throw new Violation("false-end", "machine " + machine + " reported " + end
+                    + ", but the chosen log has " + session);
         }
     }
 
