@@ -1,5 +1,10 @@
 package dev.synod.client;
 
+import io.grpc.stub.StreamObserver;
+import io.grpc.stub.ClientCalls;
+import io.grpc.ClientCall;
+import io.grpc.CallOptions;
+import dev.synod.coordination.v1.ClientSocket;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Duration;
 import dev.synod.api.SessionClock;
@@ -9,8 +14,6 @@ import dev.synod.coordination.v1.Cause;
 import dev.synod.coordination.v1.ClaimKind;
 import dev.synod.coordination.v1.SessionServiceGrpc;
 import io.grpc.Channel;
-import io.grpc.stub.ClientCallStreamObserver;
-import io.grpc.stub.ClientResponseObserver;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +43,7 @@ final class Attachment {
     private @Nullable Future<?> timer;
     private SessionState toldState = SessionState.JEOPARDY;
     private long attachments;
+    private long generation;
     /** When the last heartbeat was sent. */
     private long heartbeatNanos;
     private long nextHeartbeatNanos;
@@ -135,7 +139,7 @@ final class Attachment {
         } else if (!client.link().hasOthers() && isSilent(current, now)) {
             // The stream looks open but is silent: another one may reach a sidecar that answers.
             cut("the sidecar was silent for half the session's TTL");
-            clock.endBy(now + graceNanos - marginNanos); // the sidecar considers the application gone
+            clock.endBy(now + graceNanos - marginNanos); // before 0.3.0, a sidecar ends the session then
             broken(now);
         } else if (current.attached && now - nextHeartbeatNanos >= 0) {
             heartbeat(current, now);
@@ -166,7 +170,7 @@ final class Attachment {
 
     /**
      * Attaches over the next endpoint. The previous stream ends only after that, because a sidecar whose
-     * stream ends assumes that the application is gone. After each endpoint that does not attach the session,
+     * client closes the connection assumes that the application is gone. After each endpoint that does not attach the session,
      * the next one gets more time: if all are slow, changing at the same pace would never succeed.
      */
     private void move(Stream from) {
@@ -183,8 +187,12 @@ final class Attachment {
             awaitingNanos = now;
         }
         nextHeartbeatNanos = now + clock.heartbeatNanos();
-        current.send(AttachSessionRequest.newBuilder().setHeartbeat(
-                AttachSessionRequest.Heartbeat.newBuilder().setSequence(clock.send(now))).build());
+        var heartbeat = AttachSessionRequest.Heartbeat.newBuilder().setSequence(clock.send(now));
+        ClientSocket socket = current.socketOnce();
+        if (socket != null) {
+            heartbeat.setSocket(socket);
+        }
+        current.send(AttachSessionRequest.newBuilder().setHeartbeat(heartbeat).build());
     }
 
     private void heard(Stream from, AttachSessionResponse message) {
@@ -199,6 +207,13 @@ final class Attachment {
         switch (message.getMessageCase()) {
             case ATTACHED -> {
                 AttachSessionResponse.Attached notice = message.getAttached();
+                if (notice.getAttachGeneration() < generation) {
+                    // Closing the connection to the sidecar with the newer attachment would end the session.
+                    cut("the sidecar does not know yet that the session moved");
+                    broken(now);
+                    break;
+                }
+                generation = notice.getAttachGeneration();
                 from.attached = true;
                 patienceNanos = UNANSWERED_MAX * clock.heartbeatNanos();
                 client.link().attachedOver(from.channel);
@@ -342,34 +357,40 @@ final class Attachment {
     }
 
     /** One stream to the sidecar. It passes what it receives to the loop. */
-    private final class Stream
-            implements
-                ClientResponseObserver<AttachSessionRequest, AttachSessionResponse> {
+    private final class Stream implements StreamObserver<AttachSessionResponse> {
         private final Channel channel = client.link().channel();
-        private final io.grpc.stub.StreamObserver<AttachSessionRequest> up;
-        private @Nullable ClientCallStreamObserver<AttachSessionRequest> control;
+        private final ClientCall<AttachSessionRequest, AttachSessionResponse> call;
+        private final StreamObserver<AttachSessionRequest> up;
         private long attachSequence;
         private boolean attached;
+        private boolean namedSocket;
 
         Stream() {
             // All events only go to the loop, so another thread in between would only delay them.
-            up = SessionServiceGrpc.newStub(channel).withWaitForReady().withExecutor(Runnable::run)
-                    .attachSession(this);
+            call = channel.newCall(SessionServiceGrpc.getAttachSessionMethod(),
+                    CallOptions.DEFAULT.withWaitForReady().withExecutor(Runnable::run));
+            up = ClientCalls.asyncBidiStreamingCall(call, this);
         }
 
         void send(AttachSessionRequest message) {
             up.onNext(message);
         }
 
-        void cancel(String why) {
-            if (control != null) {
-                control.cancel(why, null);
+        /**
+         * The socket for the first heartbeat; null afterwards. It is not sent earlier, because the link closes
+         * a connection whose sidecar is slow to answer, and that sidecar may have attached the session.
+         */
+        @Nullable
+        ClientSocket socketOnce() {
+            if (namedSocket) {
+                return null;
             }
+            namedSocket = true;
+            return client.link().socket(call.getAttributes());
         }
 
-        @Override
-        public void beforeStart(ClientCallStreamObserver<AttachSessionRequest> requests) {
-            control = requests;
+        void cancel(String why) {
+            call.cancel(why, null);
         }
 
         @Override

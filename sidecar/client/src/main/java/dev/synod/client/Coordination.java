@@ -205,7 +205,7 @@ public final class Coordination implements AutoCloseable {
 
         /**
          * Sets a gRPC channel, to use another transport. It must accept messages of 20 MiB. The client shuts
-         * it down when the client is closed.
+         * it down when the client is closed. If this process dies, its session ends after the TTL.
          */
         public Builder channel(ManagedChannel made) {
             channel = made;
@@ -234,8 +234,9 @@ public final class Coordination implements AutoCloseable {
         }
 
         /**
-         * Sets how long the session continues after the connection of this process was closed: 0 to the TTL,
-         * 500 ms by default.
+         * Sets how long the session continues after this process has died: 0 to the TTL, 500 ms by
+         * default. This applies only to a direct connection on loopback or over a Unix socket. Otherwise the
+         * sidecar cannot tell a dead process from a broken connection, and waits for the TTL.
          */
         public Builder disconnectGrace(Duration asked) {
             grace = asked;

@@ -1,5 +1,9 @@
 package dev.synod.client;
 
+import dev.synod.coordination.v1.ClientSocket;
+import dev.synod.api.ClientSockets;
+import io.grpc.Grpc;
+import io.grpc.Attributes;
 import dev.synod.coordination.v1.ErrorReason;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -44,7 +48,7 @@ final class Link implements AutoCloseable {
     private static final long CONNECT_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
     private final List<Supplier<ManagedChannel>> endpoints;
-    private final boolean streamsCalls;
+    private final boolean ownsChannels;
     private final @Nullable Bearer token;
     private final Loop loop;
     private final Time time;
@@ -55,7 +59,7 @@ final class Link implements AutoCloseable {
     private @Nullable Connection left;
     /**
      * The connection over which the session was last attached. It stays open until the session is attached
-     * elsewhere, however many endpoints are tried: a sidecar whose stream ends soon ends the session.
+     * elsewhere, however many endpoints are tried: a sidecar whose client closes the connection soon ends the session.
      */
     private @Nullable Connection home;
     private boolean closed;
@@ -78,13 +82,13 @@ final class Link implements AutoCloseable {
     /**
      * Connects to the first endpoint.
      *
-     * @param streamsCalls whether short calls may share a stream; interceptors in a channel of the
-     *     application expect to see each call
+     * @param ownsChannels false for a channel of the application. Its interceptors expect to see each call,
+     *     so short calls do not share a stream
      */
-    Link(List<Supplier<ManagedChannel>> endpoints, boolean streamsCalls, @Nullable Bearer token, Loop loop,
+    Link(List<Supplier<ManagedChannel>> endpoints, boolean ownsChannels, @Nullable Bearer token, Loop loop,
             Time time) {
         this.endpoints = List.copyOf(endpoints);
-        this.streamsCalls = streamsCalls;
+        this.ownsChannels = ownsChannels;
         this.token = token;
         this.loop = loop;
         this.time = time;
@@ -102,6 +106,19 @@ final class Link implements AutoCloseable {
     /** Returns the channel for stubs. */
     Channel channel() {
         return current.channel;
+    }
+
+    /**
+     * Returns the socket of a call, which the sidecar watches to notice the end of this process. Returns null
+     * for a channel of the application, which may close its connection while this process holds locks, for
+     * example after a keep-alive timeout.
+     */
+    @Nullable
+    ClientSocket socket(Attributes call) {
+        return ownsChannels
+                ? ClientSockets.of(call.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR),
+                        call.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR))
+                : null;
     }
 
     /** Returns whether there is another endpoint. */
@@ -150,7 +167,7 @@ final class Link implements AutoCloseable {
     /** Opens the stream for calls, unless there is one. A session keeps the connection open in any case. */
     private synchronized void openCalls(Connection connection) {
         CallStream present = connection.calls;
-        if (streamsCalls && !closed && connection == home && (present == null || present.isRetired())) {
+        if (ownsChannels && !closed && connection == home && (present == null || present.isRetired())) {
             if (present != null) {
                 connection.retired.add(present);
                 connection.retired.removeIf(CallStream::isOver);

@@ -1,5 +1,6 @@
 package dev.synod.client;
 
+import java.util.function.LongSupplier;
 import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
 import com.google.rpc.ErrorInfo;
@@ -76,6 +77,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A sidecar whose responses a test sets, behind a real socket on the loopback interface. */
 final class ScriptedSidecar implements AutoCloseable {
+    /** All sidecars share it, as the members of a cluster do. */
+    private static final AtomicLong GENERATIONS = new AtomicLong();
+
     static {
         Awaitility.setDefaultTimeout(Duration.ofMinutes(1)); // for a busy machine
     }
@@ -84,6 +88,8 @@ final class ScriptedSidecar implements AutoCloseable {
     final List<CreateSessionRequest> created = new CopyOnWriteArrayList<>();
     final List<CloseSessionRequest> closed = new CopyOnWriteArrayList<>();
     final List<AttachSessionRequest.Attach> attached = new CopyOnWriteArrayList<>();
+    /** The generation of the next attachment. */
+    volatile LongSupplier generation = GENERATIONS::incrementAndGet;
     final List<String> authorizations = new CopyOnWriteArrayList<>();
     final AtomicLong heartbeats = new AtomicLong();
     final Script<AcquireLockRequest, AcquireLockResponse> acquire = new Script<>((request, out) -> answer(out,
@@ -360,7 +366,7 @@ final class ScriptedSidecar implements AutoCloseable {
             streams.add(out);
             out.onNext(AttachSessionResponse.newBuilder()
                     .setAttached(AttachSessionResponse.Attached.newBuilder()
-                            .setAttachGeneration(attached.size()).setTtl(Times.proto(ttl.toNanos()))
+                            .setAttachGeneration(generation.getAsLong()).setTtl(Times.proto(ttl.toNanos()))
                             .setState(SessionState.SESSION_STATE_ACTIVE)
                             .setGuaranteedFor(Times.proto(ttl.toNanos())))
                     .build());

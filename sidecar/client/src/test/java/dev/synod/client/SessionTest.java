@@ -196,6 +196,23 @@ class SessionTest {
         }
     }
 
+    /** The first sidecar has the newest attachment, and would end the session if its connection were closed. */
+    @Test
+    void doesNotAcceptAnAttachmentThatIsOlderThanItsLastOne() {
+        try (var other = new ScriptedSidecar();
+                Coordination coordination = sidecar.client()
+                        .endpoint(sidecar.endpoint() + "," + other.endpoint()).connect()) {
+            other.generation = () -> 0;
+
+            sidecar.tell(AttachSessionResponse.newBuilder()
+                    .setDraining(AttachSessionResponse.Draining.getDefaultInstance()).build());
+
+            await().until(() -> other.attached.size() >= 2);
+            assertThat(sidecar.streams()).isEqualTo(1);
+            assertThat(coordination.session().state()).isNotEqualTo(SessionState.EXPIRED);
+        }
+    }
+
     /** The session goes on elsewhere, without a moment in which it was not guaranteed. */
     private void movesWhen(Consumer<ScriptedSidecar> event) {
         try (var other = new ScriptedSidecar();

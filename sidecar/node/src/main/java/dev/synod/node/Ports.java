@@ -9,7 +9,6 @@ import dev.synod.node.api.OpenFiles;
 import dev.synod.node.api.ReadableRequests;
 import dev.synod.node.api.ServedApi;
 import dev.synod.node.api.ServedApi.Trust;
-import dev.synod.node.api.SocketUser;
 import dev.synod.node.door.Door;
 import dev.synod.node.probe.ProbeServer;
 import dev.synod.node.socket.Sockets;
@@ -294,7 +293,6 @@ public final class Ports implements AutoCloseable {
             Files.deleteIfExists(path); // left by a killed process; a running one locks the volume
             NettyServerBuilder builder = builder(
                     UnixDomainSocketAddress.of(path), applications, NioServerDomainSocketChannel::new);
-            SocketUser.on(builder);
             api.serveBy(inTurns(builder, APPLICATION_READS), Trust.TOKEN);
             servers.add(builder.build().start());
             socket = path;

@@ -18,10 +18,10 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The sessions that are attached to this process. If the stream of a session breaks, the session is detached
- * with the grace time that its client requested. If the client sends no heartbeat for the TTL, the session is
- * detached at once, because an application that hangs must not hold a lock forever. Its locks are no longer
- * guaranteed by then, because each guarantee starts with a heartbeat.
+ * The sessions that are attached to this process. If the client of a session has left ({@link Presence}), the
+ * session is detached with the grace time that the client requested. Otherwise it is detached one TTL after
+ * the last heartbeat, whether its stream is still open or not. Its locks are no longer guaranteed by then,
+ * because each guarantee starts with a heartbeat.
  */
 final class AttachedSessions implements LocalSessions {
     private final Coordinator coordinator;
@@ -157,24 +157,30 @@ final class AttachedSessions implements LocalSessions {
         }
     }
 
-    /** Handles the end of the connection that the session was attached over. */
+    /** Handles a client that has left. An agent reports that only after it has waited for the grace time. */
+    void left(Attachment attachment) {
+        detach(attachment, Viewer.isBehindAgent(attachment.application) ? Duration.ZERO : attachment.grace);
+    }
+
+    /** Handles the end of a stream or connection whose client may live, and may rely on its guarantee. */
     void disconnected(Attachment attachment) {
-        if (ending) {
-            forget(attachment);
-        } else {
-            giveUp(attachment, attachment.grace);
+        Duration guaranteed =
+                Duration.ofMillis(attachment.ttlMillis).minusNanos(System.nanoTime() - attachment.heardNanos);
+        detach(attachment, guaranteed.compareTo(attachment.grace) > 0 ? guaranteed : attachment.grace);
+    }
+
+    /** Handles the end of a connection. A stream reports its own end, because it knows more. */
+    void connectionEnded(Attachment attachment) {
+        if (!attachment.hasStream()) {
+            disconnected(attachment);
         }
     }
 
-    /**
-     * Handles a stream that ended before its client knew that the session is attached. The client may have
-     * moved to another member, and may rely on the session for up to its TTL.
-     */
-    void unheard(Attachment attachment) {
+    private void detach(Attachment attachment, Duration grace) {
         if (ending) {
             forget(attachment);
         } else {
-            giveUp(attachment, Duration.ofMillis(attachment.ttlMillis));
+            giveUp(attachment, grace);
         }
     }
 

@@ -15,8 +15,8 @@ final class ClientIdentity {
     static Caller of(Attributes connection) {
         SSLSession tls = connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
         if (tls == null) {
-            Caller user = SocketUser.of(connection);
-            return user == null ? Caller.UNKNOWN : user;
+            ApplicationSocket socket = ApplicationSocket.of(connection);
+            return socket == null ? Caller.UNKNOWN : socket.user();
         }
         try {
             if (tls.getPeerCertificates()[0] instanceof X509Certificate own) {

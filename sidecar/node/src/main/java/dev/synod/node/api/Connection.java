@@ -21,6 +21,7 @@ final class Connection {
 
     private final CallLimits limits;
     private final Caller peer;
+    private final @Nullable ApplicationSocket socket;
     private final AnswerRoom.Share share = new AnswerRoom.Share();
     private final Set<Attachment> sessions = new HashSet<>();
     /** Sessions that were attached over it recently: a watch still has to report the end of their claims. */
@@ -37,12 +38,13 @@ final class Connection {
     private record Former(long session, long application, long id) {}
 
     Connection(CallLimits limits, Caller peer) {
-        this(limits, peer, false);
+        this(limits, peer, false, null);
     }
 
-    private Connection(CallLimits limits, Caller peer, boolean isShared) {
+    private Connection(CallLimits limits, Caller peer, boolean isShared, @Nullable ApplicationSocket socket) {
         this.limits = limits;
         this.peer = peer;
+        this.socket = socket;
         this.viewer = isShared ? Viewer.ofMany(this) : Viewer.of(this);
         this.name = isShared ? Viewer.MANY : NAMES.incrementAndGet();
         this.streamed = new StreamedCalls(limits.callsOfConnectionMax());
@@ -56,8 +58,8 @@ final class Connection {
         return new ServerTransportFilter() {
             @Override
             public Attributes transportReady(Attributes attributes) {
-                var connection =
-                        new Connection(limits, ClientIdentity.of(attributes), Viewer.isShared(attributes));
+                var connection = new Connection(limits, ClientIdentity.of(attributes),
+                        Viewer.isShared(attributes), ApplicationSocket.of(attributes));
                 return attributes.toBuilder().set(ATTRIBUTE, connection).build();
             }
 
@@ -82,6 +84,12 @@ final class Connection {
     /** The client, as far as the connection itself proves it. */
     Caller peer() {
         return peer;
+    }
+
+    /** Null unless an application has opened the connection. */
+    @Nullable
+    ApplicationSocket socket() {
+        return socket;
     }
 
     /** The client of calls that do not name an application. */

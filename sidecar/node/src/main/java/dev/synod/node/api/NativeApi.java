@@ -29,7 +29,7 @@ public final class NativeApi implements ServedApi {
         this.settings = settings;
         this.calls = new UnaryCalls(coordinator, settings.unaryTimeout(), this::attached, this::viewer);
         this.attachments = new AttachedSessions(coordinator, calls, eventLoop);
-        this.common = new CommonApi(settings, ready, eventLoop, attachments::disconnected);
+        this.common = new CommonApi(settings, ready, eventLoop, attachments::connectionEnded);
         Backlog backlog = common.backlog();
         List<ServerServiceDefinition> all = new ArrayList<>(common.services());
         all.add(new SessionService(coordinator, calls, attachments, backlog).bindService());

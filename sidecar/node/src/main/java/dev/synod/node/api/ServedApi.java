@@ -91,8 +91,9 @@ public interface ServedApi {
      */
     CompletableFuture<Void> drain(Duration stopsWithin);
 
-    /** Adds the services, interceptors and limits to a server. */
+    /** Adds the services, interceptors and limits to a server without TLS. */
     default void serveBy(NettyServerBuilder server, Trust trust) {
+        ApplicationSocket.on(server);
         server.directExecutor().maxInboundMessageSize(ApiSettings.REQUEST_BYTES_MAX)
                 .maxConcurrentCallsPerConnection(limits().callsOfConnectionMax())
                 .addTransportFilter(transportFilter()).addStreamTracerFactory(requestTracers());

@@ -33,6 +33,7 @@ final class SessionStream implements StreamObserver<AttachSessionRequest> {
     private final ServerCallStreamObserver<AttachSessionResponse> out;
     private final Feed<AttachSessionResponse> feed;
     private final OrderedSteps steps = new OrderedSteps();
+    private final Presence presence;
     private @Nullable Attachment attachment;
     private boolean attaching;
     private boolean gone;
@@ -43,6 +44,7 @@ final class SessionStream implements StreamObserver<AttachSessionRequest> {
         this.coordinator = coordinator;
         this.calls = calls;
         this.attachments = attachments;
+        this.presence = new Presence(calls.viewer());
         this.feed = new Feed<>(out, backlog, this::leave);
         out.disableAutoRequest();
         out.request(1);
@@ -71,6 +73,7 @@ final class SessionStream implements StreamObserver<AttachSessionRequest> {
 
     @Override
     public void onCompleted() {
+        presence.saysGoodbye();
         leave();
         feed.complete();
     }
@@ -95,7 +98,7 @@ final class SessionStream implements StreamObserver<AttachSessionRequest> {
             if (error != null || done == null) {
                 fail(UnaryCalls.status(error == null ? UnaryCalls.unexpected("nothing") : error));
             } else if (gone) {
-                attachments.unheard(done);
+                attachments.disconnected(done); // the client may rely on a guarantee of another sidecar
             } else {
                 join(done);
             }
@@ -127,6 +130,7 @@ final class SessionStream implements StreamObserver<AttachSessionRequest> {
             return;
         }
         attachments.heard(alive);
+        presence.heartbeat(heartbeat);
         withStanding(alive, standing -> {
             out.request(1);
             AttachSessionResponse.Builder response = AttachSessionResponse.newBuilder();
@@ -205,11 +209,13 @@ final class SessionStream implements StreamObserver<AttachSessionRequest> {
         });
     }
 
-    /** Detaches the session, whose application is gone, unless it has ended. */
+    /** Detaches the session, whose stream has ended, unless the session has ended too. */
     private void leave() {
         if (!gone) {
             gone = true;
-            if (attachment != null) {
+            if (attachment != null && presence.hasLeft()) {
+                attachments.left(attachment);
+            } else if (attachment != null) {
                 attachments.disconnected(attachment);
             }
         }

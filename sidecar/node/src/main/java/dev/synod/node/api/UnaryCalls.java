@@ -55,6 +55,11 @@ final class UnaryCalls {
         return new RequestFields(sessions, Map.of(), viewer.get());
     }
 
+    /** The client of the call that is being handled. */
+    Viewer viewer() {
+        return viewer.get();
+    }
+
     /** Answers a call with the result of {@code question}, or with the status that it throws. */
     <T> void answer(StreamObserver<T> out, Function<RequestFields, CompletableFuture<T>> question) {
         var call = (ServerCallStreamObserver<T>) out;

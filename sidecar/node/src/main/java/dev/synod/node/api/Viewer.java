@@ -63,6 +63,11 @@ public final class Viewer {
         }
     }
 
+    /** Whether an agent has identified the application with this number. */
+    static boolean isBehindAgent(long application) {
+        return application != ALONE && application != MANY;
+    }
+
     /** The headers with which an agent identifies an application to a member. */
     public static Metadata headers(long application) {
         var headers = new Metadata();

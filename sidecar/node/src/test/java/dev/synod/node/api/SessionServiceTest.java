@@ -212,10 +212,10 @@ class SessionServiceTest {
     }
 
     @Test
-    void aConnectionThatBreaksBeforeTheStreamWasOpenedEndsTheSession() {
+    void aConnectionThatBreaksBeforeTheStreamWasOpenedEndsTheSessionAfterItsTtl() {
         ManagedChannel other = served.connect();
         CreateSessionResponse created = SessionServiceGrpc.newBlockingStub(other)
-                .createSession(CreateSessionRequest.getDefaultInstance());
+                .createSession(CreateSessionRequest.newBuilder().setTtl(seconds(1)).build());
 
         other.shutdownNow();
 
@@ -249,7 +249,7 @@ class SessionServiceTest {
         served.coordinator.holdAttachments(false);
 
         long ttlSeconds = first.created().getGrantedTtl().getSeconds();
-        await().until(() -> served.coordinator.lastGrace().toSeconds() == ttlSeconds);
+        await().until(() -> served.coordinator.lastGrace().toSeconds() > ttlSeconds / 2);
     }
 
     @Test
