@@ -68,7 +68,8 @@ final class OneHolderTest {
         String endpoint = way.startsWith("unix:")
                 ? "unix://" + folder.resolve(way.substring("unix:".length()))
                 : "127.0.0.1:" + port(way);
-        Process holder = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        Process holder = new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", System.getProperty("java.class.path"),
                 Main.class.getName(), "lock", "run", "killed", "--ttl", "1h", "--endpoint", endpoint, "--",
                 "sh", "-c", "echo held; exec cat").redirectError(ProcessBuilder.Redirect.DISCARD).start();

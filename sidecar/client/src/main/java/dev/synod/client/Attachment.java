@@ -1,10 +1,5 @@
 package dev.synod.client;
 
-import io.grpc.stub.StreamObserver;
-import io.grpc.stub.ClientCalls;
-import io.grpc.ClientCall;
-import io.grpc.CallOptions;
-import dev.synod.coordination.v1.ClientSocket;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Duration;
 import dev.synod.api.SessionClock;
@@ -12,8 +7,13 @@ import dev.synod.coordination.v1.AttachSessionRequest;
 import dev.synod.coordination.v1.AttachSessionResponse;
 import dev.synod.coordination.v1.Cause;
 import dev.synod.coordination.v1.ClaimKind;
+import dev.synod.coordination.v1.ClientSocket;
 import dev.synod.coordination.v1.SessionServiceGrpc;
+import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.StreamObserver;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -170,8 +170,9 @@ final class Attachment {
 
     /**
      * Attaches over the next endpoint. The previous stream ends only after that, because a sidecar whose
-     * client closes the connection assumes that the application is gone. After each endpoint that does not attach the session,
-     * the next one gets more time: if all are slow, changing at the same pace would never succeed.
+     * client closes the connection assumes that the application is gone. After each endpoint that does not
+     * attach the session, the next one gets more time: if all are slow, changing at the same pace would never
+     * succeed.
      */
     private void move(Stream from) {
         if (!from.attached) {
@@ -377,8 +378,9 @@ final class Attachment {
         }
 
         /**
-         * The socket for the first heartbeat; null afterwards. It is not sent earlier, because the link closes
-         * a connection whose sidecar is slow to answer, and that sidecar may have attached the session.
+         * The socket for the first heartbeat; null afterwards. It is not sent earlier, because the link
+         * closes a connection whose sidecar is slow to answer, and that sidecar may have attached the
+         * session.
          */
         @Nullable
         ClientSocket socketOnce() {

@@ -234,9 +234,9 @@ public final class Coordination implements AutoCloseable {
         }
 
         /**
-         * Sets how long the session continues after this process has died: 0 to the TTL, 500 ms by
-         * default. This applies only to a direct connection on loopback or over a Unix socket. Otherwise the
-         * sidecar cannot tell a dead process from a broken connection, and waits for the TTL.
+         * Sets how long the session continues after this process has died: 0 to the TTL, 500 ms by default.
+         * This applies only to a direct connection on loopback or over a Unix socket. Otherwise the sidecar
+         * cannot tell a dead process from a broken connection, and waits for the TTL.
          */
         public Builder disconnectGrace(Duration asked) {
             grace = asked;

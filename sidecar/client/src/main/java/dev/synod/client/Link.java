@@ -1,10 +1,9 @@
 package dev.synod.client;
 
-import dev.synod.coordination.v1.ClientSocket;
 import dev.synod.api.ClientSockets;
-import io.grpc.Grpc;
-import io.grpc.Attributes;
+import dev.synod.coordination.v1.ClientSocket;
 import dev.synod.coordination.v1.ErrorReason;
+import io.grpc.Attributes;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -12,6 +11,7 @@ import io.grpc.ClientInterceptors;
 import io.grpc.ClientStreamTracer;
 import io.grpc.ConnectivityState;
 import io.grpc.Context;
+import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -59,7 +59,8 @@ final class Link implements AutoCloseable {
     private @Nullable Connection left;
     /**
      * The connection over which the session was last attached. It stays open until the session is attached
-     * elsewhere, however many endpoints are tried: a sidecar whose client closes the connection soon ends the session.
+     * elsewhere, however many endpoints are tried: a sidecar whose client closes the connection soon ends the
+     * session.
      */
     private @Nullable Connection home;
     private boolean closed;

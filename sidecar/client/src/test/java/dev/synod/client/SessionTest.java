@@ -196,7 +196,9 @@ class SessionTest {
         }
     }
 
-    /** The first sidecar has the newest attachment, and would end the session if its connection were closed. */
+    /**
+     * The first sidecar has the newest attachment, and would end the session if its connection were closed.
+     */
     @Test
     void doesNotAcceptAnAttachmentThatIsOlderThanItsLastOne() {
         try (var other = new ScriptedSidecar();

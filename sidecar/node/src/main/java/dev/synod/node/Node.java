@@ -125,8 +125,8 @@ public final class Node implements Running {
             AdminIdentity identity = new AdminIdentity(settings.text(Setting.CLUSTER_NAME),
                     settings.memberName(), Version.current(), System.nanoTime());
             ports.probes(new ProbeServer(new Probes(runtime.probes().next(), loop,
-                    () -> host.loop().phase() != Phase.STARTING, ready, metrics, door::probe)),
-                    runtime.probes());
+                    () -> ports.areOpen() && host.loop().phase() != Phase.STARTING,
+                    () -> ports.areOpen() && ready.getAsBoolean(), metrics, door::probe)), runtime.probes());
             ports.admin(new AdminService(host, links::connected, runtime.bulk(), loop, identity, security),
                     security);
             ZooKeeperDoor zooKeeper = settings.servesZooKeeper()
@@ -138,6 +138,7 @@ public final class Node implements Running {
             if (zooKeeper != null) {
                 ports.zookeeper(address -> zooKeeper.listen(address, runtime.loops()));
             }
+            ports.opened();
             runtime.bulk().execute(security::refresh);
             runtime.bulk().every(REFRESH, security::refresh);
             runtime.bulk().every(RULES_REFRESH, forApplications.access()::refresh);

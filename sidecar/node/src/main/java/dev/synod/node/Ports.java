@@ -96,6 +96,7 @@ public final class Ports implements AutoCloseable {
     private final Connections peers;
     private final Connections administrators;
     private @Nullable Path socket;
+    private volatile boolean areOpen;
 
     Ports(Settings settings, EventLoopGroup loops) {
         this.settings = settings;
@@ -251,6 +252,19 @@ public final class Ports implements AutoCloseable {
                 door.apply(new InetSocketAddress(NetUtil.LOCALHOST6, address.getPort())));
         listen(Setting.LISTEN_ZOOKEEPER,
                 door.apply(new InetSocketAddress(NetUtil.LOCALHOST4, ofZooKeeper())));
+    }
+
+    /** Records that all ports listen. */
+    void opened() {
+        areOpen = true;
+    }
+
+    /**
+     * Whether all ports listen. The port of the probes opens first, and an application starts as soon as they
+     * succeed. Any thread may call it.
+     */
+    boolean areOpen() {
+        return areOpen;
     }
 
     private static boolean hasIpv6Loopback() {

@@ -1,7 +1,5 @@
 package dev.synod.node.api;
 
-import io.netty.buffer.Unpooled;
-import io.grpc.ManagedChannel;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,7 +9,9 @@ import dev.synod.coordination.v1.AttachSessionRequest;
 import dev.synod.coordination.v1.ClientSocket;
 import dev.synod.coordination.v1.CreateSessionRequest;
 import dev.synod.node.socket.Sockets;
+import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import java.net.InetAddress;
@@ -56,9 +56,11 @@ class PresenceTest {
     }
 
     private void name(UnaryOperator<ClientSocket.Builder> change) {
-        ClientSocket own = Objects.requireNonNull(ClientSockets.of(socket.localAddress(), socket.remoteAddress()));
-        session.requests().onNext(AttachSessionRequest.newBuilder().setHeartbeat(AttachSessionRequest.Heartbeat
-                .newBuilder().setSequence(1).setSocket(change.apply(own.toBuilder()))).build());
+        ClientSocket own =
+                Objects.requireNonNull(ClientSockets.of(socket.localAddress(), socket.remoteAddress()));
+        session.requests()
+                .onNext(AttachSessionRequest.newBuilder().setHeartbeat(AttachSessionRequest.Heartbeat
+                        .newBuilder().setSequence(1).setSocket(change.apply(own.toBuilder()))).build());
         session.received().next();
     }
 
