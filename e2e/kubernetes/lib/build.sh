@@ -1,26 +1,28 @@
 # shellcheck shell=bash
-# Builds the programs of a cluster from their Go modules (programs/, with one go.mod in each folder), and the images
-# that the node needs. The name of each file has the checksum of its sources, so only changed programs are built again.
+# Provides the programs of a cluster, and the images that the node needs. A program comes from conda-forge if it has a
+# package there and micromamba can install it. Otherwise it is built from its Go module (programs/, with one go.mod in
+# each folder). The name of each file has a checksum of its package or sources, so only changed programs are replaced.
 
 kubernetes_version=v1.34.4
 go_needed=1.24
 go_that_fetches=1.21 # the first version that downloads a later one automatically
 store=$cache/store
 
-# program | folder of its module | package | seconds of the first build on two idle cores, in this order
+# program | folder of its module | Go package | seconds of the first build on two idle cores | package of conda-forge
 programs=(
-    "etcd|etcd|go.etcd.io/etcd/server/v3|60"
-    "kube-apiserver|kubernetes|k8s.io/kubernetes/cmd/kube-apiserver|240"
-    "kubectl|kubernetes|k8s.io/kubernetes/cmd/kubectl|25"
-    "kube-controller-manager|kubernetes|k8s.io/kubernetes/cmd/kube-controller-manager|45"
-    "kube-scheduler|kubernetes|k8s.io/kubernetes/cmd/kube-scheduler|15"
-    "kubelet|kubernetes|k8s.io/kubernetes/cmd/kubelet|40"
-    "kube-proxy|kubernetes|k8s.io/kubernetes/cmd/kube-proxy|12"
-    "coredns|coredns|.|60"
-    "provisioner|node|./provisioner|90"
-    "pause|node|./pause|2"
-    "probe|node|./probe|5"
-    "helm|helm|helm.sh/helm/v3/cmd/helm|80"
+    "etcd|etcd|go.etcd.io/etcd/server/v3|60|" # the package is too old for this Kubernetes
+    "kube-apiserver|kubernetes|k8s.io/kubernetes/cmd/kube-apiserver|240|kubernetes-server=1.34.3"
+    "kubectl|kubernetes|k8s.io/kubernetes/cmd/kubectl|25|kubernetes-client=1.34.3"
+    "kube-controller-manager|kubernetes|k8s.io/kubernetes/cmd/kube-controller-manager|45|kubernetes-server=1.34.3"
+    "kube-scheduler|kubernetes|k8s.io/kubernetes/cmd/kube-scheduler|15|kubernetes-server=1.34.3"
+    "kubelet|kubernetes|k8s.io/kubernetes/cmd/kubelet|40|kubernetes-node=1.34.3"
+    "kube-proxy|kubernetes|k8s.io/kubernetes/cmd/kube-proxy|12|kubernetes-node=1.34.3"
+    "coredns|coredns|.|60|coredns=1.8.4"
+    "provisioner|node|./provisioner|90|"
+    "pause|node|./pause|2|"
+    "probe|node|./probe|5|"
+    "helm|helm|helm.sh/helm/v3/cmd/helm|80|kubernetes-helm=4.2.0"
+    "helm3|helm|helm.sh/helm/v3/cmd/helm|5|kubernetes-helm=3.15.1"
 )
 
 # A program that is built from its module has no version unless the linker sets it. Clients read the version.
@@ -77,12 +79,21 @@ take_checksum() {
     checksums[$1]=${sum:0:12}
 }
 
+conda_package() { program_line "$1" | cut -d'|' -f5; }
+
+# The path of a program from conda-forge, which may not be installed.
+installed() { echo "$store/$1-$(conda_package "$1" | sha256sum | cut -c1-12)"; }
+
 # The path of a program, which may not have been built yet.
 stored() {
-    local folder
-    IFS='|' read -r _ folder _ <<<"$(program_line "$1")"
-    take_checksum "$folder"
-    echo "$store/$1-${checksums[$folder]}"
+    local folder file
+    file=$(installed "$1")
+    if [[ ! -x $file ]]; then
+        IFS='|' read -r _ folder _ <<<"$(program_line "$1")"
+        take_checksum "$folder"
+        file=$store/$1-${checksums[$folder]}
+    fi
+    echo "$file"
 }
 
 check_go() {
@@ -127,6 +138,7 @@ build_programs() {
     exec 9>"$cache/lock"
     flock -n 9 || { say "waiting for another build" && flock 9; }
     find_missing "$@"
+    ! command -v micromamba >/dev/null || install_missing
     build_missing
     remove_the_old
     exec 9>&-
@@ -141,6 +153,27 @@ remove_the_old() {
     done
 }
 
+# Each package gets its own prefix, because both versions of helm have the same file name.
+install_missing() {
+    local name package prefix started=$SECONDS work=$cache/conda log=$cache/micromamba.log
+    rm -rf "$work"
+    for name in "${missing[@]}"; do
+        package=$(conda_package "$name")
+        prefix=$work/${package/=/-}
+        [[ -n $package && ! -x $(stored "$name") ]] || continue
+        if [[ -d $prefix ]] || micromamba create --yes --no-deps --root-prefix "$work/root" --prefix "$prefix" \
+            --override-channels --channel conda-forge "${package/=/==}" >"$log" 2>&1 9>&-; then
+            cp "$prefix/bin/${name%3}" "$work/$name"
+            mv "$work/$name" "$(installed "$name")"
+        else
+            say "micromamba cannot install $package, so $name is built instead: $(tail -n 1 "$log")"
+            rm -rf "$prefix"
+        fi
+    done
+    [[ ! -d $work ]] || say "installing from conda-forge took $((SECONDS - started)) s"
+    rm -rf "$work"
+}
+
 build_missing() {
     local name folder package seconds total=0 number=0 unbuilt=()
     for name in "${missing[@]}"; do
@@ -149,7 +182,7 @@ build_missing() {
     if ((${#unbuilt[@]})); then
         check_go
         for name in "${unbuilt[@]}"; do
-            IFS='|' read -r _ _ _ seconds <<<"$(program_line "$name")"
+            IFS='|' read -r _ _ _ seconds _ <<<"$(program_line "$name")"
             total=$((total + seconds))
         done
         say "building ${#unbuilt[@]} programs; the first time this takes about $(((total + 59) / 60)) min"
@@ -158,7 +191,7 @@ build_missing() {
     for name in "${missing[@]}"; do
         if [[ ! -x $(stored "$name") ]]; then
             number=$((number + 1))
-            IFS='|' read -r _ folder package seconds <<<"$(program_line "$name")"
+            IFS='|' read -r _ folder package seconds _ <<<"$(program_line "$name")"
             build_program "$name" "$folder" "$package" "$number of ${#unbuilt[@]}: $name (up to $seconds s)"
         fi
         [[ $name != @(pause|coredns|probe) || -f $(stored "$name").tar ]] || make_image "$name"
