@@ -21,6 +21,7 @@ import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioDomainSocketChannel;
 import io.netty.util.AsciiString;
 import java.io.IOException;
+import java.util.Objects;
 import jdk.net.ExtendedSocketOptions;
 import jdk.net.UnixDomainPrincipal;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +63,7 @@ final class ApplicationSocket extends ChannelDuplexHandler {
 
     /** Whether the other end is this socket, so that no proxy and no network lies between. */
     boolean leadsTo(ClientSocket named) {
-        return named.equals(ClientSockets.of(channel.remoteAddress(), channel.localAddress()));
+        return Objects.equals(named, ClientSockets.of(channel.remoteAddress(), channel.localAddress()));
     }
 
     boolean isClosedByOtherEnd() {
