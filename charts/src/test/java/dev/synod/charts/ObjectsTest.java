@@ -93,7 +93,8 @@ final class ObjectsTest {
         String rendered = Chart.rendered("--set", "crds.create=false").text();
         String plain = rendered.replaceAll("(?m)^ *helm\\.sh/chart: .*\\n", "")
                 .replace("app.kubernetes.io/managed-by: Helm", "app.kubernetes.io/managed-by: kubectl")
-                .replaceAll("(?m)^# Source: .*\\n", "");
+                .replaceAll("(?m)^# Source: .*\\n", "")
+                .replaceAll("\n+---\n", "\n---\n").stripTrailing() + "\n"; // Helm 4 adds empty lines
         Chart.assertGenerated("deploy/synod.yaml", """
                 # The operator, for all namespaces, as charts/synod renders it with its defaults.
                 # Written by  charts/check --regenerate  and held equal by charts/check.

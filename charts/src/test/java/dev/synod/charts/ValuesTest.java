@@ -11,19 +11,20 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class ValuesTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            replica=3                         | 'replica'
-            image.tagg=1                      | 'tagg'
-            sidecar.image.pullPolicy=Always   | 'pullPolicy'
-            watch.namespace=shop              | 'namespace'
-            podMonitor.enabled=true           | 'enabled'
-            resources.request.cpu=1           | 'request'
-            serviceAccount.annotation.a=b     | 'annotation'
-            networkPolicy.from[0].pods.a=b    | 'pods'
+            replica=3                         | replica
+            image.tagg=1                      | tagg
+            sidecar.image.pullPolicy=Always   | pullPolicy
+            watch.namespace=shop              | namespace
+            podMonitor.enabled=true           | enabled
+            resources.request.cpu=1           | request
+            serviceAccount.annotation.a=b     | annotation
+            networkPolicy.from[0].pods.a=b    | pods
             """)
     void aTypingErrorIsNamed(String value, String named) {
         Program helm = Chart.template("synod", "--set", value);
         assertThat(helm.status()).isNotZero();
-        assertThat(helm.err()).contains("additional properties", named, "not allowed");
+        assertThat(helm.err())
+                .containsPattern("[Aa]dditional propert(y|ies) '?" + named + "'? (is )?not allowed");
     }
 
     @ParameterizedTest
@@ -42,7 +43,8 @@ final class ValuesTest {
     void aValueOutOfBoundsIsNamed(String value, String named) {
         Program helm = Chart.template("synod", "--set", value);
         assertThat(helm.status()).isNotZero();
-        assertThat(helm.err()).contains(named);
+        // Before 3.18, Helm writes a path with dots.
+        assertThat(helm.err()).containsAnyOf(named, "- " + named.substring(1).replace('/', '.') + ":");
     }
 
     /** A chart that contains this one usually has the condition {@code synod.enabled}. */
