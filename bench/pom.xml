@@ -30,6 +30,12 @@
             <groupId>dev.synod</groupId>
             <artifactId>synod-client</artifactId>
         </dependency>
+        <!-- bench/micro measures how fast its clusters start. -->
+        <dependency>
+            <groupId>dev.synod</groupId>
+            <artifactId>synod-testkit</artifactId>
+            <version>${project.version}</version>
+        </dependency>
         <!-- Sends the messages of etcd over gRPC. -->
         <dependency>
             <groupId>io.grpc</groupId>
