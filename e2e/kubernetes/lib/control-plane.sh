@@ -20,8 +20,9 @@ start_apiserver() {
         --tls-cert-file="$pki/apiserver.crt" --tls-private-key-file="$pki/apiserver.key"
         --etcd-servers="https://127.0.0.1:$(port etcd)" --etcd-cafile="$pki/etcd.crt"
         --etcd-certfile="$pki/etcd-client.crt" --etcd-keyfile="$pki/etcd-client.key"
-        --authorization-mode=Node,RBAC
-        --enable-admission-plugins=NodeRestriction # beside the default ones: PodSecurity, webhooks, CEL policies
+        "--authorization-mode=Node,RBAC"
+        # Beside the default ones, such as PodSecurity, webhooks and CEL policies. OpenShift enables the second one.
+        "--enable-admission-plugins=NodeRestriction,OwnerReferencesPermissionEnforcement"
         --allow-privileged=true
         --service-cluster-ip-range="$services"
         --service-account-issuer=https://kubernetes.default.svc.cluster.local
