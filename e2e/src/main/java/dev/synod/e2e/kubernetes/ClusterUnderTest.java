@@ -24,6 +24,7 @@ import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
+import io.fabric8.kubernetes.client.utils.Serialization;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -91,7 +92,7 @@ public final class ClusterUnderTest implements AutoCloseable {
                 spec:
                   voters: {replicas: %d}
                   sidecar:
-                    resources: {requests: {cpu: 50m, memory: 96Mi}, limits: {memory: 256Mi}}
+                    resources: {requests: {cpu: 25m, memory: 96Mi}, limits: {memory: 256Mi}}
                 """.formatted(name, stage.namespace(), voters) + more.strip().indent(2)).create();
     }
 
@@ -166,8 +167,7 @@ public final class ClusterUnderTest implements AutoCloseable {
     public CoordinationClusterStatus status() {
         CoordinationCluster now = resource().get();
         return now == null || now.getStatus() == null
-                ? new CoordinationClusterStatus(null, null, null, null, null, null, null, null, null, null,
-                        null, null)
+                ? Serialization.unmarshal("{}", CoordinationClusterStatus.class)
                 : now.getStatus();
     }
 
@@ -179,7 +179,11 @@ public final class ClusterUnderTest implements AutoCloseable {
 
     /** Whether a condition has this status. */
     public boolean is(String condition, Truth truth) {
-        return status().conditions().stream()
+        return is(status(), condition, truth);
+    }
+
+    private static boolean is(CoordinationClusterStatus status, String condition, Truth truth) {
+        return status.conditions().stream()
                 .anyMatch(each -> each.type().equals(condition) && each.status() == truth);
     }
 
@@ -193,9 +197,12 @@ public final class ClusterUnderTest implements AutoCloseable {
         boolean present = now.getMetadata().getGeneration().equals(status.observedGeneration());
         boolean healthy = status.members().stream()
                 .filter(member -> member.health() == Health.Healthy).count() == voters;
-        return present && healthy && is("Ready", Truth.True) && is("Progressing", Truth.False)
-                && pods().size() == voters
-                && pods().stream().allMatch(PodView::isReady);
+        if (!present || !healthy || !is(status, "Ready", Truth.True)
+                || !is(status, "Progressing", Truth.False)) {
+            return false;
+        }
+        List<Pod> pods = pods();
+        return pods.size() == voters && pods.stream().allMatch(PodView::isReady);
     }
 
     /** Waits until it is ready for the current spec, with all pods ready. */

@@ -40,7 +40,7 @@ public final class HelmRelease implements AutoCloseable {
             throw new UncheckedIOException(e);
         }
         // The definition and the roles for users are shared, because they are not in a namespace. An upgrade
-        // needs room for a third pod.
+        // needs resources for a third pod.
         values = List.of("crds.create=false", "rbac.aggregate=false", "resources.requests.cpu=20m",
                 "watch.namespaces={" + stage.namespace() + "}",
                 "image.tag=" + tag(System.getProperty("synod.e2e.operatorImage",
@@ -94,6 +94,13 @@ public final class HelmRelease implements AutoCloseable {
                     "helm " + verb + " exited with status " + result.status() + ": " + result.err());
         }
         return result;
+    }
+
+    /** The options that make objects of another owner a part of the release, as the docs name them. */
+    public List<String> takeOwnership() {
+        return run(List.of("version", "--short")).out().startsWith("v3.")
+                ? List.of("--take-ownership")
+                : List.of("--take-ownership", "--force-conflicts");
     }
 
     /** Runs an installation with these values as a dry run. */

@@ -27,6 +27,11 @@ import org.junit.jupiter.api.extension.LifecycleMethodExecutionExceptionHandler;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(Scenario.OnStage.class)
 public abstract class Scenario {
+    /** The tag of scenarios that run only with {@code e2e/run --full}. */
+    public static final String LONG = "long";
+    /** Whether this run has the long form. */
+    public static final boolean FULL = Boolean.getBoolean("synod.e2e.full");
+
     private @Nullable Stage stage;
     private @Nullable String current;
     private Moment began = Moment.now();

@@ -64,9 +64,13 @@ public final class Stage implements AutoCloseable {
         return "synod/sidecar:again";
     }
 
-    /** The image of the sidecar of the previous release; empty if there is none. */
-    public static String previousSidecarImage() {
-        return System.getProperty("synod.e2e.previous", "");
+    /**
+     * The image of the sidecar of a release; empty if there is none.
+     *
+     * @param release {@code previous} or {@code first}
+     */
+    public static String releasedSidecarImage(String release) {
+        return System.getProperty("synod.e2e." + release, "");
     }
 
     /** The client of the API server. */

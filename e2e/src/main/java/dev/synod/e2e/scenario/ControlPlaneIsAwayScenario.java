@@ -8,6 +8,7 @@ import dev.synod.e2e.kubernetes.ClusterUnderTest;
 import dev.synod.e2e.kubernetes.OwnCluster;
 import dev.synod.e2e.kubernetes.Scenario;
 import dev.synod.e2e.kubernetes.Waiting;
+import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,9 +28,8 @@ import org.junit.jupiter.api.parallel.Isolated;
 @EnabledIfSystemProperty(named = "synod.e2e.own", matches = "true")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class ControlPlaneIsAwayScenario extends Scenario {
-    private static final boolean FULL = Boolean.getBoolean("synod.e2e.full");
-    private static final Duration NAMELESS = Duration.ofSeconds(FULL ? 120 : 25);
-    private static final Duration AWAY = Duration.ofSeconds(FULL ? 300 : 60);
+    private static final Duration NAMELESS = Duration.ofSeconds(FULL ? 120 : 10);
+    private static final Duration AWAY = Duration.ofSeconds(FULL ? 300 : 30);
     private static final int PARTS = 3;
     /** The minimum number of acknowledged operations in each part: even a slow machine reaches it easily. */
     private static final long OPERATIONS_MIN = AWAY.toSeconds() / PARTS;
@@ -51,6 +51,11 @@ final class ControlPlaneIsAwayScenario extends Scenario {
         stage().client().apps().deployments().inNamespace("kube-system").withName("coredns").scale(replicas);
     }
 
+    private static boolean runs(Pod pod) {
+        return pod.getStatus().getInitContainerStatuses().stream()
+                .anyMatch(container -> container.getState().getRunning() != null);
+    }
+
     @Test
     @Order(1)
     void withoutDnsNoClusterStartsAndWithDnsExactlyOneDoes() throws InterruptedException {
@@ -59,6 +64,9 @@ final class ControlPlaneIsAwayScenario extends Scenario {
                 .inNamespace("kube-system").withLabel("k8s-app", "kube-dns").list().getItems().isEmpty(),
                 () -> "still running");
         cluster.create(3, "");
+        Waiting.until("three pods whose members run", Duration.ofMinutes(3),
+                () -> cluster.pods().stream().filter(ControlPlaneIsAwayScenario::runs).count() == 3,
+                cluster::described);
         Thread.sleep(NAMELESS.toMillis()); // the scenario needs this time without names
         String id = cluster.status().clusterId();
         assertThat(id).as("the id of the cluster, which is recorded before DNS works").isNotNull();

@@ -21,9 +21,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** The manual tasks that the documentation describes, one for each page. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -122,7 +122,7 @@ final class DayTwoScenario extends Scenario {
 
     @Test
     @Order(6)
-    @EnabledIfSystemProperty(named = "synod.e2e.full", matches = "true")
+    @Tag(LONG)
     void theCertificateAuthorityIsReplacedUnderLoadAndNoPodIsChanged() {
         Map<String, String> pods = pods();
         String before = secret("day-client").getData().get("ca.crt");

@@ -14,11 +14,11 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Uses all files in deploy/examples as a reader would, on nodes that may have only the images of Synod. */
-@Order(5)
+@Order(3)
 final class ExamplesScenario extends Scenario {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final String MINIMAL = "minimal.yaml";
@@ -119,7 +119,7 @@ final class ExamplesScenario extends Scenario {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "synod.e2e.full", matches = "true", disabledReason = "seven pods")
+    @Tag(LONG)
     void fiveVotersAndTwoObserversAreSpreadOverZones() {
         assumeThat(stage().client().nodes().withLabel("topology.kubernetes.io/zone").list().getItems())
                 .as("nodes with a zone label").isNotEmpty();

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.TestMethodOrder;
  * share.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Order(6)
+@Order(4)
 final class HelmScenario extends Scenario {
     /** Whether no other run uses the Kubernetes cluster, so that the release of this run may own the CRD. */
     private static final boolean OWN = Boolean.getBoolean("synod.e2e.own");
@@ -80,7 +80,7 @@ final class HelmScenario extends Scenario {
         ProgramResult refused = release.tryInstall(List.of(), "crds.create=true");
         assertThat(refused.status()).isNotZero();
         assertThat(refused.err()).contains(Definition.NAME, "invalid ownership metadata");
-        ProgramResult taken = release.tryInstall(List.of("--take-ownership"), "crds.create=true");
+        ProgramResult taken = release.tryInstall(release.takeOwnership(), "crds.create=true");
         assertThat(taken.status()).as(taken.err()).isZero();
         assertThat(taken.out()).contains("helm.sh/resource-policy: keep");
     }
@@ -134,7 +134,7 @@ final class HelmScenario extends Scenario {
         String made = definition.uid();
         String id = cluster.status().clusterId();
         if (OWN) {
-            release.apply("upgrade", release.chartOfVersion("99.0.1"), List.of("--take-ownership"),
+            release.apply("upgrade", release.chartOfVersion("99.0.1"), release.takeOwnership(),
                     "crds.create=true");
             assertThat(definition.release()).isNotEmpty();
         }

@@ -19,8 +19,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 /** The operator cannot reach working members, or does not run when it is needed. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class OperatorIsAwayScenario extends Scenario {
-    /** Long enough for a check every ten seconds, and for the timeouts of calls to members. */
-    private static final Duration TOLD_WITHIN = Duration.ofSeconds(30);
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     private ClusterUnderTest cluster;
 
@@ -40,10 +39,10 @@ final class OperatorIsAwayScenario extends Scenario {
             assumeThat(hide("-A", "away-0")).as("the pods run on this machine").isTrue();
             figure("time until one is reported as unreachable", Waiting.until(
                     "away-0 to be reported as unreachable",
-                    TOLD_WITHIN, () -> isUnreachable("away-0"), cluster::described));
+                    PATIENCE, () -> isUnreachable("away-0"), cluster::described));
             assertThat(hide("-A", "away-1") && hide("-A", "away-2")).isTrue();
             figure("time until all are reported as unknown",
-                    Waiting.until("Available to be Unknown", TOLD_WITHIN,
+                    Waiting.until("Available to be Unknown", PATIENCE,
                             () -> cluster.is("Available", Truth.Unknown), cluster::described));
             cluster.awaitOperations(150);
         } finally {

@@ -17,10 +17,9 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /** Two of three volumes are lost permanently. The volumes are encrypted. */
-@Order(4)
+@Order(5)
 final class QuorumIsLostScenario extends Scenario {
-    private static final Duration UNTOUCHED =
-            Duration.ofSeconds(Boolean.getBoolean("synod.e2e.full") ? 600 : 60);
+    private static final Duration UNTOUCHED = Duration.ofSeconds(FULL ? 600 : 30);
     private static final String KEY = "lost-key";
 
     private static String randomKey() {
@@ -35,7 +34,8 @@ final class QuorumIsLostScenario extends Scenario {
         stage().client().resource(new SecretBuilder()
                 .withNewMetadata().withName(KEY).withNamespace(stage().namespace()).endMetadata()
                 .addToStringData("key", randomKey()).build()).create();
-        cluster.create(3, "storage: {encryptionKeySecret: " + KEY + "}");
+        // With this timeout, the load of other scenarios causes no election after the leader was looked up.
+        cluster.create(3, "storage: {encryptionKeySecret: " + KEY + "}\ntuning: {electionTimeout: 5s}");
         cluster.awaitReady(3);
         // The leader has all acknowledged writes, and remains the leader after the loss of one other member.
         String survivor = cluster.leader();

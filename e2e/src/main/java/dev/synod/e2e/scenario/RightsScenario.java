@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Checks the rights of the applications in deploy/examples/access.yaml. */
 final class RightsScenario extends Scenario {
@@ -37,7 +37,7 @@ final class RightsScenario extends Scenario {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "synod.e2e.full", matches = "true", disabledReason = "sixty calls")
+    @Tag(LONG)
     void eachApplicationHasExactlyTheRightsInItsRules() throws Exception {
         Examples examples = new Examples(stage());
         examples.apply(EXAMPLE);

@@ -5,6 +5,7 @@ import static org.junit.platform.engine.discovery.DiscoverySelectors.selectPacka
 
 import dev.synod.e2e.kubernetes.Figures;
 import dev.synod.e2e.kubernetes.Progress;
+import dev.synod.e2e.kubernetes.Scenario;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
@@ -15,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.ClassOrderer;
 import org.junit.platform.engine.FilterResult;
 import org.junit.platform.engine.TestExecutionResult;
+import org.junit.platform.engine.TestTag;
 import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.LauncherDiscoveryRequest;
 import org.junit.platform.launcher.PostDiscoveryFilter;
@@ -28,8 +30,10 @@ import org.junit.platform.launcher.core.LauncherFactory;
  * unless they require to run alone, because scenarios mostly wait.
  */
 public final class Run implements TestExecutionListener {
-    /** With more parallel classes, their load would change each other's measurements. */
-    private static final int SIDE_BY_SIDE_MAX = 4;
+    /** A class needs less than a third of a core, on average. */
+    private static final int CLASSES_PER_CORE = 3;
+    /** The pods of more classes may not fit on the node. */
+    private static final int SIDE_BY_SIDE_MAX = 6;
     private static final String PARALLEL = "junit.jupiter.execution.parallel.";
 
     private final boolean own;
@@ -49,7 +53,7 @@ public final class Run implements TestExecutionListener {
      * @param arguments the texts, or none
      */
     public static void main(String[] arguments) {
-        int lanes = Math.min(Runtime.getRuntime().availableProcessors(), SIDE_BY_SIDE_MAX);
+        int lanes = Math.min(Runtime.getRuntime().availableProcessors() * CLASSES_PER_CORE, SIDE_BY_SIDE_MAX);
         LauncherDiscoveryRequest request = LauncherDiscoveryRequestBuilder.request()
                 .configurationParameter(PARALLEL + "enabled", "true")
                 .configurationParameter(PARALLEL + "mode.classes.default", "concurrent")
@@ -64,7 +68,9 @@ public final class Run implements TestExecutionListener {
                 .filters(includeClassNamePatterns(".*Scenario"),
                         (PostDiscoveryFilter) test -> FilterResult.includedIf(
                                 !(test.getSource().orElse(null) instanceof MethodSource method)
-                                        || isWanted(method, List.of(arguments))))
+                                        || isWanted(method, List.of(arguments))),
+                        (PostDiscoveryFilter) test -> FilterResult.includedIf(
+                                Scenario.FULL || !test.getTags().contains(TestTag.create(Scenario.LONG))))
                 .build();
         Run run = new Run(Boolean.getBoolean("synod.e2e.own"));
         LauncherFactory.create().execute(request, run);

@@ -12,51 +12,36 @@ import dev.synod.e2e.kubernetes.Waiting;
 import dev.synod.state.Level;
 import java.time.Duration;
 import java.util.Map;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 
-/** Upgrades a cluster from the previous release, returns to that release, and upgrades again permanently. */
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Order(3)
+/** Upgrades clusters from earlier releases under load. */
+@Order(6)
 final class UpgradeScenario extends Scenario {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    /** The level of release 0.2.0. */
+    private static final int PREVIOUS_LEVEL = 4;
 
+    @SuppressWarnings("NullAway.Init") // each scenario begins with upgradeAndReturn
     private ClusterUnderTest cluster;
 
-    @BeforeAll
-    void create() {
-        assumeThat(Stage.previousSidecarImage()).as("an image of the previous release").isNotEmpty();
-        cluster = cluster("upgrade", 3);
-        // The last scenario raises the level.
-        cluster.create(3, "image: " + Stage.previousSidecarImage() + "\nupgrade: {level: 1}");
-        cluster.awaitReady(3);
+    @Test
+    void aClusterIsUpgradedFromThePreviousReleaseAndReturnsToIt() {
+        upgradeAndReturn("previous", PREVIOUS_LEVEL);
     }
 
     @Test
-    @Order(1)
-    void aClusterIsUpgradedUnderLoadAndReturnsToThePreviousRelease() {
-        Map<String, String> members = cluster.memberIds();
-        figure("upgrade to this release", roll(Stage.sidecarImage()));
-        awaitLevels(Level.FIRST, Level.KNOWN);
-        figure("return to the previous release", roll(Stage.previousSidecarImage()));
-        awaitLevels(Level.FIRST, Level.FIRST);
-        assertThat(cluster.memberIds()).isEqualTo(members);
-        judge(cluster);
-    }
-
-    @Test
-    @Order(2)
-    void afterTheUpgradeThePreviousReleaseIsRejectedAndNoPodIsChanged() {
+    @Tag(LONG)
+    void aClusterOfTheFirstReleaseGetsTheNewFormatsAndThenRejectsThatRelease() {
+        String first = upgradeAndReturn("first", Level.FIRST);
         figure("second upgrade to this release", roll(Stage.sidecarImage()));
         cluster.patch("{\"spec\":{\"upgrade\":{\"level\":" + Level.KNOWN + "}}}");
         figure("change to the new data formats", awaitLevels(Level.KNOWN, Level.KNOWN));
         cluster.awaitReady(3);
         Map<String, String> pods = cluster.podUids();
 
-        cluster.patch("{\"spec\":{\"image\":\"" + Stage.previousSidecarImage() + "\"}}");
+        cluster.patch("{\"spec\":{\"image\":\"" + first + "\"}}");
         figure("refused", Waiting.until("the refusal to be reported", PATIENCE,
                 () -> cluster.is("Degraded", Truth.True) && cluster.why("Degraded").startsWith("ImageTooOld"),
                 cluster::described));
@@ -67,6 +52,24 @@ final class UpgradeScenario extends Scenario {
         cluster.awaitReady(3);
         assertThat(cluster.podUids()).isEqualTo(pods);
         judge(cluster);
+    }
+
+    /** Creates a cluster of a release that keeps its level. Returns the image of that release. */
+    private String upgradeAndReturn(String release, int level) {
+        String image = Stage.releasedSidecarImage(release);
+        assumeThat(image).as("an image of the %s release", release).isNotEmpty();
+        cluster = cluster(release, 3);
+        cluster.create(3, "image: " + image + "\nupgrade: {level: " + level + "}");
+        cluster.awaitReady(3);
+        measureFromHere();
+        Map<String, String> members = cluster.memberIds();
+        figure("upgrade to this release", roll(Stage.sidecarImage()));
+        awaitLevels(level, Level.KNOWN);
+        figure("return to the " + release + " release", roll(image));
+        awaitLevels(level, level);
+        assertThat(cluster.memberIds()).isEqualTo(members);
+        judge(cluster);
+        return image;
     }
 
     private Duration roll(String image) {

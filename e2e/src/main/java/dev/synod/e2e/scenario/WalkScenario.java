@@ -14,9 +14,8 @@ import org.junit.jupiter.api.Test;
 /**
  * After any valid and invalid changes in any order, a cluster reaches its last valid spec.
  */
-@Order(1)
+@Order(8)
 final class WalkScenario extends Scenario {
-    private static final boolean FULL = Boolean.getBoolean("synod.e2e.full");
     private static final int CHANGES = FULL ? 500 : 20;
     /** The minimum number of changes. A slow machine does not make many more in the given time. */
     private static final int ENOUGH = CHANGES / 2;
@@ -28,8 +27,6 @@ final class WalkScenario extends Scenario {
     void create() {
         cluster = cluster("walk", 3);
         cluster.create(3, "");
-        // Up to seven pods must fit on a small node.
-        cluster.patch("{\"spec\":{\"sidecar\":{\"resources\":{\"requests\":{\"cpu\":\"50m\"}}}}}");
         cluster.awaitReady(3);
     }
 
