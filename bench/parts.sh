@@ -2,10 +2,11 @@
 # The common parts of bench/run and bench/profile: the build, the namespace, and the cleanup. Source this file in a bash
 # script after find_jdk. The script sets self, its name in messages.
 
-# shellcheck disable=SC2154 # self and SYNOD_JDK come from the caller
+# shellcheck disable=SC2034,SC2154 # self and SYNOD_JDK come from the caller, which uses java
 bench=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")" && pwd)
 tree=$(cd "$bench/.." && pwd)
-target=$bench/target/fast
+. "$tree/.mvn/build.sh"
+target=$bench/$output
 work=$bench/target/work
 
 fail() {
@@ -13,33 +14,12 @@ fail() {
     exit 1
 }
 
-sources() {
-    find "$bench/src/main" "$tree"/sidecar/{paxos,state,storage,member,log,node,api,client,cli,image} \
-        -name target -prune -o \( -path '*/src/main/*' -o -name pom.xml \) -type f "$@" -print | LC_ALL=C sort
-    find "$tree/pom.xml" "$tree/sidecar/pom.xml" "$bench/pom.xml" "$@"
-}
-
-fresh() {
-    [[ -f $target/sources && -f $target/class-path ]] && sources | cmp -s - "$target/sources" &&
-        [[ -z $(sources -newer "$target/sources") ]]
-}
-
-maven_build() {
-    local maven=(mvn -q -B -Dfast -f "$tree/pom.xml" -pl :synod-bench -am compile)
-    command -v mvn >/dev/null || fail "Maven is not on the PATH; install Maven 3.8.7 or later"
-    echo "building the benchmark" >&2
-    sources >"$target/sources.building" # written first, so that later changes are newer than this file
-    # Tries offline first, which is faster and usually enough. Its errors matter only if the second try also fails.
-    JAVA_HOME=$SYNOD_JDK "${maven[@]}" -o >"$target/log" 2>&1 || JAVA_HOME=$SYNOD_JDK "${maven[@]}" >&2
-    mv "$target/sources.building" "$target/sources"
-}
-
 # Builds the benchmark, and sets java to its command. Fails if another run is active.
 build_bench() {
     mkdir -p "$target"
     exec 9>"$bench/target/lock"
     flock -n 9 || fail "another run is active in this checkout, and two runs would disturb each other"
-    fresh || maven_build
+    build_module bench compile
     java=("$SYNOD_JDK/bin/java" -Xmx1g -Xmn512m -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED
         --sun-misc-unsafe-memory-access=allow -Dslf4j.internal.verbosity=ERROR
         -Dio.netty.machineId=02:00:00:00:00:01 -cp "$target/classes:$(<"$target/class-path")")

@@ -7,6 +7,7 @@
 
 # shellcheck disable=SC2154 # self, tree, target, modules, SYNOD_JDK come from the caller
 parts=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")" && pwd)
+. "$tree/.mvn/build.sh"
 
 fail() {
     echo "$self: $1" >&2
@@ -32,19 +33,6 @@ step() {
         fail "$what failed with status $status; the whole log is $log"
     fi
     echo "$what: $((SECONDS - started)) s" >&2
-}
-
-maven() {
-    command -v mvn >/dev/null || fail "Maven is not on the PATH; install Maven 3.8.7 or later"
-    # Maven runs on the same JDK, so that javac runs in its process. The option hides a warning about Maven's libraries.
-    JAVA_HOME=$SYNOD_JDK MAVEN_OPTS="${MAVEN_OPTS:-} --sun-misc-unsafe-memory-access=allow" mvn -q -B "$@"
-}
-
-# Tries offline first, which is faster, and goes online only if something is missing.
-maven_twice() {
-    "$@" -o | tee "$target/log/offline" && return
-    grep -q 'offline mode' "$target/log/offline" || return 1
-    "$@"
 }
 
 # ---- Runtime --------------------------------------------------------------------------------------------------------
@@ -117,14 +105,9 @@ pack_image() {
     mkdir -p "$parts/oci/target/classes" # empty: Jib needs this folder
     # The full name of the plugin, because with its prefix, Maven does not report that it is missing only in offline
     # mode.
-    maven_twice maven -f "$parts/oci/pom.xml" com.google.cloud.tools:jib-maven-plugin:buildTar -Djib.console=plain \
+    maven_twice -f "$parts/oci/pom.xml" com.google.cloud.tools:jib-maven-plugin:buildTar -Djib.console=plain \
         -Djib.useOnlyProjectCache=true -Djib.baseImageCache="$target/jib" -Djib.applicationCache="$target/jib" \
         "-Djib.container.ports=$ports" "-Dsynod.program=$program" "-Dsynod.title=$title" \
         "-Dsynod.layers=$target/layers" "-Dsynod.tar=$tar" "-Dsynod.architecture=$(dpkg --print-architecture)" \
         "-Dsynod.commit=$(git -C "$tree" rev-parse HEAD 2>/dev/null || echo unknown)" "$@"
-}
-
-# Whether the build is current: the stamp $1 lists the same files as "sources", and none of them is newer.
-is_built() {
-    [[ -f $1 ]] && sources | cmp -s - "$1" && [[ -z $(sources -newer "$1") ]]
 }

@@ -1,0 +1,64 @@
+# shellcheck shell=bash
+# Builds modules for the scripts that run their classes. Source this file in a bash script that sets "tree", the
+# repository, and that calls find_jdk before it builds.
+#
+# After its own build, ./test sets SYNOD_BUILT to the repository. The scripts then use those classes and build nothing.
+
+# shellcheck disable=SC2154 # tree and SYNOD_JDK come from the caller
+
+# The folder in each module that has its classes.
+output=target/fast
+[[ ! ${SYNOD_BUILT:-} -ef $tree ]] || output=target
+
+maven() {
+    command -v mvn >/dev/null || { echo "Maven is not on the PATH; install Maven 3.8.7 or later" >&2 && return 1; }
+    # Maven runs on the same JDK, so that javac runs in its process. The option hides a warning about Maven's libraries.
+    JAVA_HOME=$SYNOD_JDK MAVEN_OPTS="${MAVEN_OPTS:-} --sun-misc-unsafe-memory-access=allow" mvn -q -B "$@"
+}
+
+# Runs Maven offline, which is faster, and again online only if something is missing.
+maven_twice() {
+    local said status=0
+    said=$(maven -o "$@" 2>&1) || status=$?
+    if ((status != 0)) && [[ $said == *'offline mode'* ]]; then
+        maven "$@"
+    else
+        [[ -z $said ]] || echo "$said"
+        return "$status"
+    fi
+}
+
+# sources_of MODULE [TEST OF FIND]...: the files that may go into a module. The sidecar uses nothing outside its folder.
+sources_of() (
+    folders=("$tree/sidecar")
+    [[ $1 == sidecar/* ]] || folders+=("$tree/crds" "$tree/operator" "$tree/$1")
+    shift
+    cd / || return # find wants to come back, and the caller's folder may be closed to this user
+    find "$tree/pom.xml" "${folders[@]}" -name target -prune -o \
+        \( -path '*/src/main/*' -o -name pom.xml -o -name '*-v1.yml' \) -type f "$@" -print | LC_ALL=C sort -u
+)
+
+# Whether no source of module $1 was added, deleted or changed since its last build.
+is_built() {
+    local stamp=$tree/$1/$output/sources
+    [[ $output == target ]] ||
+        { [[ -f $stamp ]] && sources_of "$1" | cmp -s - "$stamp" && [[ -z $(sources_of "$1" -newer "$stamp") ]]; }
+}
+
+# build_module MODULE MAVEN-ARGUMENT...: builds the module in this folder and all that it needs, without static checks.
+build_module() {
+    local module=$1 folder=$tree/$1/$output started=$SECONDS
+    shift
+    ! is_built "$module" || return 0 # without writing anything, because the tree may belong to another user
+    mkdir -p "$folder" "$tree/target"
+    (
+        flock 9 # builds share modules, so they take turns
+        ! is_built "$module" || exit 0
+        echo "building $module" >&2
+        sources_of "$module" >"$folder/sources.building" # written first, so that later changes are newer
+        rm -rf "${folder:?}/lib" # Maven would leave the jars of earlier versions there
+        maven_twice -Dfast -f "$tree/pom.xml" -pl "$module" -am "$@" >&2 || exit 1
+        mv "$folder/sources.building" "$folder/sources"
+        echo "building $module: $((SECONDS - started)) s" >&2
+    ) 9>"$tree/target/build.lock"
+}
