@@ -1,4 +1,5 @@
 # shellcheck shell=bash
+# shellcheck disable=SC2154 # work comes from the caller
 # Checks with a sentence as their name. Source this file in a bash script that sets work, a temporary folder, and that
 # calls tell_sum at the end.
 passed=0 failed=0

@@ -147,7 +147,7 @@ build_programs() {
 # Deletes programs that are older than a month and not in use. They belong to old versions and can be built again.
 remove_the_old() {
     local file name
-    for file in $(find "$store" -maxdepth 1 -type f -mtime +30); do
+    find "$store" -maxdepth 1 -type f -mtime +30 | while read -r file; do
         name=$(basename "$file" | sed 's/-[0-9a-f]*\(\.tar\)\?$//')
         [[ ${file%.tar} -ef $cache/bin/$name ]] || rm -f "$file"
     done

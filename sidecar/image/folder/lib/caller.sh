@@ -12,6 +12,7 @@ true 3>&2 || exec 2</dev/null
 # Java decodes arguments and file names with the encoding of the locale, and replaces all other characters. Without a
 # locale, these are all characters except ASCII. The same happens if one LC_... variable names a locale that this host
 # does not have, although charmap still prints UTF-8. Only a locale with another encoding is not changed.
+# shellcheck disable=SC2034 # for the launcher
 locale=-Dsynod.caller.locale=${LC_ALL+=$LC_ALL}
 case $(locale charmap 2>/dev/null) in
     '' | UTF-8 | ANSI_X3.4-1968 | US-ASCII | 646)
