@@ -8,6 +8,7 @@ import dev.synod.state.Operation;
 import dev.synod.state.Reply;
 import dev.synod.state.Request;
 import dev.synod.state.StateMachine;
+import dev.synod.state.registry.StoreRegistry;
 import java.util.List;
 import java.util.UUID;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -23,7 +24,7 @@ public class StateBenchmark {
     private static final int TTL_MILLIS = 10_000;
     private static final int SHA_256_BYTES = 32;
 
-    private StateMachine state = new StateMachine(new UUID(1, 1));
+    private StateMachine state = new StateMachine(new UUID(1, 1), StoreRegistry.ALL);
     private long session;
     private long request;
     private int value;
@@ -31,7 +32,7 @@ public class StateBenchmark {
     /** Begins with the same state. */
     @Setup(Level.Iteration)
     public void begin() {
-        state = new StateMachine(new UUID(1, 1));
+        state = new StateMachine(new UUID(1, 1), StoreRegistry.ALL);
         apply(new Command.OpenSession(TTL_MILLIS, "benchmark", List.of(), Bytes.of(new byte[SHA_256_BYTES])));
         session = state.sessions().getFirst().id();
         request = 0;

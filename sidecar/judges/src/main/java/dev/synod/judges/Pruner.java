@@ -3,6 +3,8 @@ package dev.synod.judges;
 import dev.synod.member.Consistency;
 import dev.synod.node.Node;
 import dev.synod.state.Command;
+import dev.synod.state.tree.Tree;
+import dev.synod.state.tree.TreeCommand;
 import dev.synod.state.tree.TreeNode;
 import java.time.Duration;
 import java.util.List;
@@ -32,7 +34,8 @@ final class Pruner implements AutoCloseable {
     private void run(int intervalMillis) {
         try {
             while (!closed.await(intervalMillis, TimeUnit.MILLISECONDS)) {
-                node.coordinator().read(Consistency.stale(), PATIENCE, state -> due(state.tree().prunable()))
+                node.coordinator()
+                        .read(Consistency.stale(), PATIENCE, state -> due(Tree.of(state).prunable()))
                         .thenAccept(
                                 due -> due.forEach(command -> node.coordinator().submit(command, PATIENCE)));
             }
@@ -45,7 +48,8 @@ final class Pruner implements AutoCloseable {
         long nowMillis = System.currentTimeMillis();
         return nodes.stream().filter(
                 node -> node.ttlMillis() == 0 || nowMillis - node.stat().mtimeMillis() > node.ttlMillis())
-                .<Command>map(node -> new Command.PruneTree(node.path(), node.lastChange())).toList();
+                .map(node -> new TreeCommand.PruneTree(node.path(), node.lastChange()).asCommand())
+                .toList();
     }
 
     @Override

@@ -3,7 +3,6 @@ package dev.synod.member;
 import dev.synod.paxos.Ballot;
 import dev.synod.paxos.Bytes;
 import dev.synod.paxos.Payload;
-import dev.synod.state.CommandHead;
 import dev.synod.state.Growth;
 import dev.synod.state.Limits;
 import dev.synod.state.Refusal;
@@ -27,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>The last eighth is reserved for sessions, locks and elections, so that an application can still lock
  *   when values have filled the rest.
  *   <li>Once three quarters are used, a namespace that already has an equal share or more cannot grow. A
- *   single namespace may use all the room.
+ *   single namespace may use all the space.
  * </ol>
  */
 final class Admission {
@@ -87,31 +86,15 @@ final class Admission {
         bytesUnderWay += (long) sign * admitted.bytes;
     }
 
-    /** Why there is no room for {@code command}; null when it was added to the list. */
+    /** Why {@code command} does not fit into the state; null if it was added to the list. */
     Reply.@Nullable Refused refusalOf(Bytes command) {
-        if (CommandHead.of(command).isChangeOfTree()) {
-            return treeRefusalOf(command);
-        }
         Growth growth = member.state().growthOf(command);
-        String reason = growth.memoryBytes() == 0 ? null : reasonAgainst(growth, command.length());
+        String reason = growth.grows() ? reasonAgainst(growth, command.length()) : null;
         if (reason == null || isRepeat(growth)) {
             next.add(admitted(growth, command));
             return null;
         }
         return new Reply.Refused(Refusal.STATE_QUOTA, reason, member.state().bytesMax());
-    }
-
-    /** The state machine limits the bytes of the tree, but values may have used up the memory. */
-    private Reply.@Nullable Refused treeRefusalOf(Bytes command) {
-        StateMachine state = member.state();
-        long memoryMax = Limits.memoryMax(state.bytesMax());
-        if (state.memoryBytes() >= memoryMax && state.enlargesTree(command)) {
-            return new Reply.Refused(Refusal.STATE_QUOTA, """
-                    the state takes %s bytes of memory, and %s are allowed; delete nodes or values, or raise \
-                    the size of the state""".formatted(state.memoryBytes(), memoryMax), state.bytesMax());
-        }
-        next.add(admitted(Growth.NONE, command));
-        return null;
     }
 
     /** The commands of the list were proposed; the first has index {@code first}. */
@@ -147,14 +130,17 @@ final class Admission {
 
     private @Nullable String reasonAgainst(Growth growth, int commandBytes) {
         StateMachine state = member.state();
-        long bytesMax = roomFor(growth, state.bytesMax());
+        if (growth.kind() == Growth.Kind.CHECKED_BY_STORE) {
+            return reasonAgainstStore(state);
+        }
+        long bytesMax = limitFor(growth, state.bytesMax());
         long bytes = state.bytes() + bytesUnderWay;
         if (bytes + commandBytes > bytesMax) {
             return """
                     the state has %s bytes of data, and %s are allowed for %s; delete values, release locks, \
                     or raise the size of the state""".formatted(bytes, bytesMax, kindOf(growth));
         }
-        long memoryMax = roomFor(growth, Limits.memoryMax(state.bytesMax()));
+        long memoryMax = limitFor(growth, Limits.memoryMax(state.bytesMax()));
         long memory = state.memoryBytes() + memoryUnderWay;
         if (memory + growth.memoryBytes() > memoryMax) {
             return """
@@ -166,6 +152,17 @@ final class Admission {
         long max = bytesAreShort ? bytesMax : memoryMax;
         boolean nearlyFull = (bytesAreShort ? bytes : memory) >= max / SHARED_PART * (SHARED_PART - 1);
         return nearlyFull && !growth.namespace().isEmpty() ? reasonAgainstNamespace(growth, max) : null;
+    }
+
+    /** The store checks the bytes of the state, but values may have used up the memory. */
+    private static @Nullable String reasonAgainstStore(StateMachine state) {
+        long memoryMax = Limits.memoryMax(state.bytesMax());
+        if (state.memoryBytes() < memoryMax) {
+            return null;
+        }
+        return """
+                the state takes %s bytes of memory, and %s are allowed; delete nodes or values, or raise the \
+                size of the state""".formatted(state.memoryBytes(), memoryMax);
     }
 
     private @Nullable String reasonAgainstNamespace(Growth growth, long max) {
@@ -182,8 +179,8 @@ final class Admission {
                 .formatted(growth.namespace(), own, namespaces, share);
     }
 
-    private static long roomFor(Growth growth, long whole) {
-        return growth.keepsAlive() ? whole : forValues(whole);
+    private static long limitFor(Growth growth, long whole) {
+        return growth.kind() == Growth.Kind.KEEPS_ALIVE ? whole : forValues(whole);
     }
 
     /** The part of {@code whole} that values may use. */
@@ -192,6 +189,6 @@ final class Admission {
     }
 
     private static String kindOf(Growth growth) {
-        return growth.keepsAlive() ? "sessions, locks and elections" : "values";
+        return growth.kind() == Growth.Kind.KEEPS_ALIVE ? "sessions, locks and elections" : "values";
     }
 }

@@ -19,6 +19,7 @@ import dev.synod.state.Limits;
 import dev.synod.state.Reply;
 import dev.synod.state.StateMachine;
 import dev.synod.state.Validity;
+import dev.synod.state.registry.StoreRegistry;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -93,7 +94,7 @@ public final class Member {
         this.nonce = recovered.nonce();
         this.options = options;
         this.nowNanos = nowNanos;
-        this.state = restored == null ? new StateMachine(recovered.cluster()) : restored;
+        this.state = restored == null ? new StateMachine(recovered.cluster(), StoreRegistry.ALL) : restored;
         this.replica = new Replica(recovered.keeping(options.keepEntries(), options.keepBytes()),
                 options.paxos(), random, nowNanos);
         long firstNumber = recovered.incarnation() << NUMBERS_PER_RUN_BITS;

@@ -4,6 +4,7 @@ import dev.synod.paxos.Ballot;
 import dev.synod.paxos.Bytes;
 import dev.synod.state.CommandHead;
 import dev.synod.state.Reply;
+import dev.synod.state.registry.StoreRegistry;
 import org.jspecify.annotations.Nullable;
 
 /** A command that waits to be proposed, or whose outcome is not known yet. */
@@ -61,7 +62,7 @@ final class Proposal {
 
     Proposal(Bytes body, Kind kind, Outcome outcome) {
         this.body = body;
-        this.head = CommandHead.of(body);
+        this.head = CommandHead.of(body, StoreRegistry.ALL);
         this.kind = kind;
         this.outcome = outcome;
     }

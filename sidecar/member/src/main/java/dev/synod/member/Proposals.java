@@ -12,6 +12,7 @@ import dev.synod.paxos.Role;
 import dev.synod.state.Applied;
 import dev.synod.state.Reply;
 import dev.synod.state.ReplyCodec;
+import dev.synod.state.tree.TreeCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -59,7 +60,7 @@ final class Proposals {
             return;
         }
         Proposal proposal = new Proposal(body, kind, outcome);
-        if (proposal.head.isChangeOfTree()) {
+        if (TreeCommand.writesNodes(proposal.head)) {
             member.treeClock().changeSubmitted();
         }
         if (kind.isBounded() && waiting.isCrowdedFor(proposal, member.options())) {
@@ -168,11 +169,9 @@ final class Proposals {
         }
     }
 
-    /** Whether the command needs more room in the state. */
+    /** Whether the command adds anything to the state. */
     private boolean grows(Proposal proposal) {
-        return proposal.head.isChangeOfTree()
-                ? member.state().enlargesTree(proposal.body)
-                : member.state().growthOf(proposal.body).memoryBytes() > 0;
+        return member.state().growthOf(proposal.body).grows();
     }
 
     private void propose() {

@@ -5,13 +5,17 @@ import dev.synod.member.TreeRequest.Watch;
 import dev.synod.state.Applied;
 import dev.synod.state.Command;
 import dev.synod.state.CommandCodec;
-import dev.synod.state.Level;
 import dev.synod.state.Reply;
 import dev.synod.state.StateEvent;
 import dev.synod.state.tree.Acl;
 import dev.synod.state.tree.Acls;
 import dev.synod.state.tree.AuthId;
 import dev.synod.state.tree.ErrorCode;
+import dev.synod.state.tree.Tree;
+import dev.synod.state.tree.TreeAnswered;
+import dev.synod.state.tree.TreeCommand;
+import dev.synod.state.tree.TreeEvent;
+import dev.synod.state.tree.TreeLevel;
 import dev.synod.state.tree.TreeOperation;
 import dev.synod.state.tree.TreeOutcome;
 import java.util.ArrayDeque;
@@ -28,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>A read is answered at once from the state of this member, unless earlier writes are pending.
- *   <li>All writes at the head of the queue become one {@link Command.ChangeTree}. {@link TreeWrites} can
+ *   <li>All writes at the head of the queue become one {@link TreeCommand.ChangeTree}. {@link TreeWrites} can
  *   have several such commands pending. The reads between them are answered when the writes before them are
  *   applied.
  *   <li>A write is answered when this member applies it, between the notifications of the changes before and
@@ -141,10 +145,10 @@ final class TreeClients implements TreeWatches.Listener {
         connections.put(connection.id, connection);
         bySession.put(connection.session, connection);
         connection.silence = silences.add(connection.silentAtNanos(), connection);
-        if (member.state().level() < Level.TREE) {
+        if (member.state().level() < TreeLevel.NODES) {
             hangUp(connection,
                     "the cluster is at level %s and has no tree before level %s: upgrade all members"
-                            .formatted(member.state().level(), Level.TREE));
+                            .formatted(member.state().level(), TreeLevel.NODES));
         } else if (!isCurrent(connection)) {
             hangUp(connection, "the session is not attached here any more");
         }
@@ -309,7 +313,7 @@ final class TreeClients implements TreeWatches.Listener {
             case TreeRequest.Sync r -> sync(connection);
             case TreeRequest.SetWatches r -> {
                 firing = -1;
-                watches.setAgain(connection.id, r, member.state().tree(), this);
+                watches.setAgain(connection.id, r, Tree.of(member.state()), this);
                 answer(connection, TreeAnswer.Nothing.OK);
                 boundWatches(connection);
             }
@@ -434,11 +438,11 @@ final class TreeClients implements TreeWatches.Listener {
         List<Connection> closed = new ArrayList<>();
         for (StateEvent event : applied.events()) {
             switch (event) {
-                case StateEvent.TreeChanged(var change) -> {
+                case TreeEvent change -> {
                     firing = change.revision();
                     watches.fire(change, this);
                 }
-                case StateEvent.TreeAnswered answered -> served = answered(answered);
+                case TreeAnswered answered -> served = answered(answered);
                 case StateEvent.SessionEnded ended -> {
                     Connection connection = bySession.get(ended.session());
                     if (connection != null && connection.closes) {
@@ -463,7 +467,7 @@ final class TreeClients implements TreeWatches.Listener {
         }
     }
 
-    private @Nullable Connection answered(StateEvent.TreeAnswered event) {
+    private @Nullable Connection answered(TreeAnswered event) {
         Connection connection = bySession.get(event.session());
         if (connection == null || !isCurrent(connection)) {
             return null; // it will be hung up in this step

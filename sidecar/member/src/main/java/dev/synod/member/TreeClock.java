@@ -1,8 +1,8 @@
 package dev.synod.member;
 
-import dev.synod.state.Command;
 import dev.synod.state.CommandCodec;
 import dev.synod.state.Reply;
+import dev.synod.state.tree.TreeCommand;
 
 /**
  * Writes the wall clock of the leader into the log before the changes of the tree, so that nodes have the
@@ -34,7 +34,7 @@ final class TreeClock {
             return;
         }
         writtenMillis = millis;
-        member.proposals().submitFirst(CommandCodec.encode(new Command.SetTreeClock(millis)),
+        member.proposals().submitFirst(CommandCodec.encode(new TreeCommand.SetTreeClock(millis).asCommand()),
                 new Proposal.Outcome() {
                     @Override
                     public void replied(long index, long revision, Reply reply) {

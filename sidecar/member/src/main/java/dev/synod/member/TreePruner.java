@@ -3,6 +3,8 @@ package dev.synod.member;
 import dev.synod.state.Command;
 import dev.synod.state.CommandCodec;
 import dev.synod.state.Reply;
+import dev.synod.state.tree.Tree;
+import dev.synod.state.tree.TreeCommand;
 import dev.synod.state.tree.TreeNode;
 
 /**
@@ -36,11 +38,11 @@ final class TreePruner {
     private void prune() {
         long nowMillis = member.attachments().now().wallMillis();
         int count = 0;
-        for (TreeNode node : member.state().tree().prunable()) {
+        for (TreeNode node : Tree.of(member.state()).prunable()) {
             boolean isOver =
                     node.ttlMillis() == 0 || nowMillis - node.stat().mtimeMillis() > node.ttlMillis();
             if (isOver && ++count <= NODES_MAX) {
-                submit(new Command.PruneTree(node.path(), node.lastChange()));
+                submit(new TreeCommand.PruneTree(node.path(), node.lastChange()).asCommand());
             }
         }
     }

@@ -27,7 +27,7 @@ final class TreeReads {
      * @param client what the client has proved about itself
      */
     static TreeAnswer answer(StateMachine state, long session, List<AuthId> client, TreeRequest.Read read) {
-        Tree tree = state.tree();
+        Tree tree = Tree.of(state);
         if (read instanceof TreeRequest.GetEphemerals) {
             return new TreeAnswer.OfPaths(ephemerals(tree, session, read.path()));
         }

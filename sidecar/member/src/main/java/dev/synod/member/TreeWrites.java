@@ -6,9 +6,11 @@ import dev.synod.state.CommandCodec;
 import dev.synod.state.Decoded;
 import dev.synod.state.Refusal;
 import dev.synod.state.Reply;
-import dev.synod.state.StateEvent;
+import dev.synod.state.registry.StoreRegistry;
 import dev.synod.state.tree.AuthId;
 import dev.synod.state.tree.ErrorCode;
+import dev.synod.state.tree.TreeAnswered;
+import dev.synod.state.tree.TreeCommand;
 import dev.synod.state.tree.TreeOperation;
 import dev.synod.state.tree.TreeOutcome;
 import java.util.ArrayDeque;
@@ -19,8 +21,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pending changes of one connection. Each {@link Command.ChangeTree} has a number, and the state machine
- * accepts only the next number. So several commands can be pending at the same time:
+ * The pending changes of one connection. Each {@link TreeCommand.ChangeTree} has a number, and the state
+ * machine accepts only the next number. So several commands can be pending at the same time:
  *
  * <ol>
  *   <li>A command that was ignored because an earlier one was missing is proposed again, together with all
@@ -106,7 +108,8 @@ final class TreeWrites<R> {
     }
 
     private Bytes encoded(long number, List<AuthId> client, List<List<TreeOperation>> transactions) {
-        return CommandCodec.encode(new Command.ChangeTree(session, generation, number, client, transactions));
+        return CommandCodec.encode(
+                new TreeCommand.ChangeTree(session, generation, number, client, transactions).asCommand());
     }
 
     /** Adds a request that is carried out after the changes that are pending now, and before later ones. */
@@ -151,8 +154,8 @@ final class TreeWrites<R> {
     }
 
     private void refuse(Batch<R> batch) {
-        Decoded decoded = CommandCodec.decode(batch.command);
-        if (!(decoded instanceof Command.ChangeTree change)) {
+        Decoded decoded = CommandCodec.decode(batch.command, StoreRegistry.ALL);
+        if (!(decoded instanceof Command.OfStore(TreeCommand.ChangeTree change))) {
             hangUp.accept("a write was refused: " + decoded);
             return;
         }
@@ -202,7 +205,7 @@ final class TreeWrites<R> {
 
     /** The answer to the oldest request for a change; null when the event is not about one. */
     @Nullable
-    TreeOutcome answer(StateEvent.TreeAnswered event) {
+    TreeOutcome answer(TreeAnswered event) {
         Batch<R> oldest = batches.peek();
         if (oldest == null || oldest.number != event.number() || generation != event.attachGeneration()) {
             return null;

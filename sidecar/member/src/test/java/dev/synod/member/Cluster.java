@@ -24,6 +24,7 @@ import dev.synod.state.Label;
 import dev.synod.state.Reply;
 import dev.synod.state.Restore;
 import dev.synod.state.StateMachine;
+import dev.synod.state.registry.StoreRegistry;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -173,7 +174,7 @@ final class Cluster {
                             read.offsetBytes(), Bytes.of(chunk))));
                 }
                 case SnapshotAction.Restore restore -> {
-                    Restore into = new Restore();
+                    Restore into = new Restore(StoreRegistry.ALL);
                     into.accept(staged, 0, staged.length);
                     StateMachine state = into.finish();
                     later(restoreNanos, () -> step(new MemberEvent.StateRestored(restore.snapshot(), state)));

@@ -9,15 +9,16 @@ import dev.synod.member.TreeOutput.Answered;
 import dev.synod.member.TreeOutput.Change;
 import dev.synod.member.TreeOutput.HungUp;
 import dev.synod.member.TreeOutput.Notified;
-import dev.synod.state.Command;
-import dev.synod.state.Level;
 import dev.synod.state.Limits;
 import dev.synod.state.Reply;
 import dev.synod.state.tree.Acls;
 import dev.synod.state.tree.ErrorCode;
 import dev.synod.state.tree.Lifetime;
+import dev.synod.state.tree.Tree;
+import dev.synod.state.tree.TreeCommand;
 import dev.synod.state.tree.TreeElement;
 import dev.synod.state.tree.TreeImport;
+import dev.synod.state.tree.TreeLevel;
 import dev.synod.state.tree.TreeOperation;
 import dev.synod.state.tree.TreeOutcome;
 import java.util.Collections;
@@ -153,9 +154,9 @@ final class TreeClientsTest {
         List<TreeOutput> output = client.output(3);
         assertThat(error(output.get(1))).isEqualTo(ErrorCode.OK);
         assertThat(output.get(2)).isInstanceOf(HungUp.class);
-        assertThat(client.node.member.state().tree().find("/mine")).isNull();
+        assertThat(Tree.of(client.node.member.state()).find("/mine")).isNull();
         cluster.pass(1_000);
-        assertThat(cluster.leader().member.state().tree().find("/never")).isNull();
+        assertThat(Tree.of(cluster.leader().member.state()).find("/never")).isNull();
     }
 
     @Test
@@ -288,7 +289,7 @@ final class TreeClientsTest {
                 TreeClient.change(new TreeOperation.Delete("/container/child", -1)));
         client.output(6);
         cluster.pass(70_000);
-        assertThat(Objects.requireNonNull(cluster.leader().member.state().tree().find("/")).children())
+        assertThat(Objects.requireNonNull(Tree.of(cluster.leader().member.state()).find("/")).children())
                 .containsExactly("long", "unused", "zookeeper");
     }
 
@@ -331,7 +332,8 @@ final class TreeClientsTest {
         client.output(1);
         var node = new TreeElement.OfNode("/", name, null, Acls.OPEN, 0, 0, 0, 0, 0, 0, Lifetime.PERSISTENT,
                 0);
-        Reply reply = follower.reply(new Command.PlantTree(new TreeImport(0, List.of(), List.of(node))));
+        Reply reply = follower.reply(
+                new TreeCommand.PlantTree(new TreeImport(0, List.of(), List.of(node))).asCommand());
         assertThat(reply).isInstanceOfSatisfying(Reply.Refused.class, refused -> assertThat(refused.text())
                 .startsWith("the node /xxx").contains("x...x").endsWith("xxx exists already"));
     }
@@ -388,13 +390,14 @@ final class TreeClientsTest {
             client.ask(createNode("/" + i)); // each in a step of its own
         }
         client.output(writes);
-        long commands = cluster.leader().member.state().tree().lastWrite(client.session, 1);
+        long commands = Tree.of(cluster.leader().member.state()).lastWrite(client.session, 1);
         assertThat(commands).as("16 at once, and one for all that had to wait").isEqualTo(17);
     }
 
     @Test
     void aClientIsDisconnectedIfTheLevelHasNoTree() {
-        var old = new Cluster(1, MemberOptions.DEFAULT.knowing(Level.TREE - 1, 0, Limits.STATE_BYTES_MAX));
+        var old = new Cluster(1,
+                MemberOptions.DEFAULT.knowing(TreeLevel.NODES - 1, 0, Limits.STATE_BYTES_MAX));
         var client = new TreeClient(old, old.leader());
         assertThat(client.output()).singleElement().isInstanceOfSatisfying(HungUp.class,
                 hungUp -> assertThat(hungUp.why()).contains("upgrade all members"));

@@ -6,6 +6,7 @@ import dev.synod.member.TreeOutput.Answered;
 import dev.synod.member.TreeOutput.HungUp;
 import dev.synod.paxos.SeededRandom;
 import dev.synod.state.StateMachine;
+import dev.synod.state.tree.Tree;
 import dev.synod.state.tree.TreeElement;
 import dev.synod.state.tree.TreeOutcome;
 import java.util.ArrayList;
@@ -129,7 +130,7 @@ final class TreePipelinesTest {
             List<Long> revisions = new ArrayList<>();
             TreeSet<Integer> existing = new TreeSet<>();
             for (int number = 0; number < writer.next; number++) {
-                var node = state.tree().find(writer.parent + "/" + number);
+                var node = Tree.of(state).find(writer.parent + "/" + number);
                 if (node != null) {
                     existing.add(number);
                     revisions.add(node.stat().czxid());
@@ -147,7 +148,7 @@ final class TreePipelinesTest {
 
     private static List<TreeElement> elementsOf(StateMachine state) {
         List<TreeElement> elements = new ArrayList<>();
-        state.tree().forEach(elements::add);
+        Tree.of(state).forEach(elements::add);
         return elements;
     }
 }

@@ -3,10 +3,10 @@ package dev.synod.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.paxos.Bytes;
-import dev.synod.state.StateEvent;
 import dev.synod.state.tree.Acls;
 import dev.synod.state.tree.ErrorCode;
 import dev.synod.state.tree.Stat;
+import dev.synod.state.tree.TreeAnswered;
 import dev.synod.state.tree.TreeOperation;
 import dev.synod.state.tree.TreeOutcome;
 import dev.synod.state.tree.TreeOutcome.Result;
@@ -34,7 +34,7 @@ final class TreeWritesTest {
         leader.step(new MemberEvent.Tick());
         assertThat(writes.hasIgnored()).as("whether it was refused, and will be proposed again").isTrue();
         assertThat(hungUp).isEmpty();
-        return writes.answer(new StateEvent.TreeAnswered(SESSION, GENERATION, 1, 0, 1, outcome));
+        return writes.answer(new TreeAnswered(SESSION, GENERATION, 1, 0, 1, outcome));
     }
 
     @Test

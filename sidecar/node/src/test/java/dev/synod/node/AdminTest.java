@@ -26,6 +26,7 @@ import dev.synod.admin.v1.TransferLeadershipRequest;
 import dev.synod.state.Level;
 import dev.synod.state.Restore;
 import dev.synod.state.StateMachine;
+import dev.synod.state.registry.StoreRegistry;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -284,7 +285,7 @@ final class AdminTest {
             assertThat(last.getEnd().getLengthBytes()).isEqualTo(bytes.length);
             assertThat(last.getEnd().getSha256().toByteArray())
                     .isEqualTo(MessageDigest.getInstance("SHA-256").digest(bytes));
-            Restore restore = new Restore();
+            Restore restore = new Restore(StoreRegistry.ALL);
             restore.accept(bytes, 0, bytes.length);
             StateMachine state = restore.finish();
             assertThat(state.digest()).isEqualTo(header.getDigest());

@@ -24,6 +24,7 @@ import dev.synod.state.Reply;
 import dev.synod.state.Request;
 import dev.synod.state.StateEvent;
 import dev.synod.state.StateMachine;
+import dev.synod.state.registry.StoreRegistry;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -45,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * one event loop, unless they say otherwise.
  */
 public final class InMemoryCoordinator implements Coordinator {
-    private final StateMachine state = new StateMachine(new UUID(1, 2));
+    private final StateMachine state = new StateMachine(new UUID(1, 2), StoreRegistry.ALL);
     private final ScheduledExecutorService loop;
     private final Map<Long, Attached> attached = new HashMap<>();
     private final Map<Claimant, Waiting> waiting = new HashMap<>();
@@ -308,7 +309,7 @@ public final class InMemoryCoordinator implements Coordinator {
         try {
             boolean old = lags && consistency instanceof Consistency.Stale;
             return CompletableFuture.completedFuture(
-                    query.apply(old ? new StateMachine(new UUID(1, 2)) : state));
+                    query.apply(old ? new StateMachine(new UUID(1, 2), StoreRegistry.ALL) : state));
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }

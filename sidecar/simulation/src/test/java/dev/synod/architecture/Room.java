@@ -10,13 +10,15 @@ import java.util.concurrent.ConcurrentHashMap;
 /** The rooms of the sidecar, from the ground floor up, each with the packages it may touch beside itself. */
 enum Room {
     PAXOS("dev.synod.paxos", "java.lang..", "java.util", "java.util.function", "java.util.zip", "java.nio"),
-    TREE("dev.synod.state.tree", "dev.synod.paxos", "java.lang..", "java.util", "java.util.function"),
-    STATE("dev.synod.state", "dev.synod.paxos", "dev.synod.state.tree", "java.lang..", "java.util",
-            "java.util.function", "java.security"), // SHA-256: keys of sessions
+    STATE("dev.synod.state", "dev.synod.paxos", "java.lang..", "java.util", "java.util.function",
+            "java.security"), // SHA-256: keys of sessions
+    TREE("dev.synod.state.tree", "dev.synod.paxos", "dev.synod.state", "java.lang..", "java.util",
+            "java.util.function"),
+    STORE_REGISTRY("dev.synod.state.registry", "dev.synod.state..", "java.lang.."),
     STORAGE("dev.synod.storage", "dev.synod.paxos", "java..", "javax.crypto.."),
-    MEMBER("dev.synod.member", "dev.synod.paxos", "dev.synod.state", "dev.synod.state.tree", "java.lang..",
+    MEMBER("dev.synod.member", "dev.synod.paxos", "dev.synod.state..", "java.lang..",
             "java.util", "java.util.function", "java.util.zip"),
-    SIMULATION("dev.synod.simulation..", "dev.synod.paxos", "dev.synod.state", "dev.synod.state.tree",
+    SIMULATION("dev.synod.simulation..", "dev.synod.paxos", "dev.synod.state..",
             "dev.synod.storage", "dev.synod.member", "java..", "javax.tools", "com.sun.management");
 
     /** Several tests read the classes of a room, and importing them takes most of their time. */

@@ -3,19 +3,15 @@ package dev.synod.state;
 import static dev.synod.state.Field.ANY_REQUEST;
 import static dev.synod.state.Field.ATTACH_GENERATION;
 import static dev.synod.state.Field.CANDIDATE;
-import static dev.synod.state.Field.CLIENT;
 import static dev.synod.state.Field.CLUSTER_ID;
 import static dev.synod.state.Field.ELECTION;
 import static dev.synod.state.Field.FLAG;
 import static dev.synod.state.Field.HOLDERS_MAX;
 import static dev.synod.state.Field.IDENTITY;
-import static dev.synod.state.Field.IMPORT;
 import static dev.synod.state.Field.LABELS;
 import static dev.synod.state.Field.LOCK;
-import static dev.synod.state.Field.MILLIS;
 import static dev.synod.state.Field.MODE;
 import static dev.synod.state.Field.OWNER;
-import static dev.synod.state.Field.PATH;
 import static dev.synod.state.Field.REASON;
 import static dev.synod.state.Field.REQUEST;
 import static dev.synod.state.Field.REVISION;
@@ -23,19 +19,13 @@ import static dev.synod.state.Field.SECRET_HASH;
 import static dev.synod.state.Field.SESSION;
 import static dev.synod.state.Field.TERM;
 import static dev.synod.state.Field.TOKEN;
-import static dev.synod.state.Field.TRANSACTIONS;
 import static dev.synod.state.Field.TTL_MILLIS;
 import static dev.synod.state.Field.TYPE;
-import static dev.synod.state.Field.UNNUMBERED_IMPORT;
 import static dev.synod.state.Field.VALUE;
-import static dev.synod.state.Field.WRITE;
 
 import dev.synod.paxos.Ballot;
 import dev.synod.paxos.ByteReader;
 import dev.synod.paxos.Bytes;
-import dev.synod.state.tree.AuthId;
-import dev.synod.state.tree.TreeImport;
-import dev.synod.state.tree.TreeOperation;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -100,7 +90,7 @@ public sealed interface Command extends Decoded, Fields.Listed {
 
         @Override
         public Growth growth(Quota quota) {
-            return new Growth(Request.NONE, "", true,
+            return new Growth(Request.NONE, "", Growth.Kind.KEEPS_ALIVE,
                     Footprint.ofSession(new Session(0, 0, identity, labels, secretHash, 0, 0)));
         }
     }
@@ -448,94 +438,22 @@ public sealed interface Command extends Decoded, Fields.Listed {
         }
     }
 
-    // The tree of nodes, from level 3 on.
+    // Stores and the cluster.
 
     /**
-     * Changes the tree for a client of ZooKeeper. It has no effect unless the attach generation is current
-     * and the number is the next one. So the writes of a client take effect once and in the order in which it
-     * sent them, however often a command is proposed.
+     * A command for a {@link Store}.
      *
-     * @param session number of the session
-     * @param attachGeneration the generation that the member knew when it proposed the command
-     * @param number the number of the command, from 1 for each attachment
-     * @param client what the client has proved about itself
-     * @param transactions each takes effect as a whole or not at all
+     * @param command the command, which only its store understands
      */
-    record ChangeTree(
-            long session, long attachGeneration, long number, List<AuthId> client,
-            List<List<TreeOperation>> transactions)
-            implements AddsNothing { // the tree itself refuses the transactions that it has no room for
-        ChangeTree(ByteReader r) {
-            this(SESSION.read(r), ATTACH_GENERATION.read(r), WRITE.read(r), CLIENT.read(r),
-                    TRANSACTIONS.read(r));
+    record OfStore(StoreCommand command) implements Command {
+        @Override
+        public void list(Fields fields) {
+            command.list(fields.add(TYPE, command.type()));
         }
 
         @Override
-        public void list(Fields fields) {
-            fields.add(TYPE, CommandType.CHANGE_TREE).add(SESSION, session)
-                    .add(ATTACH_GENERATION, attachGeneration)
-                    .add(WRITE, number).add(CLIENT, client).add(TRANSACTIONS, transactions);
-        }
-    }
-
-    /**
-     * Sets the time at which nodes are created and changed from now on.
-     *
-     * @param millis since 1970, by the clock of the leader
-     */
-    record SetTreeClock(long millis) implements AddsNothing {
-        SetTreeClock(ByteReader r) {
-            this(MILLIS.read(r));
-        }
-
-        @Override
-        public void list(Fields fields) {
-            fields.add(TYPE, CommandType.SET_TREE_CLOCK).add(MILLIS, millis);
-        }
-    }
-
-    /**
-     * Deletes a container without children, or a node whose time to live is over. It has no effect if the
-     * node was changed since.
-     *
-     * @param path the path of the node
-     * @param revision the last change of the node that the leader knew
-     */
-    record PruneTree(String path, long revision) implements AddsNothing {
-        PruneTree(ByteReader r) {
-            this(PATH.read(r), REVISION.read(r));
-        }
-
-        @Override
-        public void list(Fields fields) {
-            fields.add(TYPE, CommandType.PRUNE_TREE).add(PATH, path).add(REVISION, revision);
-        }
-    }
-
-    /** The form of {@link ImportTree} at level 3, without a number. It is no longer proposed. */
-    record PlantTree(TreeImport nodes) implements AddsNothing {
-        PlantTree(ByteReader r) {
-            this(UNNUMBERED_IMPORT.read(r));
-        }
-
-        @Override
-        public void list(Fields fields) {
-            fields.add(TYPE, CommandType.PLANT_TREE).add(UNNUMBERED_IMPORT, nodes);
-        }
-    }
-
-    /**
-     * Writes nodes of another tree, or nothing; the tree itself refuses what it has no room for. The reply is
-     * {@link Reply.Done}, which is false if the caller has to read the tree again.
-     */
-    record ImportTree(TreeImport nodes) implements AddsNothing {
-        ImportTree(ByteReader r) {
-            this(IMPORT.read(r));
-        }
-
-        @Override
-        public void list(Fields fields) {
-            fields.add(TYPE, CommandType.IMPORT_TREE).add(IMPORT, nodes);
+        public @Nullable Growth growth(Quota quota) {
+            return command.growth();
         }
     }
 

@@ -48,18 +48,18 @@ public final class CommandCodec {
      * Decodes a command, or returns the reason why the bytes are invalid. Never throws, and allocates at most
      * a small multiple of the length of {@code frame}.
      */
-    public static Decoded decode(Bytes frame) {
+    public static Decoded decode(Bytes frame, Stores stores) {
         if (frame.length() > Limits.REQUEST_BYTES_MAX) {
             return new Reply.Refused(Refusal.REQUEST_TOO_LARGE, "the command has " + frame.length()
                     + " bytes; allowed: at most " + Limits.REQUEST_BYTES_MAX);
         }
         try {
             var reader = new ByteReader(frame.array());
-            CommandType type = CommandType.of(reader.readByte());
+            CommandType type = stores.commandType(reader.readByte());
             if (type == null) {
                 throw new MalformedException("an unknown type of command");
             }
-            Command command = type.reader.apply(reader);
+            Command command = type.reader().apply(reader);
             reader.expectEnd();
             Reply.Refused refused = Validity.refusalOf(command);
             return refused == null ? command : refused;
@@ -77,7 +77,7 @@ public final class CommandCodec {
      */
     static long digest(Bytes frame) {
         int type = frame.at(0);
-        int end = frame.length() - (type == CommandType.ACQUIRE_LOCK.ordinal() ? 1 : 0);
+        int end = frame.length() - (type == CommandType.ACQUIRE_LOCK.number() ? 1 : 0);
         var rest = new ByteReader(frame.array(), 1 + Forms.REQUEST_BYTES, end);
         return SeededRandom.mix(Tally.hash(rest) + type);
     }

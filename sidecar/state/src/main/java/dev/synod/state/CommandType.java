@@ -1,62 +1,44 @@
 package dev.synod.state;
 
 import dev.synod.paxos.ByteReader;
+import java.util.List;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The types of commands, with what {@link CommandHead} has to know without reading a whole command. An
- * encoded command begins with the ordinal of its type: new types go to the end, and none is ever removed.
+ * A type of commands, with what {@link CommandHead} has to know without reading a whole command.
+ *
+ * @param number the first byte of an encoded command. It never changes and is never used again. Stores take
+ *     their numbers from the same range; {@link Stores} refuses a number that is used twice
+ * @param reader reads the fields of the command
+ * @param beginsWithSession whether its first field is, or begins with, the number of a session
+ * @param isUrgent see {@link CommandHead#isUrgent}
  */
-enum CommandType {
+public record CommandType(
+        int number, Function<ByteReader, Command> reader, boolean beginsWithSession, boolean isUrgent) {
     // spotless:off
-    //                                                   session first, urgent
-    OPEN_SESSION(Command.OpenSession::new,               false,         false),
-    ATTACH_SESSION(Command.AttachSession::new,           true,          true),
-    CLOSE_SESSION(Command.CloseSession::new,             true,          true),
-    EXPIRE_SESSION(Command.ExpireSession::new,           true,          true),
-    LEADER_ESTABLISHED(Command.LeaderEstablished::new,   false,         true),
-    ACQUIRE_LOCK(Command.AcquireLock::new,               true,          false),
-    CANCEL_LOCK(Command.CancelLock::new,                 true,          true),
-    RELEASE_LOCK(Command.ReleaseLock::new,               true,          true),
-    BREAK_LOCK(Command.BreakLock::new,                   true,          true),
-    CAMPAIGN(Command.Campaign::new,                      true,          false),
-    PROCLAIM(Command.Proclaim::new,                      true,          false),
-    RESIGN(Command.Resign::new,                          true,          true),
-    TRANSFER_LEADERSHIP(Command.TransferLeadership::new, true,          false),
-    COMMIT(Command.Commit::new,                          true,          false),
-    COMPACT(Command.Compact::new,                        false,         true),
-    NEW_ERA(Command.NewEra::new,                         false,         false),
-    WITHDRAW_LOCK(Command.WithdrawLock::new,             true,          true),
-    CHANGE_TREE(Command.ChangeTree::new,                 true,          false),
-    SET_TREE_CLOCK(Command.SetTreeClock::new,            false,         true),
-    PRUNE_TREE(Command.PruneTree::new,                   false,         true),
-    PLANT_TREE(Command.PlantTree::new,                   false,         false),
-    IMPORT_TREE(Command.ImportTree::new,                 false,         false);
+    static final CommandType
+    //                                        number, reader,                      session first, urgent
+        OPEN_SESSION        = new CommandType(0,  Command.OpenSession::new,        false, false),
+        ATTACH_SESSION      = new CommandType(1,  Command.AttachSession::new,      true,  true),
+        CLOSE_SESSION       = new CommandType(2,  Command.CloseSession::new,       true,  true),
+        EXPIRE_SESSION      = new CommandType(3,  Command.ExpireSession::new,      true,  true),
+        LEADER_ESTABLISHED  = new CommandType(4,  Command.LeaderEstablished::new,  false, true),
+        ACQUIRE_LOCK        = new CommandType(5,  Command.AcquireLock::new,        true,  false),
+        CANCEL_LOCK         = new CommandType(6,  Command.CancelLock::new,         true,  true),
+        RELEASE_LOCK        = new CommandType(7,  Command.ReleaseLock::new,        true,  true),
+        BREAK_LOCK          = new CommandType(8,  Command.BreakLock::new,          true,  true),
+        CAMPAIGN            = new CommandType(9,  Command.Campaign::new,           true,  false),
+        PROCLAIM            = new CommandType(10, Command.Proclaim::new,           true,  false),
+        RESIGN              = new CommandType(11, Command.Resign::new,             true,  true),
+        TRANSFER_LEADERSHIP = new CommandType(12, Command.TransferLeadership::new, true,  false),
+        COMMIT              = new CommandType(13, Command.Commit::new,             true,  false),
+        COMPACT             = new CommandType(14, Command.Compact::new,            false, true),
+        NEW_ERA             = new CommandType(15, Command.NewEra::new,             false, false),
+        WITHDRAW_LOCK       = new CommandType(16, Command.WithdrawLock::new,       true,  true);
     // spotless:on
 
-    private static final CommandType[] ALL = values();
-
-    @SuppressWarnings("ImmutableEnumChecker") // constructors, which have no state
-    final Function<ByteReader, Command> reader;
-    final boolean beginsWithSession;
-    final boolean isUrgent;
-
-    /**
-     * A type of commands.
-     *
-     * @param reader reads the fields of the command
-     * @param beginsWithSession whether its first field is, or begins with, the number of a session
-     * @param isUrgent see {@link CommandHead#isUrgent}
-     */
-    CommandType(Function<ByteReader, Command> reader, boolean beginsWithSession, boolean isUrgent) {
-        this.reader = reader;
-        this.beginsWithSession = beginsWithSession;
-        this.isUrgent = isUrgent;
-    }
-
-    /** The type with that first byte; null for none. */
-    static @Nullable CommandType of(int firstByte) {
-        return firstByte < ALL.length ? ALL[firstByte] : null;
-    }
+    /** The types of the commands that belong to no store. */
+    static final List<CommandType> BUILT_IN = List.of(OPEN_SESSION, ATTACH_SESSION, CLOSE_SESSION,
+            EXPIRE_SESSION, LEADER_ESTABLISHED, ACQUIRE_LOCK, CANCEL_LOCK, RELEASE_LOCK, BREAK_LOCK, CAMPAIGN,
+            PROCLAIM, RESIGN, TRANSFER_LEADERSHIP, COMMIT, COMPACT, NEW_ERA, WITHDRAW_LOCK);
 }

@@ -2,8 +2,6 @@ package dev.synod.state;
 
 import dev.synod.paxos.Ballot;
 import dev.synod.paxos.Bytes;
-import dev.synod.state.tree.TreeElement;
-import dev.synod.state.tree.TreeForms;
 import java.util.UUID;
 
 /**
@@ -13,26 +11,6 @@ import java.util.UUID;
 sealed interface Element {
     /** The place in a snapshot. Each element of a state has a different place. */
     Place place();
-
-    /**
-     * A place in a snapshot. Places are compared field by field, in this order.
-     *
-     * @param type the type of the element, as numbered by {@link ElementCodec}
-     * @param group the number of a session, or 0
-     * @param name the name of a lock or an election, a key, or empty
-     * @param number a number that distinguishes elements with equal fields before it
-     * @param owner an owner that distinguishes elements with equal fields before it
-     */
-    record Place(int type, long group, String name, long number, String owner) implements Comparable<Place> {
-        @Override
-        public int compareTo(Place other) {
-            int order = Integer.compare(type, other.type);
-            order = order != 0 ? order : Long.compare(group, other.group);
-            order = order != 0 ? order : name.compareTo(other.name);
-            order = order != 0 ? order : Long.compare(number, other.number);
-            return order != 0 ? order : owner.compareTo(other.owner);
-        }
-    }
 
     /**
      * The fields that a state has only once.
@@ -105,25 +83,19 @@ sealed interface Element {
         }
     }
 
-    /** A piece of the tree of nodes. */
-    record OfTree(TreeElement element) implements Element {
-        @Override
-        public Place place() {
-            int type = TreeForms.typeOf(element);
-            return switch (element) {
-                case TreeElement.OfNode e -> new Place(type, 0, e.parent(), 0, e.name());
-                case TreeElement.OfFamily e -> new Place(type, 0, e.path(), 0, "");
-                case TreeElement.OfStream e -> new Place(type, e.session(), "", 0, "");
-                case TreeElement.OfClock e -> new Place(type, 0, "", 0, "");
-            };
-        }
-    }
-
     /** One version of a value. */
     record OfVersion(String key, Version version) implements Element {
         @Override
         public Place place() {
             return new Place(ElementCodec.VERSION, 0, key, version.modRevision(), "");
+        }
+    }
+
+    /** An element of a {@link Store}. */
+    record OfStore(StoreElement element) implements Element {
+        @Override
+        public Place place() {
+            return element.place();
         }
     }
 }

@@ -3,7 +3,6 @@ package dev.synod.state;
 import dev.synod.paxos.ByteReader;
 import dev.synod.paxos.ByteWriter;
 import dev.synod.paxos.MalformedException;
-import dev.synod.state.tree.TreeForms;
 
 /** Encodes elements as a byte for the type, followed by the fields. */
 final class ElementCodec {
@@ -16,13 +15,15 @@ final class ElementCodec {
     static final int LEADER = 5;
     static final int CANDIDATE = 6;
     static final int VERSION = 7;
-    // From 8 on: see TreeForms.
+
+    /** Higher types belong to stores. */
+    static final int LAST_BUILT_IN = VERSION;
 
     private ElementCodec() {}
 
     static void write(ByteWriter w, Element element) {
-        if (element instanceof Element.OfTree e) {
-            TreeForms.write(w, e.element());
+        if (element instanceof Element.OfStore e) {
+            e.element().write(w);
             return;
         }
         w.writeByte(element.place().type());
@@ -56,7 +57,7 @@ final class ElementCodec {
                 w.writeSizedBytes(e.candidate().value());
             }
             case Element.OfVersion e -> writeVersion(w, e.key(), e.version());
-            case Element.OfTree e -> throw new AssertionError("written above");
+            case Element.OfStore e -> throw new AssertionError("written above");
         }
     }
 
@@ -65,7 +66,7 @@ final class ElementCodec {
      *
      * @throws MalformedException if the bytes are not an element
      */
-    static Element read(ByteReader r, int type) {
+    static Element read(ByteReader r, int type, Stores stores) {
         return switch (type) {
             case HEADER -> readHeader(r);
             case SESSION -> new Element.OfSession(readSession(r));
@@ -78,7 +79,7 @@ final class ElementCodec {
             case CANDIDATE -> new Element.OfCandidate(Forms.readName(r),
                     new Candidate(Forms.readClaimant(r), r.readLong(), Forms.readValue(r)));
             case VERSION -> new Element.OfVersion(Forms.readName(r), readVersion(r));
-            default -> new Element.OfTree(TreeForms.readElement(r, type));
+            default -> new Element.OfStore(stores.readElement(r, type));
         };
     }
 

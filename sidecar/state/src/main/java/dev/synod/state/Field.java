@@ -4,10 +4,6 @@ import dev.synod.paxos.Ballot;
 import dev.synod.paxos.ByteReader;
 import dev.synod.paxos.ByteWriter;
 import dev.synod.paxos.Bytes;
-import dev.synod.state.tree.AuthId;
-import dev.synod.state.tree.TreeForms;
-import dev.synod.state.tree.TreeImport;
-import dev.synod.state.tree.TreeOperation;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.BiConsumer;
@@ -21,10 +17,13 @@ import org.jspecify.annotations.Nullable;
  * @param reader reads what {@code writer} wrote, and checks no more than it must to do so
  * @param rule the refusal of an invalid value; null for a valid one
  */
-record Field<T>(BiConsumer<ByteWriter, T> writer, Function<ByteReader, T> reader,
+public record Field<T>(BiConsumer<ByteWriter, T> writer, Function<ByteReader, T> reader,
         Function<T, Reply.@Nullable Refused> rule) {
 
-    static final Field<CommandType> TYPE = constant(CommandType.values());
+    /** The type of a command. {@link CommandCodec} reads it, because it depends on the stores. */
+    static final Field<CommandType> TYPE = any((w, type) -> w.writeByte(type.number()), r -> {
+        throw new UnsupportedOperationException("the type of a command is not read as a field");
+    });
 
     /** The request of a command that needs a session. */
     static final Field<Request> REQUEST =
@@ -33,15 +32,14 @@ record Field<T>(BiConsumer<ByteWriter, T> writer, Function<ByteReader, T> reader
     static final Field<Request> ANY_REQUEST =
             new Field<>(Forms::writeRequest, Forms::readRequest, r -> Validity.request(r, false));
 
-    static final Field<Long> SESSION = natural("session");
-    static final Field<Long> ATTACH_GENERATION = natural("attach generation");
+    public static final Field<Long> SESSION = natural("session");
+    public static final Field<Long> ATTACH_GENERATION = natural("attach generation");
     static final Field<Ballot> TERM = new Field<>(Forms::writeTerm, Forms::readTerm, Validity::term);
     static final Field<Integer> TTL_MILLIS =
             new Field<>(ByteWriter::writeInt, ByteReader::readInt, Validity::ttl);
     static final Field<String> IDENTITY = text("identity");
     static final Field<List<Label>> LABELS =
-            new Field<>((w, labels) -> Forms.writeList(w, labels, Forms::writeLabel),
-                    r -> Forms.readList(r, Forms.LABEL_BYTES_MIN, Forms::readLabel), Validity::labels);
+            list(Forms::writeLabel, Forms::readLabel, Forms.LABEL_BYTES_MIN, Validity::labels);
     static final Field<Bytes> SECRET_HASH = bytes(Validity::secret);
     static final Field<UUID> CLUSTER_ID = any(ByteWriter::writeUuid, ByteReader::readUuid);
 
@@ -57,7 +55,7 @@ record Field<T>(BiConsumer<ByteWriter, T> writer, Function<ByteReader, T> reader
 
     static final Field<String> KEY = name("key");
     static final Field<Bytes> VALUE = bytes(Validity::value);
-    static final Field<Long> REVISION = natural("revision");
+    public static final Field<Long> REVISION = natural("revision");
     static final Field<KeyRange> RANGE = new Field<>(Forms::writeRange, Forms::readRange, Validity::range);
     static final Field<Integer> LIMIT = new Field<>(ByteWriter::writeInt, ByteReader::readInt,
             limit -> Validity.natural("limit", limit));
@@ -67,21 +65,6 @@ record Field<T>(BiConsumer<ByteWriter, T> writer, Function<ByteReader, T> reader
     static final Field<Domain> DOMAIN = constant(Domain.values());
     static final Field<String> FENCE = name("fence");
 
-    /** Number of a client's write to the tree of nodes. */
-    static final Field<Long> WRITE = natural("number of the write");
-    static final Field<List<AuthId>> CLIENT =
-            new Field<>((w, client) -> Forms.writeList(w, client, TreeForms::writeIdentity),
-                    r -> Forms.readList(r, TreeForms.IDENTITY_BYTES_MIN, TreeForms::readIdentity),
-                    Validity::client);
-    static final Field<List<List<TreeOperation>>> TRANSACTIONS =
-            any((w, transactions) -> Forms.writeList(w, transactions, TreeForms::writeOperations),
-                    r -> Forms.readList(r, TreeForms.OPERATIONS_BYTES_MIN, TreeForms::readOperations));
-    static final Field<String> PATH = any(TreeForms::writePath, TreeForms::readPath);
-    static final Field<Long> MILLIS = natural("time");
-    static final Field<TreeImport> UNNUMBERED_IMPORT =
-            any(TreeForms::writeUnnumberedImport, TreeForms::readUnnumberedImport);
-    static final Field<TreeImport> IMPORT = any(TreeForms::writeImport, TreeForms::readImport);
-
     /** The type of a part, which has its own numbers in each list of parts. */
     static final Field<Integer> PART_TYPE = any(ByteWriter::writeByte, ByteReader::readByte);
     static final Field<Boolean> FLAG = any(ByteWriter::writeBoolean, ByteReader::readBoolean);
@@ -90,12 +73,20 @@ record Field<T>(BiConsumer<ByteWriter, T> writer, Function<ByteReader, T> reader
     static final List<Field<String>> WITH_NAMESPACE = List.of(LOCK, ELECTION, KEY, FENCE);
 
     /** Reads a value, which may be invalid. */
-    T read(ByteReader bytes) {
+    public T read(ByteReader bytes) {
         return reader.apply(bytes);
     }
 
-    private static <T> Field<T> any(BiConsumer<ByteWriter, T> writer, Function<ByteReader, T> reader) {
+    /** A field in which every value is valid. */
+    public static <T> Field<T> any(BiConsumer<ByteWriter, T> writer, Function<ByteReader, T> reader) {
         return new Field<>(writer, reader, value -> null);
+    }
+
+    /** A list whose items have at least {@code bytesMin} bytes each. */
+    public static <T> Field<List<T>> list(BiConsumer<ByteWriter, T> writer, Function<ByteReader, T> reader,
+            int bytesMin, Function<List<T>, Reply.@Nullable Refused> rule) {
+        return new Field<>((w, list) -> Forms.writeList(w, list, writer),
+                r -> Forms.readList(r, bytesMin, reader), rule);
     }
 
     private static <E extends Enum<E>> Field<E> constant(E[] constants) {
@@ -110,7 +101,8 @@ record Field<T>(BiConsumer<ByteWriter, T> writer, Function<ByteReader, T> reader
         return new Field<>(Forms::writeText, Forms::readText, text -> Validity.text(what, text));
     }
 
-    private static Field<Long> natural(String what) {
+    /** A number that must not be negative; {@code what} names it in a refusal. */
+    public static Field<Long> natural(String what) {
         return new Field<>(ByteWriter::writeLong, ByteReader::readLong, n -> Validity.natural(what, n));
     }
 

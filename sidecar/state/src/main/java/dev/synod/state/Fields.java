@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * Visits the fields of a command in the order of their bytes. One implementation writes them, one checks
  * them, and one collects names, so a command lists its fields only once for all three.
  */
-interface Fields {
+public interface Fields {
     /** A command, or a part of one, which lists its fields. */
     interface Listed {
         /** Passes each field with its value to {@code fields}. */

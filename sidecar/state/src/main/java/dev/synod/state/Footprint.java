@@ -3,7 +3,7 @@ package dev.synod.state;
 import java.util.TreeMap;
 
 /**
- * Estimates the memory that the state takes, including objects, strings and trees. A key of ten bytes takes
+ * Estimates the memory that the state takes, including objects, strings and maps. A key of ten bytes takes
  * six times as much memory as space in a snapshot. Like {@link Tally} it is a sum over all elements, but it
  * is not part of the digest: members may run on JVMs with different object layouts, and only the leader uses
  * it.
@@ -12,20 +12,17 @@ import java.util.TreeMap;
  * too low: {@code FootprintTest} measures them.
  */
 final class Footprint {
-    /**
-     * A string in Latin-1 and its array, without its characters; and what rounding up to the next 8 bytes may
-     * add.
-     */
+    /** The overhead of a Latin-1 string: the object, the header of its array, and padding to 8 bytes. */
     private static final int STRING_BYTES = 24 + 12 + 7;
 
-    /** {@link dev.synod.paxos.Bytes} and its array, without the bytes. */
+    /** The overhead of {@link dev.synod.paxos.Bytes}: the object, the header of its array, and padding. */
     private static final int ARRAY_BYTES = 16 + 12 + 7;
 
-    /** An entry of a tree, and the object that a snapshot under way holds for the element. */
+    /** An entry of a sorted map, and the object that holds the element while a snapshot is written. */
     private static final int ENTRY_BYTES = 32 + 24;
 
     /**
-     * A version with its history and its entries in the trees of keys and revisions, and the version that its
+     * A version with its history and its entries in the maps of keys and revisions, and the version that its
      * deletion will add, so that every value that fits can also be deleted.
      */
     private static final int VERSION_BYTES = 2 * ENTRY_BYTES + 96 + 48 + 32 + 96;
@@ -33,7 +30,7 @@ final class Footprint {
     /** Index entry by session, for values that are bound to a session and for claims. */
     private static final int BELONGING_BYTES = 32 + 32;
 
-    /** A session, and its number in the tree of keys. */
+    /** A session, and its number in the map of keys. */
     private static final int SESSION_BYTES = ENTRY_BYTES + 16 + 56 + 24 + 32 + 2 * 16;
     private static final int LABEL_BYTES = 16 + 4;
     private static final int REPLY_BYTES = ENTRY_BYTES + 2 * 16;
@@ -67,7 +64,7 @@ final class Footprint {
         change(element, -bytesOf(element));
     }
 
-    /** The tree of nodes, which has no namespaces, takes so much more. */
+    /** Counts memory that a store has taken or freed. It belongs to no namespace. */
     void change(long bytes) {
         total += bytes;
     }
@@ -98,8 +95,7 @@ final class Footprint {
             case Element.OfCandidate e ->
                     ofClaim(e.name(), e.candidate().claimant(), e.candidate().value().length());
             case Element.OfVersion e -> ofVersion(e.key(), e.version());
-            case Element.OfTree e ->
-                    throw new IllegalArgumentException("the tree counts its elements itself");
+            case Element.OfStore e -> throw new IllegalArgumentException("a store counts its own elements");
         };
     }
 

@@ -6,10 +6,31 @@ package dev.synod.state;
  *
  * @param request the request of the client, which identifies a repeated command
  * @param namespace the namespace of its locks, elections or values; empty if there is none
- * @param keepsAlive whether the command is small and concerns a session, a lock or an election
- * @param memoryBytes upper limit of the memory; 0 for a command that adds nothing
+ * @param kind which limit applies to the command
+ * @param memoryBytes upper limit of the memory; 0 for a command that adds nothing, or that its store checks
  */
-public record Growth(Request request, String namespace, boolean keepsAlive, long memoryBytes) {
+public record Growth(Request request, String namespace, Kind kind, long memoryBytes) {
     /** The growth of a command that adds nothing, or that was carried out before. */
-    public static final Growth NONE = new Growth(Request.NONE, "", true, 0);
+    public static final Growth NONE = new Growth(Request.NONE, "", Kind.KEEPS_ALIVE, 0);
+
+    /** The growth of a command of the kind {@link Kind#CHECKED_BY_STORE}. */
+    public static final Growth CHECKED_BY_STORE = new Growth(Request.NONE, "", Kind.CHECKED_BY_STORE, 0);
+
+    /** Which limit applies to a command. */
+    public enum Kind {
+        /** The command is small and concerns a session, a lock or an election. It may use the reserve. */
+        KEEPS_ALIVE,
+        /** The command stores data of an application. */
+        DATA,
+        /**
+         * The command adds an amount that is not known in advance. Its {@link Store} checks the size of the
+         * state while it carries out the command, and refuses the parts that do not fit.
+         */
+        CHECKED_BY_STORE
+    }
+
+    /** Whether the command adds anything to the state. */
+    public boolean grows() {
+        return memoryBytes > 0 || kind == Kind.CHECKED_BY_STORE;
+    }
 }

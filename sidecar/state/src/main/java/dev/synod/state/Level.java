@@ -4,22 +4,16 @@ package dev.synod.state;
  * Levels of the formats that members share: commands, elements of the state, snapshots, frames and digests.
  * Members write the formats of the current level, which is raised only when every member can read the next
  * one.
+ *
+ * <p>At level 2, members agree on the size of the state, sessions have keys, and each request id is valid for
+ * one command only. Levels 3 and 4 belong to a {@link Store}; docs/internals/storage.md lists all levels.
  */
 public final class Level {
     /** The level of the first release. */
     public static final int FIRST = 1;
 
-    /**
-     * The first level with a tree of nodes for clients of ZooKeeper. At level 2, members agree on the size of
-     * the state, sessions have keys, and each request id is valid for one command only.
-     */
-    public static final int TREE = 3;
-
-    /** The first level at which imports into the tree have numbers, so that each takes effect once. */
-    public static final int IMPORTS = 4;
-
-    /** The highest that this build can read and write. */
-    public static final int KNOWN = IMPORTS;
+    /** The highest level that this build can read and write. */
+    public static final int KNOWN = 4;
 
     private Level() {}
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Quota {
     /**
-     * A larger value of an election's leader counts as a value, because it could fill the room reserved for
+     * A larger value of an election's leader counts as a value, because it could fill the space reserved for
      * elections.
      */
     private static final int PROCLAIMED_BYTES_SMALL = 1_024;
@@ -29,10 +29,14 @@ final class Quota {
         this.values = values;
     }
 
-    /** The refusal of a command that the state has no room for; null when it has room, or needs none. */
+    /** The refusal of a command that does not fit into the state; null if it fits or adds nothing. */
     Reply.@Nullable Refused refusalOf(Command command, int frameBytes) {
         long used = ledger.tally().bytes();
-        if (used + frameBytes <= ledger.stateBytesMax() || command.growth(this) == null) {
+        if (used + frameBytes <= ledger.stateBytesMax()) {
+            return null;
+        }
+        Growth growth = command.growth(this);
+        if (growth == null || growth.kind() == Growth.Kind.CHECKED_BY_STORE) {
             return null;
         }
         return new Reply.Refused(Refusal.STATE_QUOTA, "the state has " + used + " bytes, and "
@@ -58,7 +62,8 @@ final class Quota {
 
     static Growth ofClaim(Request request, String name, String owner, Bytes value) {
         long bytes = Footprint.ofClaim(name, new Claimant(request.session(), owner), value.length());
-        return new Growth(request, Footprint.namespaceOf(name), value.length() <= PROCLAIMED_BYTES_SMALL,
+        var kind = value.length() <= PROCLAIMED_BYTES_SMALL ? Growth.Kind.KEEPS_ALIVE : Growth.Kind.DATA;
+        return new Growth(request, Footprint.namespaceOf(name), kind,
                 bytes + Footprint.ofReply(KeptReply.DIGEST_BYTES + OUTCOME_BYTES));
     }
 
@@ -78,7 +83,7 @@ final class Quota {
         }
         boolean remembered = commit.request().isRemembered();
         long bytes = Math.max(ofBranch(commit.success(), remembered), ofBranch(commit.failure(), remembered));
-        return new Growth(commit.request(), namespace, false, bytes);
+        return new Growth(commit.request(), namespace, Growth.Kind.DATA, bytes);
     }
 
     private long ofBranch(Iterable<Operation> operations, boolean remembered) {

@@ -15,7 +15,8 @@ public sealed interface Reply {
      * @param current the number that the reason refers to; 0 for none
      */
     record Refused(Refusal reason, String text, long current) implements Reply, Decoded, Replay {
-        Refused(Refusal reason, String text) {
+        /** A refusal without a number. */
+        public Refused(Refusal reason, String text) {
             this(reason, text, 0);
         }
     }

@@ -17,12 +17,19 @@ public final class Restore {
     /** Maximum size of a frame: a stored reply to a commit with the largest allowed result, and a reserve. */
     private static final int FRAME_BYTES_MAX = 4 << 20;
 
-    private final StateMachine state = new StateMachine(new UUID(0, 0));
+    private final Stores stores;
+    private final StateMachine state;
     private final ByteWriter pending = new ByteWriter(StateSnapshot.CHUNK_BYTES);
     private Element.@Nullable Header header;
-    private Element.@Nullable Place last;
+    private @Nullable Place last;
     private long elements;
     private boolean ended;
+
+    /** Begins to restore a state with these stores. */
+    public Restore(Stores stores) {
+        this.stores = stores;
+        state = new StateMachine(new UUID(0, 0), stores);
+    }
 
     /**
      * Reads the next {@code length} bytes of the stream, which start at {@code from} in {@code chunk}.
@@ -63,11 +70,11 @@ public final class Restore {
         }
         int type = reader.readByte();
         if (header == null) {
-            acceptHeader(ElementCodec.read(reader, type));
+            acceptHeader(ElementCodec.read(reader, type, stores));
         } else if (type == StateSnapshot.END) {
             acceptEnd(reader);
         } else {
-            acceptElement(ElementCodec.read(reader, type));
+            acceptElement(ElementCodec.read(reader, type, stores));
         }
         reader.expectEnd();
     }
@@ -89,7 +96,7 @@ public final class Restore {
     }
 
     private void acceptElement(Element element) {
-        Element.Place place = element.place();
+        Place place = element.place();
         if (last != null && last.compareTo(place) >= 0) {
             throw new MalformedException("elements are out of order");
         }

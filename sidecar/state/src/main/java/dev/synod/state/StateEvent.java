@@ -1,8 +1,5 @@
 package dev.synod.state;
 
-import dev.synod.state.tree.TreeEvent;
-import dev.synod.state.tree.TreeOutcome;
-
 /** A change that watches report. */
 public sealed interface StateEvent {
     /** A session was opened, attached or ended. */
@@ -23,8 +20,8 @@ public sealed interface StateEvent {
         String name();
     }
 
-    /** The tree of nodes changed, or a client of it is answered. */
-    sealed interface OfTree extends StateEvent {}
+    /** An event of a {@link Store}, which declares its own types of events. */
+    non-sealed interface OfStore extends StateEvent {}
 
     /** A value changed. */
     sealed interface OfValue extends StateEvent {
@@ -138,26 +135,4 @@ public sealed interface StateEvent {
      * @param revision the revision of the deletion
      */
     record ValueDeleted(String key, long revision) implements OfValue {}
-
-    /**
-     * A node was created, changed or deleted.
-     *
-     * @param change what happened to which
-     */
-    record TreeChanged(TreeEvent change) implements OfTree {}
-
-    /**
-     * A transaction of a {@link Command.ChangeTree} was carried out. The changes that it made come before.
-     *
-     * @param session the session that sent the command
-     * @param attachGeneration the attach generation in the command
-     * @param number the number of the command
-     * @param transaction its place in the command, from 0
-     * @param revision the revision after the transaction
-     * @param outcome the outcome for the client
-     */
-    record TreeAnswered(
-            long session, long attachGeneration, long number, int transaction, long revision,
-            TreeOutcome outcome)
-            implements OfTree {}
 }

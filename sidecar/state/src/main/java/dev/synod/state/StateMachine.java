@@ -5,8 +5,6 @@ import dev.synod.paxos.Bytes;
 import dev.synod.paxos.Entry;
 import dev.synod.paxos.MalformedException;
 import dev.synod.paxos.Payload;
-import dev.synod.state.tree.Tree;
-import dev.synod.state.tree.TreeOperation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -14,8 +12,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated state: sessions, locks, elections and values. Every member applies the decided log entries
- * in order, and the result depends only on these entries.
+ * The replicated state: sessions, locks, elections, values, and the {@link Store}s of protocols. Every member
+ * applies the decided log entries in order, and the result depends only on these entries.
  *
  * <p>Not thread-safe. Reads change nothing, and their results are immutable.
  */
@@ -26,20 +24,22 @@ public final class StateMachine {
     private final Locks locks;
     private final Elections elections = new Elections(ledger);
     private final Values values;
-    private final TreeCommands tree;
+    private final Stores storeTypes;
+    private final List<Store> stores;
     private final Fences fences;
     private final Quota quota;
     private final Commits commits;
     private UUID clusterId;
 
     /** Creates the state of a cluster before its first entry: empty, at revision 1. */
-    public StateMachine(UUID clusterId) {
+    public StateMachine(UUID clusterId, Stores storeTypes) {
         this.clusterId = clusterId;
         sessions = new Sessions(ledger);
         replies = new Replies(ledger, sessions);
         locks = new Locks(ledger);
         values = new Values(ledger);
-        tree = new TreeCommands(ledger, sessions);
+        this.storeTypes = storeTypes;
+        stores = storeTypes.create(new LedgerHost(ledger, sessions));
         fences = new Fences(ledger, locks, elections);
         quota = new Quota(ledger, locks, elections, values);
         commits = new Commits(ledger, sessions, fences, values);
@@ -55,7 +55,7 @@ public final class StateMachine {
      */
     public Applied apply(long index, Bytes command) {
         ledger.begin(index);
-        Reply reply = switch (CommandCodec.decode(command)) {
+        Reply reply = switch (CommandCodec.decode(command, storeTypes)) {
             case Reply.Refused refused -> refused;
             case Command.OfClient c when c.request().isRemembered() -> once(c, command);
             case Command.OfClient c when c.request().session() != 0 -> again(c, command.length());
@@ -82,7 +82,7 @@ public final class StateMachine {
                 if (ledger.level() > Level.FIRST) {
                     sessions.beginKeys();
                 }
-                tree.agreed();
+                stores.forEach(Store::agreed);
             }
             case Payload.LeaderStart other -> skip(entry.index());
             case Payload.StopSign other -> skip(entry.index());
@@ -142,11 +142,7 @@ public final class StateMachine {
             case Command.Commit c -> commits.commit(c);
             case Command.Compact c -> values.compact(c.revision());
             case Command.NewEra c -> beginEra(c.clusterId());
-            case Command.ChangeTree c -> tree.change(c);
-            case Command.SetTreeClock c -> tree.setClock(c);
-            case Command.PruneTree c -> tree.prune(c);
-            case Command.PlantTree c -> tree.plant(c.nodes());
-            case Command.ImportTree c -> tree.importNodes(c.nodes());
+            case Command.OfStore(StoreCommand c) -> stores.get(storeTypes.ownerOf(c)).apply(c);
         };
     }
 
@@ -181,7 +177,7 @@ public final class StateMachine {
         sessions.end(id, cause);
         replies.end(id);
         values.end(id);
-        tree.tree().end(id);
+        stores.forEach(store -> store.end(id));
         locks.end(id, cause);
         elections.end(id, cause);
     }
@@ -203,7 +199,7 @@ public final class StateMachine {
      * adds nothing, for a request that was carried out before, and for bytes that are no command.
      */
     public Growth growthOf(Bytes command) {
-        Decoded decoded = CommandCodec.decode(command);
+        Decoded decoded = CommandCodec.decode(command, storeTypes);
         if (!(decoded instanceof Command c)
                 || c instanceof Command.OfClient of && of.request().isRemembered()
                         && replies.has(of.request())) {
@@ -211,24 +207,6 @@ public final class StateMachine {
         }
         Growth growth = c.growth(quota);
         return growth == null ? Growth.NONE : growth;
-    }
-
-    /**
-     * Whether a command creates nodes or replaces their data. The tree checks the size of the state itself,
-     * for each transaction, so {@link #growthOf} leaves such a command out.
-     */
-    public boolean enlargesTree(Bytes command) {
-        Decoded decoded = CommandCodec.decode(command);
-        if (decoded instanceof Command.ChangeTree change) {
-            for (List<TreeOperation> transaction : change.transactions()) {
-                for (TreeOperation operation : transaction) {
-                    if (operation.enlarges()) {
-                        return true;
-                    }
-                }
-            }
-        }
-        return decoded instanceof Command.PlantTree || decoded instanceof Command.ImportTree;
     }
 
     // Reading.
@@ -279,7 +257,7 @@ public final class StateMachine {
     }
 
     /**
-     * The memory that the state takes, including objects, trees, and what deleting its values will add. It is
+     * The memory that the state takes, including objects, maps, and what deleting its values will add. It is
      * an estimate for the leader and not part of the replicated state.
      */
     public long memoryBytes() {
@@ -417,9 +395,18 @@ public final class StateMachine {
         return values.replay(range, from, eventsEnough);
     }
 
-    /** The nodes that clients of ZooKeeper see; it has none before level {@link Level#TREE}. */
-    public Tree tree() {
-        return tree.tree();
+    /**
+     * The store of this class, for reading.
+     *
+     * @throws IllegalArgumentException if the state was created without such a store
+     */
+    public <S extends Store> S store(Class<S> kind) {
+        for (Store store : stores) {
+            if (kind.isInstance(store)) {
+                return kind.cast(store);
+            }
+        }
+        throw new IllegalArgumentException(kind.getName() + " is not a registered store");
     }
 
     // Snapshots.
@@ -437,7 +424,7 @@ public final class StateMachine {
         elections.forEachLeader(elements::add);
         elections.forEachCandidate(elements::add);
         values.forEach(elements::add);
-        tree.tree().forEach(element -> elements.add(new Element.OfTree(element)));
+        stores.forEach(store -> store.capture(element -> elements.add(new Element.OfStore(element))));
         return new StateSnapshot(header(), elements, bytes(), digest());
     }
 
@@ -466,7 +453,8 @@ public final class StateMachine {
             case Element.OfLeader e -> elections.restore(e);
             case Element.OfCandidate e -> elections.restore(e);
             case Element.OfVersion e -> values.restore(e);
-            case Element.OfTree e -> tree.tree().restore(e.element());
+            case Element.OfStore(StoreElement e) ->
+                    stores.get(storeTypes.ownerOfElements(e.place().type())).restore(e);
         }
     }
 
@@ -475,6 +463,6 @@ public final class StateMachine {
         locks.checkRestored(sessions);
         elections.checkRestored(sessions);
         values.checkRestored(sessions);
-        tree.tree().checkRestored(session -> sessions.find(session) != null);
+        stores.forEach(Store::checkRestored);
     }
 }

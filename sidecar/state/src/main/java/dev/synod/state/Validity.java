@@ -2,8 +2,6 @@ package dev.synod.state;
 
 import dev.synod.paxos.Ballot;
 import dev.synod.paxos.Bytes;
-import dev.synod.state.tree.AuthId;
-import dev.synod.state.tree.TreeLimits;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -166,12 +164,6 @@ public final class Validity {
         return null;
     }
 
-    static Reply.@Nullable Refused client(List<AuthId> client) {
-        return client.size() <= TreeLimits.IDENTITIES_MAX
-                ? null
-                : invalid(client.size() + " identities", "allowed: at most " + TreeLimits.IDENTITIES_MAX);
-    }
-
     static Reply.@Nullable Refused secret(Bytes hash) {
         return hash.length() == Limits.SECRET_HASH_BYTES
                 ? null
@@ -202,7 +194,8 @@ public final class Validity {
         return number >= 0 ? null : invalid(what + " " + number, "allowed: 0 and more");
     }
 
-    private static Reply.Refused invalid(String what, String allowed) {
+    /** The refusal of an invalid argument, with a text that says what is {@code allowed}. */
+    public static Reply.Refused invalid(String what, String allowed) {
         return new Reply.Refused(Refusal.ARGUMENT_INVALID, what + " is not valid; " + allowed);
     }
 

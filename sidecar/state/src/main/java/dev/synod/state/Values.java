@@ -35,7 +35,7 @@ final class Values {
     private final TreeMap<String, History> keys = new TreeMap<>();
     /**
      * The changed keys of each revision after the compacted one, sorted by key, for watches that resume. Most
-     * revisions change only one key, which needs no tree.
+     * revisions change only one key, which needs no sorted map.
      */
     private final TreeMap<Long, Collection<String>> changes = new TreeMap<>();
     private final SessionIndex bound = new SessionIndex();
@@ -303,7 +303,7 @@ final class Values {
     }
 
     private static Collection<String> joined(Collection<String> there, Collection<String> more) {
-        TreeSet<String> all = there instanceof TreeSet<String> tree ? tree : new TreeSet<>(there);
+        TreeSet<String> all = there instanceof TreeSet<String> set ? set : new TreeSet<>(there);
         all.addAll(more);
         return all;
     }

@@ -1,5 +1,6 @@
 /**
- * The replicated state machine: sessions, locks, elections and values.
+ * The replicated state machine: sessions, locks, elections and values. A protocol with data of its own adds a
+ * {@link dev.synod.state.Store}, in a package of its own.
  *
  * <p>In: the bytes of a {@link dev.synod.state.Command}, at the index of the log where it was decided. Out:
  * {@link dev.synod.state.Applied} (a reply, the events of the command, the revision), answers to reads, a

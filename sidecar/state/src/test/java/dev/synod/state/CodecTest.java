@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import dev.synod.paxos.Bytes;
 import dev.synod.paxos.MalformedException;
 import dev.synod.paxos.SeededRandom;
+import dev.synod.state.registry.StoreRegistry;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
@@ -26,7 +27,7 @@ final class CodecTest {
         for (int i = 0; i < 5_000; i++) {
             Command command = commands.next(machine.state);
             Bytes frame = CommandCodec.encode(command);
-            assertThat(CommandCodec.decode(frame)).isEqualTo(command);
+            assertThat(CommandCodec.decode(frame, StoreRegistry.ALL)).isEqualTo(command);
             Reply reply = machine.apply(frame);
             assertThat(ReplyCodec.decode(ReplyCodec.encode(reply))).isEqualTo(reply);
             types.merge(command.getClass().getSimpleName(), 1, Integer::sum);
@@ -42,7 +43,7 @@ final class CodecTest {
         int taken = 0;
         for (int i = 0; i < FRAMES; i++) {
             Bytes frame = tamper(CommandCodec.encode(commands.next(machine.state)));
-            if (CommandCodec.decode(frame) instanceof Command command) {
+            if (CommandCodec.decode(frame, StoreRegistry.ALL) instanceof Command command) {
                 assertThat(CommandCodec.encode(command)).isEqualTo(frame);
                 taken++;
             }
@@ -133,7 +134,8 @@ final class CodecTest {
 
     @Test
     void aCommandThatIsTooLongIsRefusedByItsLength() {
-        Decoded decoded = CommandCodec.decode(Bytes.of(new byte[Limits.REQUEST_BYTES_MAX + 1]));
+        Decoded decoded =
+                CommandCodec.decode(Bytes.of(new byte[Limits.REQUEST_BYTES_MAX + 1]), StoreRegistry.ALL);
         assertThat(decoded).isInstanceOfSatisfying(Reply.Refused.class,
                 refused -> assertThat(refused.reason()).isEqualTo(Refusal.REQUEST_TOO_LARGE));
     }

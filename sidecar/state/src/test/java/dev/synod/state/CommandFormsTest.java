@@ -4,17 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.paxos.Ballot;
 import dev.synod.paxos.Bytes;
+import dev.synod.state.registry.StoreRegistry;
 import dev.synod.state.tree.Acl;
 import dev.synod.state.tree.Acls;
 import dev.synod.state.tree.AuthId;
+import dev.synod.state.tree.TreeCommand;
 import dev.synod.state.tree.TreeElement;
 import dev.synod.state.tree.TreeImport;
 import dev.synod.state.tree.TreeOperation;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -30,7 +32,7 @@ final class CommandFormsTest {
     private static final Ballot TERM = new Ballot(1, 2, 3);
     private static final String TERM_HEX = "01000000" + "0200000000000000" + "03000000";
 
-    private final TreeMap<Integer, CommandType> seen = new TreeMap<>();
+    private final TreeSet<Integer> seen = new TreeSet<>();
 
     @Test
     void theBytesOfEachCommandNeverChange() {
@@ -75,28 +77,29 @@ final class CommandFormsTest {
                 + "01000000 05000000"
                 + "00 02002f61 01 01000000 76 00 01000000 1f000000 010078 010079 02000000 ffffffffffffffff"
                 + "01 02002f61 04000000 02 02002f61 00 ffffffff 03 02002f61 01 07000000 04 02002f61 08000000",
-                new Command.ChangeTree(5, 6, 7, List.of(new AuthId("ip", "a")), List.of(List.of(
+                new TreeCommand.ChangeTree(5, 6, 7, List.of(new AuthId("ip", "a")), List.of(List.of(
                         new TreeOperation.Create("/a", VALUE, List.of(new Acl(Acl.ALL, "x", "y")), 2, -1),
                         new TreeOperation.Delete("/a", 4), new TreeOperation.SetData("/a", null, -1),
-                        new TreeOperation.SetAcl("/a", Acls.OPEN, 7), new TreeOperation.Check("/a", 8)))));
-        assertForm("12 0700000000000000", new Command.SetTreeClock(7));
-        assertForm("13 02002f61 0700000000000000", new Command.PruneTree("/a", 7));
+                        new TreeOperation.SetAcl("/a", Acls.OPEN, 7), new TreeOperation.Check("/a", 8))))
+                        .asCommand());
+        assertForm("12 0700000000000000", new TreeCommand.SetTreeClock(7).asCommand());
+        assertForm("13 02002f61 0700000000000000", new TreeCommand.PruneTree("/a", 7).asCommand());
         assertForm("14 0600000000000000 01000000 02002f62 01000000 09 02002f61 05000000 0700000000000000",
-                new Command.PlantTree(new TreeImport(6, List.of("/b"),
-                        List.of(new TreeElement.OfFamily("/a", 5, 7)))));
+                new TreeCommand.PlantTree(new TreeImport(6, List.of("/b"),
+                        List.of(new TreeElement.OfFamily("/a", 5, 7)))).asCommand());
         assertForm("15 0300000000000000 01000000 02002f62 04000000"
                 + "0600000000000000 01000000 02002f62 01000000 09 02002f61 05000000 0700000000000000",
-                new Command.ImportTree(new TreeImport(6, 3, List.of(new TreeImport.Known("/b", 4)),
-                        List.of("/b"), List.of(new TreeElement.OfFamily("/a", 5, 7)))));
+                new TreeCommand.ImportTree(new TreeImport(6, 3, List.of(new TreeImport.Known("/b", 4)),
+                        List.of("/b"), List.of(new TreeElement.OfFamily("/a", 5, 7)))).asCommand());
 
-        assertThat(seen.values()).containsExactly(CommandType.values());
+        assertThat(seen).containsExactlyElementsOf(IntStream.range(0, 256)
+                .filter(number -> StoreRegistry.ALL.commandType(number) != null).boxed().toList());
     }
 
     private void assertForm(String hex, Command command) {
         Bytes bytes = CommandCodec.encode(command);
         assertThat(HexFormat.of().formatHex(bytes.array())).isEqualTo(hex.replace(" ", ""));
-        assertThat(CommandCodec.decode(bytes)).isEqualTo(command);
-        seen.put(bytes.at(0) & 0xFF, CommandType.valueOf(command.getClass().getSimpleName()
-                .replaceAll("(?<=[a-z])(?=[A-Z])", "_").toUpperCase(Locale.ROOT)));
+        assertThat(CommandCodec.decode(bytes, StoreRegistry.ALL)).isEqualTo(command);
+        seen.add(bytes.at(0) & 0xFF);
     }
 }

@@ -8,6 +8,8 @@ import dev.synod.paxos.Entry;
 import dev.synod.paxos.Payload;
 import dev.synod.state.tree.Acl;
 import dev.synod.state.tree.Acls;
+import dev.synod.state.tree.TreeCommand;
+import dev.synod.state.tree.TreeLevel;
 import dev.synod.state.tree.TreeOperation;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryType;
@@ -78,7 +80,7 @@ class FootprintTest {
     private static void fill(Machine machine, long session, Filling filling) {
         if (filling.ordinal() >= Filling.NODES.ordinal()) {
             machine.state.apply(new Entry(machine.state.appliedIndex() + 1, Ballot.BOTTOM,
-                    new Payload.Agreement(Level.TREE, Limits.STATE_BYTES_MAX)));
+                    new Payload.Agreement(TreeLevel.NODES, Limits.STATE_BYTES_MAX)));
         }
         IntConsumer one = switch (filling) {
             case SMALL_KEYS, SMALL_KEYS_DELETED -> i -> machine.put("default/" + i, "0123456789");
@@ -115,8 +117,8 @@ class FootprintTest {
 
     private static void create(Machine machine, long session, int i, String path, List<Acl> acl, int flags) {
         // As from the log: the name and the data are separate objects.
-        machine.apply(new Command.ChangeTree(session, 1, i + 1L, List.of(), List.of(List.of(
-                new TreeOperation.Create(path, Machine.text("0123456789"), acl, flags, -1)))));
+        machine.apply(new TreeCommand.ChangeTree(session, 1, i + 1L, List.of(), List.of(List.of(
+                new TreeOperation.Create(path, Machine.text("0123456789"), acl, flags, -1)))).asCommand());
     }
 
     private static Command lock(long session, String name, String owner) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.synod.paxos.Ballot;
 import dev.synod.paxos.ByteWriter;
 import dev.synod.paxos.Bytes;
+import dev.synod.state.registry.StoreRegistry;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -24,7 +25,7 @@ final class Machine {
     private long nextRequest = 1;
 
     Machine() {
-        this(new StateMachine(CLUSTER));
+        this(new StateMachine(CLUSTER, StoreRegistry.ALL));
     }
 
     Machine(StateMachine state) {
@@ -139,7 +140,7 @@ final class Machine {
     }
 
     static StateMachine restored(byte[] stream) {
-        var restore = new Restore();
+        var restore = new Restore(StoreRegistry.ALL);
         restore.accept(stream, 0, stream.length);
         return restore.finish();
     }

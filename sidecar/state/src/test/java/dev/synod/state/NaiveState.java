@@ -83,11 +83,7 @@ final class NaiveState {
                 }
                 yield done(current);
             }
-            case Command.ChangeTree c -> throw new IllegalArgumentException("see PlainTree");
-            case Command.SetTreeClock c -> throw new IllegalArgumentException("see PlainTree");
-            case Command.PruneTree c -> throw new IllegalArgumentException("see PlainTree");
-            case Command.PlantTree c -> throw new IllegalArgumentException("see NodeImportTest");
-            case Command.ImportTree c -> throw new IllegalArgumentException("see NodeImportTest");
+            case Command.OfStore c -> throw new IllegalArgumentException("see PlainTree");
             case Command.LeaderEstablished c -> {
                 boolean later = c.term().compareTo(term) > 0;
                 term = later ? c.term() : term;

@@ -6,6 +6,8 @@ import dev.synod.state.tree.Acl;
 import dev.synod.state.tree.Acls;
 import dev.synod.state.tree.AuthId;
 import dev.synod.state.tree.Lifetime;
+import dev.synod.state.tree.Tree;
+import dev.synod.state.tree.TreeCommand;
 import dev.synod.state.tree.TreeElement;
 import dev.synod.state.tree.TreeImport;
 import dev.synod.state.tree.TreeNode;
@@ -44,11 +46,12 @@ final class NearlyValidCommands {
     Bytes next(StateMachine state) {
         Bytes command = CommandCodec.encode(switch (random.below(12)) {
             case 0, 1, 2, 3 -> change(state);
-            case 4 -> new Command.ImportTree(imported(state));
-            case 5 -> new Command.PlantTree(new TreeImport(revision(state), deleted(), elements(state)));
+            case 4 -> new TreeCommand.ImportTree(imported(state)).asCommand();
+            case 5 -> new TreeCommand.PlantTree(new TreeImport(revision(state), deleted(), elements(state)))
+                    .asCommand();
             case 6 -> random.chance(0.5)
-                    ? new Command.SetTreeClock(random.nextLong() >>> 1)
-                    : new Command.PruneTree(oneOf(PATHS), revision(state));
+                    ? new TreeCommand.SetTreeClock(random.nextLong() >>> 1).asCommand()
+                    : new TreeCommand.PruneTree(oneOf(PATHS), revision(state)).asCommand();
             default -> others.next(state);
         });
         return random.chance(0.2) ? damaged(command) : command;
@@ -74,9 +77,9 @@ final class NearlyValidCommands {
             return others.next(state);
         }
         Session session = sessions.get(random.below(sessions.size()));
-        long number = state.tree().lastWrite(session.id(), session.attachGeneration()) + 1;
-        return new Command.ChangeTree(session.id(), session.attachGeneration(), number, oneOf(CLIENTS),
-                some(() -> some(this::operation)));
+        long number = Tree.of(state).lastWrite(session.id(), session.attachGeneration()) + 1;
+        return new TreeCommand.ChangeTree(session.id(), session.attachGeneration(), number, oneOf(CLIENTS),
+                some(() -> some(this::operation))).asCommand();
     }
 
     private TreeOperation operation() {
@@ -103,12 +106,12 @@ final class NearlyValidCommands {
         List<String> deleted = deleted();
         List<TreeImport.Known> known = new ArrayList<>();
         for (String path : PATHS) {
-            TreeNode node = state.tree().find(path);
+            TreeNode node = Tree.of(state).find(path);
             if (node != null && random.chance(0.9)) {
                 known.add(new TreeImport.Known(path, node.stat().aclVersion()));
             }
         }
-        return new TreeImport(revision, Math.max(1, state.tree().nextImport(revision)), known, deleted,
+        return new TreeImport(revision, Math.max(1, Tree.of(state).nextImport(revision)), known, deleted,
                 elements);
     }
 

@@ -7,6 +7,7 @@ import dev.synod.paxos.Bytes;
 import dev.synod.paxos.Entry;
 import dev.synod.paxos.Payload;
 import dev.synod.paxos.SeededRandom;
+import dev.synod.state.registry.StoreRegistry;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -52,7 +53,9 @@ final class NearlyValidCommandsTest {
                 }
             } catch (RuntimeException e) {
                 throw new AssertionError(
-                        "seed %d, command %d: %s".formatted(seed, i, CommandCodec.decode(command)), e);
+                        "seed %d, command %d: %s".formatted(seed, i,
+                                CommandCodec.decode(command, StoreRegistry.ALL)),
+                        e);
             }
         }
     }
@@ -60,12 +63,13 @@ final class NearlyValidCommandsTest {
     private void apply(Machine machine, Bytes command) {
         // What a leader asks before it proposes the command.
         assertThat(machine.state.growthOf(command).memoryBytes()).isNotNegative();
-        boolean _ = CommandHead.of(command).isUrgent();
-        boolean _ = machine.state.enlargesTree(command);
+        boolean _ = CommandHead.of(command, StoreRegistry.ALL).isUrgent();
 
         Reply reply = machine.apply(command);
         assertThat(ReplyCodec.decode(ReplyCodec.encode(reply))).hasSameClassAs(reply);
-        replies.merge(CommandCodec.decode(command).getClass().getSimpleName() + " "
-                + reply.getClass().getSimpleName(), 1, Integer::sum);
+        Decoded decoded = CommandCodec.decode(command, StoreRegistry.ALL);
+        Object kind = decoded instanceof Command.OfStore(StoreCommand ofStore) ? ofStore : decoded;
+        replies.merge(kind.getClass().getSimpleName() + " " + reply.getClass().getSimpleName(), 1,
+                Integer::sum);
     }
 }

@@ -10,9 +10,12 @@ import dev.synod.state.tree.Acl;
 import dev.synod.state.tree.Acls;
 import dev.synod.state.tree.Lifetime;
 import dev.synod.state.tree.Stat;
+import dev.synod.state.tree.Tree;
+import dev.synod.state.tree.TreeCommand;
 import dev.synod.state.tree.TreeElement;
 import dev.synod.state.tree.TreeEvent;
 import dev.synod.state.tree.TreeImport;
+import dev.synod.state.tree.TreeLevel;
 import dev.synod.state.tree.TreeNode;
 import dev.synod.state.tree.TreeOperation.Create;
 import java.util.Arrays;
@@ -27,7 +30,7 @@ final class NodeImportTest {
     private final Machine machine = new Machine();
 
     NodeImportTest() {
-        agree(Level.TREE);
+        agree(TreeLevel.NODES);
     }
 
     private void agree(int level) {
@@ -46,11 +49,12 @@ final class NodeImportTest {
 
     private Reply plant(long revision, List<String> deleted, TreeElement... elements) {
         return machine.apply(
-                new Command.PlantTree(new TreeImport(revision, deleted, Arrays.asList(elements))));
+                new TreeCommand.PlantTree(new TreeImport(revision, deleted, Arrays.asList(elements)))
+                        .asCommand());
     }
 
     private TreeNode find(String path) {
-        return Objects.requireNonNull(machine.state.tree().find(path), path);
+        return Objects.requireNonNull(Tree.of(machine.state).find(path), path);
     }
 
     @Test
@@ -62,7 +66,7 @@ final class NodeImportTest {
                 new Stat(revision, revision, 1_000, 2_000, 7, 79, 3, 0, 1, 1, revision));
         assertThat(find("/a").acl()).isEqualTo(DIGEST);
         assertThat(machine.events())
-                .filteredOn(event -> event instanceof StateEvent.TreeChanged(TreeEvent changed)
+                .filteredOn(event -> event instanceof TreeEvent changed
                         && changed.kind() == TreeEvent.Kind.CREATED)
                 .hasSize(2);
     }
@@ -73,8 +77,8 @@ final class NodeImportTest {
         plant(true, List.of(), new TreeElement.OfFamily("/queue", 3, 5));
         plant(true, List.of(), new TreeElement.OfNode("/", "queue", null, Acls.OPEN, 0, 0, 0, 0, 0, 0,
                 Lifetime.PERSISTENT, 0));
-        machine.apply(new Command.ChangeTree(machine.open(), 1, 1, List.of(), List.of(List.of(
-                new Create("/queue/job-", null, Acls.OPEN, 2, -1)))));
+        machine.apply(new TreeCommand.ChangeTree(machine.open(), 1, 1, List.of(), List.of(List.of(
+                new Create("/queue/job-", null, Acls.OPEN, 2, -1)))).asCommand());
         assertThat(find("/queue").children()).containsExactly("job-0000000040");
     }
 
@@ -92,11 +96,11 @@ final class NodeImportTest {
         plant(false, List.of(), node("/", "a", "x", 7));
         assertThat(plant(false, List.of(), node("/", "b", "x", 7), node("/", "a", "y", 8)))
                 .isEqualTo(new Reply.Refused(Refusal.ARGUMENT_INVALID, "the node /a exists already"));
-        assertThat(machine.state.tree().find("/b")).as("written together with /a").isNull();
+        assertThat(Tree.of(machine.state).find("/b")).as("written together with /a").isNull();
         assertThat(plant(true, List.of(), node("/", "a", "y", 8))).isEqualTo(new Reply.Done(true));
         assertThat(find("/a").data()).isEqualTo(Machine.text("y"));
         assertThat(plant(true, List.of("/a"))).isEqualTo(new Reply.Done(true));
-        assertThat(machine.state.tree().find("/a")).isNull();
+        assertThat(Tree.of(machine.state).find("/a")).isNull();
     }
 
     @Test

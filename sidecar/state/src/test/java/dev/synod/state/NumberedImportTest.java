@@ -9,8 +9,11 @@ import dev.synod.paxos.Payload;
 import dev.synod.state.tree.Acl;
 import dev.synod.state.tree.Acls;
 import dev.synod.state.tree.Lifetime;
+import dev.synod.state.tree.Tree;
+import dev.synod.state.tree.TreeCommand;
 import dev.synod.state.tree.TreeElement;
 import dev.synod.state.tree.TreeImport;
+import dev.synod.state.tree.TreeLevel;
 import dev.synod.state.tree.TreeNode;
 import dev.synod.state.tree.TreeOperation;
 import java.util.ArrayList;
@@ -28,7 +31,7 @@ final class NumberedImportTest {
     private long writes;
 
     NumberedImportTest() {
-        agree(Level.IMPORTS);
+        agree(TreeLevel.IMPORTS);
         session = machine.open();
     }
 
@@ -50,19 +53,22 @@ final class NumberedImportTest {
         }
         List<TreeImport.Known> known = new ArrayList<>();
         for (String path : paths) {
-            TreeNode found = machine.state.tree().find(path);
+            TreeNode found = Tree.of(machine.state).find(path);
             if (found != null) {
                 known.add(new TreeImport.Known(path, found.stat().aclVersion()));
             }
         }
         long revision = machine.state.revision();
-        return new Command.ImportTree(new TreeImport(revision, machine.state.tree().nextImport(revision),
-                known, deleted, List.of(elements)));
+        return new TreeCommand.ImportTree(
+                new TreeImport(revision, Tree.of(machine.state).nextImport(revision),
+                        known, deleted, List.of(elements)))
+                .asCommand();
     }
 
     private void change(TreeOperation operation) {
         Reply reply = machine.apply(
-                new Command.ChangeTree(session, 1, ++writes, List.of(), List.of(List.of(operation))));
+                new TreeCommand.ChangeTree(session, 1, ++writes, List.of(), List.of(List.of(operation)))
+                        .asCommand());
         assertThat(reply).isEqualTo(WRITTEN);
     }
 
@@ -114,8 +120,8 @@ final class NumberedImportTest {
     }
 
     private static Command part(long revision, long number, String name) {
-        return new Command.ImportTree(
-                new TreeImport(revision, number, List.of(), List.of(), List.of(node(name, "1"))));
+        return new TreeCommand.ImportTree(
+                new TreeImport(revision, number, List.of(), List.of(), List.of(node(name, "1")))).asCommand();
     }
 
     @Test
@@ -151,9 +157,9 @@ final class NumberedImportTest {
     void anEarlierLevelHasNoNumberedImports() {
         Machine earlier = new Machine();
         earlier.state.apply(new Entry(earlier.state.appliedIndex() + 1, Ballot.BOTTOM,
-                new Payload.Agreement(Level.TREE, Limits.STATE_BYTES_MAX)));
+                new Payload.Agreement(TreeLevel.NODES, Limits.STATE_BYTES_MAX)));
         assertThat(Machine.refusal(earlier.apply(part(earlier.state.revision(), 1, "a"))))
                 .isEqualTo(Refusal.MALFORMED);
-        assertThat(earlier.state.tree().find("/a")).isNull();
+        assertThat(Tree.of(earlier.state).find("/a")).isNull();
     }
 }

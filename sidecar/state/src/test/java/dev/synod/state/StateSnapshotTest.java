@@ -7,6 +7,7 @@ import dev.synod.paxos.ByteWriter;
 import dev.synod.paxos.Bytes;
 import dev.synod.paxos.MalformedException;
 import dev.synod.paxos.SeededRandom;
+import dev.synod.state.registry.StoreRegistry;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
@@ -19,8 +20,8 @@ final class StateSnapshotTest {
     void twoReplicasFedTheSameCommandsAreEqualInRepliesEventsAndDigests() {
         for (long seed = SEED; seed < SEED + RUNS; seed++) {
             var commands = new RandomCommands(new SeededRandom(seed));
-            var one = new StateMachine(Machine.CLUSTER);
-            var other = new StateMachine(Machine.CLUSTER);
+            var one = new StateMachine(Machine.CLUSTER, StoreRegistry.ALL);
+            var other = new StateMachine(Machine.CLUSTER, StoreRegistry.ALL);
             for (int i = 1; i <= COMMANDS; i++) {
                 Bytes frame = CommandCodec.encode(commands.next(one));
                 assertThat(other.apply(i, frame)).isEqualTo(one.apply(i, frame));
@@ -35,8 +36,8 @@ final class StateSnapshotTest {
         for (long seed = SEED; seed < SEED + RUNS; seed++) {
             var random = new SeededRandom(seed);
             var commands = new RandomCommands(random.child("commands"));
-            var original = new StateMachine(Machine.CLUSTER);
-            var replica = new StateMachine(Machine.CLUSTER);
+            var original = new StateMachine(Machine.CLUSTER, StoreRegistry.ALL);
+            var replica = new StateMachine(Machine.CLUSTER, StoreRegistry.ALL);
             for (int i = 1; i <= COMMANDS; i++) {
                 Bytes frame = CommandCodec.encode(commands.next(original));
                 assertThat(replica.apply(i, frame)).isEqualTo(original.apply(i, frame));
@@ -91,7 +92,7 @@ final class StateSnapshotTest {
         assertThat(chunks).isBetween(6, 20);
         byte[] bytes = stream.toArray();
         var random = new SeededRandom(SEED);
-        var restore = new Restore();
+        var restore = new Restore(StoreRegistry.ALL);
         for (int at = 0; at < bytes.length;) {
             int length = Math.min(1 + random.below(50_000), bytes.length - at);
             restore.accept(bytes, at, length);

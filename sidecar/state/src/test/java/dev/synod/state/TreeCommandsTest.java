@@ -12,8 +12,12 @@ import dev.synod.state.tree.Acl;
 import dev.synod.state.tree.Acls;
 import dev.synod.state.tree.AuthId;
 import dev.synod.state.tree.ErrorCode;
+import dev.synod.state.tree.Tree;
+import dev.synod.state.tree.TreeAnswered;
+import dev.synod.state.tree.TreeCommand;
 import dev.synod.state.tree.TreeEvent;
 import dev.synod.state.tree.TreeImport;
+import dev.synod.state.tree.TreeLevel;
 import dev.synod.state.tree.TreeOperation;
 import dev.synod.state.tree.TreeOperation.Create;
 import dev.synod.state.tree.TreeOutcome;
@@ -34,10 +38,10 @@ final class TreeCommandsTest {
         return machine.apply(command(session, generation, number, operations));
     }
 
-    private static Command.ChangeTree command(long session, long generation, long number,
+    private static Command command(long session, long generation, long number,
             TreeOperation... operations) {
-        return new Command.ChangeTree(session, generation, number, List.of(new AuthId("digest", "a:b")),
-                List.of(List.of(operations)));
+        return new TreeCommand.ChangeTree(session, generation, number, List.of(new AuthId("digest", "a:b")),
+                List.of(List.of(operations))).asCommand();
     }
 
     private static Create create(String path, int flags) {
@@ -49,23 +53,24 @@ final class TreeCommandsTest {
         long session = machine.open();
         Bytes before = Machine.contentOf(machine.state);
         assertThat(Machine.refusal(change(session, 1, 1, create("/a", 0)))).isEqualTo(Refusal.MALFORMED);
-        assertThat(Machine.refusal(machine.apply(new Command.SetTreeClock(5)))).isEqualTo(Refusal.MALFORMED);
-        assertThat(Machine.refusal(machine.apply(new Command.PruneTree("/a", 5))))
+        assertThat(Machine.refusal(machine.apply(new TreeCommand.SetTreeClock(5).asCommand())))
+                .isEqualTo(Refusal.MALFORMED);
+        assertThat(Machine.refusal(machine.apply(new TreeCommand.PruneTree("/a", 5).asCommand())))
                 .isEqualTo(Refusal.MALFORMED);
         assertThat(Machine.refusal(machine.apply(
-                new Command.PlantTree(new TreeImport(1, List.of(), List.of())))))
+                new TreeCommand.PlantTree(new TreeImport(1, List.of(), List.of())).asCommand())))
                 .isEqualTo(Refusal.MALFORMED);
         assertThat(Machine.contentOf(machine.state)).isEqualTo(before);
-        assertThat(machine.state.tree().find("/")).isNull();
+        assertThat(Tree.of(machine.state).find("/")).isNull();
 
-        agree(Level.TREE);
-        assertThat(machine.state.tree().find("/zookeeper/config")).isNotNull();
+        agree(TreeLevel.NODES);
+        assertThat(Tree.of(machine.state).find("/zookeeper/config")).isNotNull();
         assertThat(change(session, 1, 1, create("/a", 0))).isEqualTo(new Reply.Done(true));
     }
 
     @Test
     void aWriteOutOfItsTurnOrOfAnEarlierAttachmentIsVoid() {
-        agree(Level.TREE);
+        agree(TreeLevel.NODES);
         long session = machine.open();
         assertThat(change(session, 1, 2, create("/b", 0))).isEqualTo(new Reply.Done(false));
         assertThat(change(session, 1, 1, create("/a", 0))).isEqualTo(new Reply.Done(true));
@@ -74,20 +79,20 @@ final class TreeCommandsTest {
         assertThat(change(session, 1, 2, create("/b", 0))).isEqualTo(new Reply.Done(false));
         assertThat(machine.events()).isEmpty();
         assertThat(change(session, 2, 1, create("/c", 0))).isEqualTo(new Reply.Done(true));
-        assertThat(machine.state.tree().find("/b")).isNull();
+        assertThat(Tree.of(machine.state).find("/b")).isNull();
     }
 
     @Test
     void theChangesOfATransactionAreReportedBeforeItsAnswer() {
-        agree(Level.TREE);
+        agree(TreeLevel.NODES);
         long session = machine.open();
         change(session, 1, 1, create("/a", 0));
         long revision = machine.state.revision();
         assertThat(machine.events()).hasSize(2);
-        assertThat(machine.events().getFirst()).isEqualTo(new StateEvent.TreeChanged(
-                new TreeEvent(TreeEvent.Kind.CREATED, "/a", revision, Acls.OPEN, Acls.OPEN)));
+        assertThat(machine.events().getFirst())
+                .isEqualTo(new TreeEvent(TreeEvent.Kind.CREATED, "/a", revision, Acls.OPEN, Acls.OPEN));
         assertThat(machine.events().getLast())
-                .isInstanceOfSatisfying(StateEvent.TreeAnswered.class, answered -> {
+                .isInstanceOfSatisfying(TreeAnswered.class, answered -> {
                     assertThat(answered.revision()).isEqualTo(revision);
                     assertThat(answered.outcome()).isInstanceOf(TreeOutcome.Done.class);
                 });
@@ -95,30 +100,30 @@ final class TreeCommandsTest {
 
     @Test
     void theEndOfASessionDeletesItsNodes() {
-        agree(Level.TREE);
+        agree(TreeLevel.NODES);
         long session = machine.open();
         change(session, 1, 1, create("/lock-", 3), create("/stays", 0));
         machine.apply(new Command.CloseSession(session));
-        assertThat(machine.state.tree().find("/lock-0000000000")).isNull();
-        assertThat(machine.state.tree().find("/stays")).isNotNull();
+        assertThat(Tree.of(machine.state).find("/lock-0000000000")).isNull();
+        assertThat(Tree.of(machine.state).find("/stays")).isNotNull();
     }
 
     @Test
     void aNodeHasARevisionThatComparesWithFencingTokens() {
-        agree(Level.TREE);
+        agree(TreeLevel.NODES);
         long session = machine.open();
         long before = Machine.token(machine.lock(session, "one", "me"));
         change(session, 1, 1, create("/lock", 1));
-        long czxid = Objects.requireNonNull(machine.state.tree().find("/lock")).stat().czxid();
+        long czxid = Objects.requireNonNull(Tree.of(machine.state).find("/lock")).stat().czxid();
         assertThat(czxid).isGreaterThan(before);
         assertThat(Machine.token(machine.lock(session, "two", "me"))).isGreaterThan(czxid);
     }
 
     @Test
     void aSnapshotHoldsTheTree() {
-        agree(Level.TREE);
+        agree(TreeLevel.NODES);
         long session = machine.open();
-        machine.apply(new Command.SetTreeClock(1_000));
+        machine.apply(new TreeCommand.SetTreeClock(1_000).asCommand());
         change(session, 1, 1, create("/a", 0), create("/a/b", 1), create("/a-b", 4), create("/a/c", 0),
                 create("/a/c/d", 2),
                 new Create("/s", null, List.of(new Acl(Acl.ALL, "auth", "")), 5, 60_000));
@@ -129,33 +134,33 @@ final class TreeCommandsTest {
         assertThat(restored.digest()).isEqualTo(machine.state.digest());
         assertThat(restored.memoryBytes()).isEqualTo(machine.state.memoryBytes());
         assertThat(Machine.streamOf(restored)).isEqualTo(stream);
-        assertThat(restored.tree().ephemerals(session)).containsExactly("/a/b");
+        assertThat(Tree.of(restored).ephemerals(session)).containsExactly("/a/b");
     }
 
     @Test
     void aSnapshotWithANodeOfAnEndedSessionIsRefused() {
-        agree(Level.TREE);
+        agree(TreeLevel.NODES);
         long session = machine.open();
         change(session, 1, 1, create("/a", 1));
         StateMachine state = machine.state;
         var other = new Machine();
         other.open();
         other.apply(new Command.CloseSession(session));
-        state.tree().forEach(element -> other.state.restore(new Element.OfTree(element)));
+        Tree.of(state).forEach(element -> other.state.restore(new Element.OfStore(element)));
         assertThatThrownBy(other.state::checkRestored).isInstanceOf(MalformedException.class);
     }
 
     @Test
     void manySmallNodesAreRefusedBeforeTheyTakeMoreMemoryThanTheStateMay() {
-        agree(Level.TREE);
+        agree(TreeLevel.NODES);
         long session = machine.open();
         machine.state.apply(new Entry(machine.state.appliedIndex() + 1, Ballot.BOTTOM,
-                new Payload.Agreement(Level.TREE, 1 << 20)));
+                new Payload.Agreement(TreeLevel.NODES, 1 << 20)));
         long number = 0;
         TreeOutcome outcome;
         do {
             change(session, 1, ++number, new Create("/" + number, null, Acls.OPEN, 1, -1));
-            outcome = Machine.only(StateEvent.TreeAnswered.class, machine.events()).getFirst().outcome();
+            outcome = Machine.only(TreeAnswered.class, machine.events()).getFirst().outcome();
         } while (outcome instanceof TreeOutcome.Done);
         assertThat(outcome).isEqualTo(new TreeOutcome.Failed(0, ErrorCode.SYSTEM_ERROR));
         assertThat(number).isGreaterThan(1_000);

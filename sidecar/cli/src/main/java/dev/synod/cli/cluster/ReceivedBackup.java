@@ -9,6 +9,7 @@ import dev.synod.paxos.Configuration;
 import dev.synod.paxos.MalformedException;
 import dev.synod.paxos.Seal;
 import dev.synod.state.Restore;
+import dev.synod.state.registry.StoreRegistry;
 import dev.synod.state.tree.Tree;
 import dev.synod.storage.BackupFile;
 import java.io.IOException;
@@ -94,11 +95,11 @@ public final class ReceivedBackup {
     /** The nodes of ZooKeeper's protocol in it. */
     public Tree tree() {
         try {
-            Restore restore = new Restore();
+            Restore restore = new Restore(StoreRegistry.ALL);
             for (ByteString chunk : chunks) {
                 restore.accept(chunk.toByteArray(), 0, chunk.size());
             }
-            return restore.finish().tree();
+            return Tree.of(restore.finish());
         } catch (MalformedException e) {
             throw damaged(String.valueOf(e.getMessage()));
         }

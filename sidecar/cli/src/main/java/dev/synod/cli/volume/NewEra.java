@@ -9,6 +9,7 @@ import dev.synod.state.CommandCodec;
 import dev.synod.state.KeyRange;
 import dev.synod.state.Restore;
 import dev.synod.state.StateMachine;
+import dev.synod.state.registry.StoreRegistry;
 import dev.synod.storage.LostCluster;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,9 +84,9 @@ record NewEra(
     private static StateMachine replay(LostCluster lost, UUID cluster) {
         StateMachine state;
         if (lost.state().isEmpty()) {
-            state = new StateMachine(cluster);
+            state = new StateMachine(cluster, StoreRegistry.ALL);
         } else {
-            Restore restore = new Restore();
+            Restore restore = new Restore(StoreRegistry.ALL);
             lost.state().forEach(piece -> restore.accept(piece.array(), 0, piece.length()));
             state = restore.finish();
         }

@@ -5,6 +5,7 @@ import dev.synod.paxos.Recovered;
 import dev.synod.paxos.Snapshot;
 import dev.synod.state.Restore;
 import dev.synod.state.StateMachine;
+import dev.synod.state.registry.StoreRegistry;
 import dev.synod.storage.FileDisk;
 import dev.synod.storage.Volume;
 import dev.synod.storage.VolumeLimits;
@@ -77,7 +78,7 @@ record ReleasedVolumes(Path folder, String contents, Map<String, Applied> states
                 Volume volume = Volume.open(disk, VolumeLimits.DEFAULT)) {
             Recovered recovered = volume.recover(1);
             Snapshot snapshot = Objects.requireNonNull(recovered.snapshot(), "the volume has no snapshot");
-            Restore restore = new Restore();
+            Restore restore = new Restore(StoreRegistry.ALL);
             byte[] bytes = volume.readSnapshotState(snapshot);
             restore.accept(bytes, 0, bytes.length);
             StateMachine state = restore.finish();

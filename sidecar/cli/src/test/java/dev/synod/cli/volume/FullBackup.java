@@ -13,6 +13,7 @@ import dev.synod.state.Operation;
 import dev.synod.state.Request;
 import dev.synod.state.StateMachine;
 import dev.synod.state.StateSnapshot;
+import dev.synod.state.registry.StoreRegistry;
 import dev.synod.storage.BackupFile;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -46,7 +47,7 @@ final class FullBackup {
     }
 
     private static StateMachine full(long stateBytes) {
-        StateMachine state = new StateMachine(OldCluster.ID);
+        StateMachine state = new StateMachine(OldCluster.ID, StoreRegistry.ALL);
         state.apply(new Entry(1, new Ballot(0, 1, 1), new Payload.Agreement(Level.KNOWN, stateBytes)));
         long bytesMax = stateBytes - stateBytes / 8;
         long memoryMax = Limits.memoryMax(stateBytes) - Limits.memoryMax(stateBytes) / 8;

@@ -17,6 +17,7 @@ import dev.synod.state.Reply;
 import dev.synod.state.Request;
 import dev.synod.state.Restore;
 import dev.synod.state.StateMachine;
+import dev.synod.state.registry.StoreRegistry;
 import dev.synod.storage.BackupFile;
 import dev.synod.storage.FileDisk;
 import dev.synod.storage.Volume;
@@ -39,7 +40,7 @@ final class OldCluster {
 
     private static final Ballot BALLOT = new Ballot(0, 1, 1);
 
-    private final StateMachine state = new StateMachine(ID);
+    private final StateMachine state = new StateMachine(ID, StoreRegistry.ALL);
     private final List<Bytes> commands = new ArrayList<>();
     private final List<Long> tokens = new ArrayList<>();
     private long session;
@@ -94,7 +95,7 @@ final class OldCluster {
             volume.recover(1);
             volume.append(List.of(new WalRecord.Adopted(BALLOT, 0, 0)));
             volume.sync();
-            StateMachine replayed = new StateMachine(ID);
+            StateMachine replayed = new StateMachine(ID, StoreRegistry.ALL);
             for (int i = 1; i <= commands.size(); i++) {
                 Bytes command = commands.get(i - 1);
                 volume.append(List.of(
@@ -138,10 +139,10 @@ final class OldCluster {
                 throw new IllegalStateException(recovered.fault());
             }
             Snapshot snapshot = recovered.snapshot();
-            StateMachine state = new StateMachine(recovered.cluster());
+            StateMachine state = new StateMachine(recovered.cluster(), StoreRegistry.ALL);
             if (snapshot != null) {
                 byte[] bytes = volume.readSnapshotState(snapshot);
-                Restore restore = new Restore();
+                Restore restore = new Restore(StoreRegistry.ALL);
                 restore.accept(bytes, 0, bytes.length);
                 state = restore.finish();
             }

@@ -46,10 +46,11 @@ import dev.synod.paxos.Configuration;
 import dev.synod.paxos.MalformedException;
 import dev.synod.paxos.Role;
 import dev.synod.state.Command;
-import dev.synod.state.Level;
 import dev.synod.state.Reply;
+import dev.synod.state.tree.TreeCommand;
 import dev.synod.state.tree.TreeForms;
 import dev.synod.state.tree.TreeImport;
+import dev.synod.state.tree.TreeLevel;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.StatusException;
@@ -393,12 +394,12 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
     @Override
     public void importNodes(ImportNodesRequest request, StreamObserver<ImportNodesResponse> responses) {
         NodeStatus status = status();
-        if (status.role() != null && status.level() < Level.IMPORTS) {
+        if (status.role() != null && status.level() < TreeLevel.IMPORTS) {
             responses.onError(AdminErrors.of(Code.FAILED_PRECONDITION, ErrorReason.ERROR_REASON_NOT_ALLOWED,
                     """
                             the cluster is at level %s, and imports need level %s: upgrade all members and \
                             wait, or run synodctl upgrade --finish"""
-                            .formatted(status.level(), Level.IMPORTS)));
+                            .formatted(status.level(), TreeLevel.IMPORTS)));
             return;
         }
         TreeImport nodes;
@@ -412,7 +413,8 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
                             .formatted(e.getMessage())));
             return;
         }
-        host.coordinator().submit(new Command.ImportTree(nodes), timeout()).thenAccept(answer -> {
+        Command command = new TreeCommand.ImportTree(nodes).asCommand();
+        host.coordinator().submit(command, timeout()).thenAccept(answer -> {
             if (answer instanceof Answer.Replied(long _, Reply.Done(boolean written)) && !written) {
                 responses.onError(AdminErrors.of(Code.ABORTED, ErrorReason.ERROR_REASON_NOT_ALLOWED, """
                         the nodes were changed, or another import has begun, since revision %s: read them \

@@ -17,6 +17,7 @@ import dev.synod.node.RequestFailedException;
 import dev.synod.node.TreeCoordinator;
 import dev.synod.state.Command;
 import dev.synod.state.StateMachine;
+import dev.synod.state.registry.StoreRegistry;
 import dev.synod.state.tree.AuthId;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
@@ -108,7 +109,7 @@ final class LoopCoordinator implements Coordinator, TreeCoordinator {
     @Override
     public Registration watch(WatchTarget target, BiConsumer<StateMachine, WatchNotice> notices) {
         long id = ids.incrementAndGet();
-        Runnable fail = () -> notices.accept(new StateMachine(new UUID(0, 0)),
+        Runnable fail = () -> notices.accept(new StateMachine(new UUID(0, 0), StoreRegistry.ALL),
                 new WatchNotice.Ended(id, loop.unavailable().reason(), 0));
         onLoop(() -> {
             if (loop.member() == null) {

@@ -21,6 +21,8 @@ import dev.synod.paxos.SeededRandom;
 import dev.synod.paxos.SnapshotAction;
 import dev.synod.state.Limits;
 import dev.synod.state.StateMachine;
+import dev.synod.state.registry.StoreRegistry;
+import dev.synod.state.tree.Tree;
 import io.netty.channel.EventLoop;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -59,7 +61,7 @@ public final class MemberLoop {
     private final LoopMeters meters;
     private final Requests requests = new Requests();
     private final MemberEffects effects = new MemberEffects();
-    private final StateMachine nothing = new StateMachine(new UUID(0, 0));
+    private final StateMachine nothing = new StateMachine(new UUID(0, 0), StoreRegistry.ALL);
     private List<MemberEvent> events = new ArrayList<>();
     private List<MemberEvent> spare = new ArrayList<>();
     private boolean drainDue;
@@ -496,8 +498,8 @@ public final class MemberLoop {
                 Limits.memoryMax(state.bytesMax()),
                 running == null ? 0 : running.sessionsAttached(),
                 running == null ? 0 : running.watches(),
-                state.tree().size(),
-                state.tree().ephemerals(),
+                Tree.of(state).size(),
+                Tree.of(state).ephemerals(),
                 running == null ? 0 : running.treeWatches(),
                 running == null ? 0 : running.requestsWaiting(),
                 diskFull,

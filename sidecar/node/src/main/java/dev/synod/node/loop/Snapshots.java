@@ -8,6 +8,7 @@ import dev.synod.paxos.Snapshot;
 import dev.synod.paxos.SnapshotAction;
 import dev.synod.state.Restore;
 import dev.synod.state.StateMachine;
+import dev.synod.state.registry.StoreRegistry;
 import dev.synod.storage.DamagedException;
 import dev.synod.storage.DiskFullException;
 import dev.synod.storage.SnapshotReader;
@@ -68,7 +69,7 @@ final class Snapshots {
     private void restore(Snapshot snapshot) {
         disk.execute(volume -> {
             try {
-                readOn(snapshot, volume.openSnapshot(snapshot), new Restore());
+                readOn(snapshot, volume.openSnapshot(snapshot), new Restore(StoreRegistry.ALL));
             } catch (DamagedException e) {
                 damaged.accept(String.valueOf(e.getMessage()));
             }
@@ -112,7 +113,7 @@ final class Snapshots {
 
     /** Returns the state in a snapshot; called on the volume's thread. */
     static StateMachine decode(Volume volume, Snapshot snapshot) throws DamagedException {
-        Restore restore = new Restore();
+        Restore restore = new Restore(StoreRegistry.ALL);
         try (SnapshotReader reader = volume.openSnapshot(snapshot)) {
             for (Bytes piece = reader.next(); piece.length() > 0; piece = reader.next()) {
                 restore.accept(piece.array(), 0, piece.length());

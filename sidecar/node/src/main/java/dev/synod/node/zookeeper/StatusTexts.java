@@ -43,7 +43,7 @@ final class StatusTexts {
     /** Answers a word on the event loop; {@code dump} later, when it has read the state. */
     CompletableFuture<String> answer(String word) {
         if (word.equals("dump") && status.ready()) {
-            return door.coordinator.read(Consistency.stale(), PATIENCE, state -> dump(state.tree()))
+            return door.coordinator.read(Consistency.stale(), PATIENCE, state -> dump(Tree.of(state)))
                     .exceptionally(notServing -> NOT_SERVING);
         }
         return CompletableFuture.completedFuture(textOf(word));

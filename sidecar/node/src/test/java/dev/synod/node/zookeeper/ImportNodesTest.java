@@ -10,7 +10,7 @@ import dev.synod.admin.v1.ImportNodesRequest;
 import dev.synod.admin.v1.InitialMember;
 import dev.synod.node.LoopbackMember;
 import dev.synod.node.Node;
-import dev.synod.state.Level;
+import dev.synod.state.tree.TreeLevel;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
@@ -41,7 +41,8 @@ final class ImportNodesTest {
                         .activate(ActivateRequest.newBuilder().setClusterId(format.getClusterId()).build());
                 assertThatThrownBy(() -> admin.importNodes(ImportNodesRequest.getDefaultInstance()))
                         .isInstanceOf(StatusRuntimeException.class)
-                        .hasMessageContainingAll("FAILED_PRECONDITION", "imports need level " + Level.IMPORTS,
+                        .hasMessageContainingAll("FAILED_PRECONDITION",
+                                "imports need level " + TreeLevel.IMPORTS,
                                 "upgrade all members");
             } finally {
                 channel.shutdownNow();

@@ -33,6 +33,7 @@ import dev.synod.state.Level;
 import dev.synod.state.Limits;
 import dev.synod.state.Restore;
 import dev.synod.state.StateMachine;
+import dev.synod.state.registry.StoreRegistry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -178,7 +179,7 @@ final class CoordinationMember
             return null;
         }
         try {
-            Restore restore = new Restore();
+            Restore restore = new Restore(StoreRegistry.ALL);
             restore.accept(bytes, 0, bytes.length);
             return restore.finish();
         } catch (MalformedException e) {

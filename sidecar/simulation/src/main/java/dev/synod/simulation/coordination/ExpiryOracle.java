@@ -12,6 +12,7 @@ import dev.synod.simulation.port.WorldFacts;
 import dev.synod.state.Command;
 import dev.synod.state.CommandCodec;
 import dev.synod.state.Session;
+import dev.synod.state.registry.StoreRegistry;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -132,7 +133,8 @@ final class ExpiryOracle implements Oracle {
     private static boolean isEnding(long session, ProgramView view) {
         for (long index = view.decided() + 1; index <= view.last(); index++) {
             if (view.entry(index).payload() instanceof Payload.Command command
-                    && CommandCodec.decode(command.body()) instanceof Command.ExpireSession expiry
+                    && CommandCodec.decode(command.body(),
+                            StoreRegistry.ALL) instanceof Command.ExpireSession expiry
                     && expiry.session() == session) {
                 return true;
             }

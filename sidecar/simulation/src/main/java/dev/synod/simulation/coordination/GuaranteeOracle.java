@@ -21,6 +21,7 @@ import dev.synod.state.Leader;
 import dev.synod.state.Reply;
 import dev.synod.state.Session;
 import dev.synod.state.StateMachine;
+import dev.synod.state.registry.StoreRegistry;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -210,7 +211,7 @@ final class GuaranteeOracle implements Oracle {
                 state().apply(entry);
                 continue;
             }
-            switch (CommandCodec.decode(command.body())) {
+            switch (CommandCodec.decode(command.body(), StoreRegistry.ALL)) {
                 case Command.BreakLock broken -> state().lock(broken.name()).holders()
                         .forEach(holder -> take(broken.name(), holder.token()));
                 case Command.TransferLeadership transfer -> {
@@ -233,11 +234,7 @@ final class GuaranteeOracle implements Oracle {
                 case Command.Resign c -> {}
                 case Command.Commit c -> {}
                 case Command.Compact c -> {}
-                case Command.ChangeTree c -> {}
-                case Command.SetTreeClock c -> {}
-                case Command.PruneTree c -> {}
-                case Command.PlantTree c -> {}
-                case Command.ImportTree c -> {}
+                case Command.OfStore c -> {}
                 case Command.NewEra c -> {}
             }
             state().apply(chosenSeen, command.body());
@@ -248,7 +245,7 @@ final class GuaranteeOracle implements Oracle {
     private StateMachine state() {
         StateMachine ahead = state;
         if (ahead == null) {
-            ahead = new StateMachine(facts().cluster());
+            ahead = new StateMachine(facts().cluster(), StoreRegistry.ALL);
             state = ahead;
         }
         return ahead;

@@ -15,6 +15,7 @@ import dev.synod.state.Reply;
 import dev.synod.state.Request;
 import dev.synod.state.StateEvent;
 import dev.synod.state.StateMachine;
+import dev.synod.state.registry.StoreRegistry;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -59,7 +60,7 @@ final class Replayed {
     private final ExactlyOnce once = new ExactlyOnce();
 
     Replayed(UUID cluster) {
-        state = new StateMachine(cluster);
+        state = new StateMachine(cluster, StoreRegistry.ALL);
         reference = new Comparison(cluster, state);
     }
 
@@ -74,7 +75,7 @@ final class Replayed {
             Entry entry = chosen.entry(index);
             if (entry.payload() instanceof Payload.Command command) {
                 Applied applied = state.apply(index, command.body());
-                if (CommandCodec.decode(command.body()) instanceof Command decoded) {
+                if (CommandCodec.decode(command.body(), StoreRegistry.ALL) instanceof Command decoded) {
                     reference.applied(decoded, applied);
                     note(index, decoded, applied);
                 }
@@ -220,7 +221,7 @@ final class Replayed {
 
     /** The text of an unused lock or election. */
     String unused(String name) {
-        return view(new StateMachine(state.clusterId()), name).toString();
+        return view(new StateMachine(state.clusterId(), StoreRegistry.ALL), name).toString();
     }
 
     /** All changes of values, by revision. */

@@ -11,6 +11,7 @@ import dev.synod.state.Command;
 import dev.synod.state.CommandCodec;
 import dev.synod.state.StateEvent;
 import dev.synod.state.StateMachine;
+import dev.synod.state.registry.StoreRegistry;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.UUID;
@@ -30,7 +31,7 @@ final class SecondLife {
 
     SecondLife(ChosenLog chosen, UUID cluster) {
         this.chosen = chosen;
-        state = new StateMachine(cluster);
+        state = new StateMachine(cluster, StoreRegistry.ALL);
         reference = new Comparison(cluster, state);
     }
 
@@ -61,7 +62,7 @@ final class SecondLife {
         Applied applied =
                 state.apply(new Entry(state.appliedIndex() + 1, first.proposedAt(), first.payload()));
         if (applied != null && first.payload() instanceof Payload.Command bytes
-                && CommandCodec.decode(bytes.body()) instanceof Command command) {
+                && CommandCodec.decode(bytes.body(), StoreRegistry.ALL) instanceof Command command) {
             reference.applied(command, applied);
         } else {
             reference.passed(first.payload());

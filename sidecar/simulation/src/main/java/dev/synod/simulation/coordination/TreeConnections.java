@@ -13,8 +13,9 @@ import dev.synod.simulation.port.Knob;
 import dev.synod.simulation.port.Knobs;
 import dev.synod.simulation.port.Machine;
 import dev.synod.simulation.reference.RandomImport;
-import dev.synod.state.Command;
 import dev.synod.state.Reply;
+import dev.synod.state.tree.Tree;
+import dev.synod.state.tree.TreeCommand;
 import dev.synod.state.tree.TreeNode;
 import dev.synod.state.tree.TreeOperation;
 import java.util.ArrayList;
@@ -83,7 +84,7 @@ final class TreeConnections {
     private final TreeMap<Long, Connection> byApp = new TreeMap<>();
     private final List<TreeConversation> begun = new ArrayList<>();
     /** The last import that was submitted here. */
-    private Command.@Nullable ImportTree imported;
+    private TreeCommand.@Nullable ImportTree imported;
 
     /** @param given receives the locks that applications give up */
     TreeConnections(Machine machine, Knobs knobs, CoordinationMember owner, Consumer<Given> given) {
@@ -234,21 +235,21 @@ final class TreeConnections {
         }
         if (random.chance(0.5)) {
             if (imported == null || random.chance(0.7)) {
-                imported = new Command.ImportTree(
-                        RandomImport.next(random, member.state().revision(), member.state().tree()));
+                imported = new TreeCommand.ImportTree(
+                        RandomImport.next(random, member.state().revision(), Tree.of(member.state())));
             }
             submit(imported);
             return;
         }
-        for (TreeNode node : member.state().tree().prunable()) {
-            submit(new Command.PruneTree(node.path(), node.lastChange()));
+        for (TreeNode node : Tree.of(member.state()).prunable()) {
+            submit(new TreeCommand.PruneTree(node.path(), node.lastChange()));
         }
     }
 
     /** Nobody waits for the answer. */
-    private void submit(Command command) {
+    private void submit(TreeCommand command) {
         machine.count("tree " + command.getClass().getSimpleName());
-        owner.happened(new MemberEvent.Submit(owner.newId(), command, timeout()));
+        owner.happened(new MemberEvent.Submit(owner.newId(), command.asCommand(), timeout()));
     }
 
     // ---- requests -----------------------------------------------------------------------------------------

@@ -3,6 +3,9 @@ package dev.synod.simulation.coordination;
 import dev.synod.simulation.check.TreeChanges;
 import dev.synod.state.Command;
 import dev.synod.state.StateEvent;
+import dev.synod.state.tree.TreeAnswered;
+import dev.synod.state.tree.TreeCommand;
+import dev.synod.state.tree.TreeEvent;
 import dev.synod.state.tree.TreeOperation;
 import dev.synod.state.tree.TreeOutcome;
 import java.util.ArrayList;
@@ -22,15 +25,14 @@ final class TreeLog {
 
     void note(Command command, List<StateEvent> events) {
         for (StateEvent event : events) {
-            switch (event) {
-                case StateEvent.TreeChanged changed -> changes.add(changed.change());
-                case StateEvent.TreeAnswered answered when command instanceof Command.ChangeTree change ->
-                        effects.computeIfAbsent(
-                                new Attachment(answered.session(), answered.attachGeneration()),
-                                any -> new ArrayList<>())
-                                .add(new Effect(change.transactions().get(answered.transaction()),
-                                        answered.outcome(), answered.revision()));
-                default -> {}
+            if (event instanceof TreeEvent change) {
+                changes.add(change);
+            } else if (event instanceof TreeAnswered answered
+                    && command instanceof Command.OfStore(TreeCommand.ChangeTree change)) {
+                effects.computeIfAbsent(new Attachment(answered.session(), answered.attachGeneration()),
+                        any -> new ArrayList<>())
+                        .add(new Effect(change.transactions().get(answered.transaction()), answered.outcome(),
+                                answered.revision()));
             }
         }
     }

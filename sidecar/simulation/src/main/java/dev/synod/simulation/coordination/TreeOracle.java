@@ -11,9 +11,10 @@ import dev.synod.simulation.port.Knob;
 import dev.synod.simulation.port.Oracle;
 import dev.synod.simulation.port.ProgramView;
 import dev.synod.simulation.port.WorldFacts;
-import dev.synod.state.Level;
 import dev.synod.state.StateMachine;
 import dev.synod.state.tree.ErrorCode;
+import dev.synod.state.tree.Tree;
+import dev.synod.state.tree.TreeLevel;
 import dev.synod.state.tree.TreeNode;
 import dev.synod.state.tree.TreeOperation;
 import dev.synod.state.tree.TreeOutcome;
@@ -103,7 +104,7 @@ final class TreeOracle implements Oracle {
      * The state is now the one after an entry of the log. The tree changes only together with the revision.
      */
     void check(StateMachine state) {
-        while (checkedReads < reads.size() && state.level() >= Level.TREE
+        while (checkedReads < reads.size() && state.level() >= TreeLevel.NODES
                 && reads.get(checkedReads).answered().revision() <= state.revision()) {
             Shown shown = reads.get(checkedReads++);
             require(shown.answered().revision() == state.revision(), shown.by(),
@@ -117,9 +118,9 @@ final class TreeOracle implements Oracle {
 
     private static TreeAnswer answer(long session, TreeRequest request, StateMachine state) {
         if (request instanceof TreeRequest.GetEphemerals) {
-            return new TreeAnswer.OfPaths(state.tree().ephemerals(session));
+            return new TreeAnswer.OfPaths(Tree.of(state).ephemerals(session));
         }
-        TreeNode node = state.tree().find(((TreeRequest.Read) request).path());
+        TreeNode node = Tree.of(state).find(((TreeRequest.Read) request).path());
         if (node == null) {
             return new TreeAnswer.Nothing(ErrorCode.NO_NODE);
         }

@@ -11,6 +11,9 @@ import dev.synod.state.Reply;
 import dev.synod.state.StateEvent;
 import dev.synod.state.StateMachine;
 import dev.synod.state.tree.ErrorCode;
+import dev.synod.state.tree.Tree;
+import dev.synod.state.tree.TreeAnswered;
+import dev.synod.state.tree.TreeCommand;
 import dev.synod.state.tree.TreeNode;
 import dev.synod.state.tree.TreeOutcome;
 import java.util.List;
@@ -53,7 +56,7 @@ public final class Comparison {
             throw new Violation("quota", command + " at " + applied.index()
                     + " adds nothing to the state, and was refused because the state is full");
         }
-        if (command instanceof Command.ChangeTree) {
+        if (command instanceof Command.OfStore(TreeCommand.ChangeTree _)) {
             plain.treeWasFull(fullAt(applied.events()));
         }
         Reply expected = plain.apply(applied.index(), command,
@@ -67,7 +70,7 @@ public final class Comparison {
             same("the events of values", changes, plain.changesAt(revision));
         }
         same("the events of the tree",
-                applied.events().stream().filter(event -> event instanceof StateEvent.OfTree).toList(),
+                applied.events().stream().filter(event -> event instanceof StateEvent.OfStore).toList(),
                 plain.takeTreeEvents());
         boolean everything = applied.index() % EVERYTHING_EVERY == 0;
         switch (command) {
@@ -89,11 +92,7 @@ public final class Comparison {
             case Command.LeaderEstablished c -> {}
             case Command.Commit c -> {}
             case Command.Compact c -> {}
-            case Command.ChangeTree c -> {}
-            case Command.SetTreeClock c -> {}
-            case Command.PruneTree c -> {}
-            case Command.PlantTree c -> {}
-            case Command.ImportTree c -> {}
+            case Command.OfStore c -> {}
         }
         if (everything) {
             everything();
@@ -104,7 +103,7 @@ public final class Comparison {
     private static Map<Integer, Integer> fullAt(List<StateEvent> events) {
         Map<Integer, Integer> full = new TreeMap<>();
         for (StateEvent event : events) {
-            if (event instanceof StateEvent.TreeAnswered answered
+            if (event instanceof TreeAnswered answered
                     && answered.outcome() instanceof TreeOutcome.Failed failed
                     && failed.error() == ErrorCode.SYSTEM_ERROR) {
                 full.put(answered.transaction(), failed.operation());
@@ -153,10 +152,10 @@ public final class Comparison {
     /** Compares all nodes of the tree. */
     private void tree() {
         List<String> paths = plain.tree().paths();
-        TreeNode root = product.tree().find("/");
+        TreeNode root = Tree.of(product).find("/");
         same("the number of nodes", root == null ? 0 : 1 + root.descendants(), paths.size());
         for (String path : paths) {
-            TreeNode node = product.tree().find(path);
+            TreeNode node = Tree.of(product).find(path);
             same("node ", path, node == null
                     ? "missing"
                     : PlainTree.text(node.data(), node.acl(), node.stat(), node.children(),
@@ -164,7 +163,7 @@ public final class Comparison {
                     plain.tree().text(path));
         }
         product.sessions().forEach(session -> same("the ephemeral nodes",
-                product.tree().ephemerals(session.id()), plain.tree().ephemerals(session.id())));
+                Tree.of(product).ephemerals(session.id()), plain.tree().ephemerals(session.id())));
     }
 
     private void same(String what, Object product, Object plain) {

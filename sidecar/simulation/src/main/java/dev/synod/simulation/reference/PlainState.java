@@ -19,6 +19,9 @@ import dev.synod.state.Request;
 import dev.synod.state.Session;
 import dev.synod.state.SessionKey;
 import dev.synod.state.StateEvent;
+import dev.synod.state.StoreCommand;
+import dev.synod.state.tree.TreeAnswered;
+import dev.synod.state.tree.TreeCommand;
 import dev.synod.state.tree.TreeImport;
 import dev.synod.state.tree.TreeOperation;
 import dev.synod.state.tree.TreeOutcome;
@@ -73,7 +76,7 @@ public final class PlainState {
     private final PlainClaims elections = new PlainClaims(this::advance);
     private final PlainValues values = new PlainValues();
     private final PlainTree tree = new PlainTree();
-    private final List<StateEvent.OfTree> treeEvents = new ArrayList<>();
+    private final List<StateEvent.OfStore> treeEvents = new ArrayList<>();
     private final TreeMap<Integer, Integer> treeFullAt = new TreeMap<>();
     private UUID cluster;
     private Ballot term = Ballot.BOTTOM;
@@ -157,10 +160,10 @@ public final class PlainState {
             case Command.Proclaim c -> true;
             case Command.Commit c -> Stream.concat(c.success().stream(), c.failure().stream())
                     .anyMatch(operation -> !(operation instanceof Operation.Delete));
-            case Command.PlantTree c -> !c.nodes().elements().isEmpty();
-            case Command.ImportTree c -> !c.nodes().elements().isEmpty();
+            case Command.OfStore(TreeCommand.PlantTree c) -> !c.nodes().elements().isEmpty();
+            case Command.OfStore(TreeCommand.ImportTree c) -> !c.nodes().elements().isEmpty();
             // The tree refuses single transactions, and never the whole command.
-            case Command.ChangeTree c -> false;
+            case Command.OfStore c -> false;
             case Command.AttachSession c -> false;
             case Command.CloseSession c -> false;
             case Command.ExpireSession c -> false;
@@ -172,8 +175,6 @@ public final class PlainState {
             case Command.Resign c -> false;
             case Command.TransferLeadership c -> false;
             case Command.Compact c -> false;
-            case Command.SetTreeClock c -> false;
-            case Command.PruneTree c -> false;
             case Command.NewEra c -> false;
         };
     }
@@ -226,14 +227,22 @@ public final class PlainState {
             case Command.Commit c -> commit(c);
             case Command.Compact c -> compact(c.revision());
             case Command.NewEra c -> begin(c);
-            case Command.ChangeTree c -> level < TREE_LEVEL ? refused(Refusal.MALFORMED) : change(c);
-            case Command.SetTreeClock c -> {
+            case Command.OfStore(StoreCommand c) -> applyToTree((TreeCommand) c);
+        };
+    }
+
+    private Reply applyToTree(TreeCommand command) {
+        return switch (command) {
+            case TreeCommand.ChangeTree c -> level < TREE_LEVEL ? refused(Refusal.MALFORMED) : change(c);
+            case TreeCommand.SetTreeClock c -> {
                 tree.setClock(c.millis());
                 yield level < TREE_LEVEL ? refused(Refusal.MALFORMED) : new Reply.Done(true);
             }
-            case Command.PruneTree c -> level < TREE_LEVEL ? refused(Refusal.MALFORMED) : prune(c);
-            case Command.PlantTree c -> level < TREE_LEVEL ? refused(Refusal.MALFORMED) : plant(c.nodes());
-            case Command.ImportTree c -> level < IMPORT_LEVEL ? refused(Refusal.MALFORMED) : importNodes(c);
+            case TreeCommand.PruneTree c -> level < TREE_LEVEL ? refused(Refusal.MALFORMED) : prune(c);
+            case TreeCommand.PlantTree c ->
+                    level < TREE_LEVEL ? refused(Refusal.MALFORMED) : plant(c.nodes());
+            case TreeCommand.ImportTree c ->
+                    level < IMPORT_LEVEL ? refused(Refusal.MALFORMED) : importNodes(c);
         };
     }
 
@@ -315,7 +324,7 @@ public final class PlainState {
     }
 
     /** Changes count from 1 for each attachment; one with another number than the next has no effect. */
-    private Reply change(Command.ChangeTree c) {
+    private Reply change(TreeCommand.ChangeTree c) {
         OneSession session = sessions.get(c.session());
         if (session == null || session.generation != c.attachGeneration()
                 || c.number() != session.lastChange + 1) {
@@ -330,13 +339,13 @@ public final class PlainState {
             revision += changes && outcome instanceof TreeOutcome.Done ? 1 : 0;
             tellTree();
             treeEvents.add(
-                    new StateEvent.TreeAnswered(c.session(), c.attachGeneration(), c.number(), i, revision,
+                    new TreeAnswered(c.session(), c.attachGeneration(), c.number(), i, revision,
                             outcome));
         }
         return new Reply.Done(true);
     }
 
-    private Reply prune(Command.PruneTree c) {
+    private Reply prune(TreeCommand.PruneTree c) {
         boolean pruned = tree.prune(c.path(), c.revision(), revision + 1);
         revision += pruned ? 1 : 0;
         tellTree();
@@ -344,7 +353,7 @@ public final class PlainState {
     }
 
     /** Each import comes after all others that were carried out, and knows the nodes that it changes. */
-    private Reply importNodes(Command.ImportTree c) {
+    private Reply importNodes(TreeCommand.ImportTree c) {
         TreeImport nodes = c.nodes();
         boolean isNext = nodes.revision() == importRevision
                 ? nodes.number() == importNumber + 1
@@ -371,12 +380,12 @@ public final class PlainState {
     }
 
     private void tellTree() {
-        tree.takeEvents().forEach(change -> treeEvents.add(new StateEvent.TreeChanged(change)));
+        treeEvents.addAll(tree.takeEvents());
     }
 
     /** What happened to the tree since the last call. */
-    List<StateEvent.OfTree> takeTreeEvents() {
-        List<StateEvent.OfTree> taken = List.copyOf(treeEvents);
+    List<StateEvent.OfStore> takeTreeEvents() {
+        List<StateEvent.OfStore> taken = List.copyOf(treeEvents);
         treeEvents.clear();
         return taken;
     }

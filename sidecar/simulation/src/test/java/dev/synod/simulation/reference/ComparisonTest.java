@@ -20,6 +20,7 @@ import dev.synod.state.Refusal;
 import dev.synod.state.Reply;
 import dev.synod.state.Request;
 import dev.synod.state.StateMachine;
+import dev.synod.state.registry.StoreRegistry;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -31,7 +32,7 @@ final class ComparisonTest {
     private static final Bytes SECRET = Bytes.of(new byte[32]);
     private static final Bytes VALUE = Bytes.of(new byte[] {1, 2, 3});
 
-    private StateMachine product = new StateMachine(CLUSTER);
+    private StateMachine product = new StateMachine(CLUSTER, StoreRegistry.ALL);
     private Comparison comparison = new Comparison(CLUSTER, product);
 
     private Reply apply(Command command) {

@@ -16,7 +16,6 @@ import dev.synod.state.Applied;
 import dev.synod.state.Command;
 import dev.synod.state.CommandCodec;
 import dev.synod.state.KeyRange;
-import dev.synod.state.Level;
 import dev.synod.state.Limits;
 import dev.synod.state.Operation;
 import dev.synod.state.Reply;
@@ -24,9 +23,14 @@ import dev.synod.state.Request;
 import dev.synod.state.Restore;
 import dev.synod.state.StateEvent;
 import dev.synod.state.StateMachine;
+import dev.synod.state.registry.StoreRegistry;
 import dev.synod.state.tree.Acls;
+import dev.synod.state.tree.Tree;
+import dev.synod.state.tree.TreeAnswered;
+import dev.synod.state.tree.TreeCommand;
 import dev.synod.state.tree.TreeElement;
 import dev.synod.state.tree.TreeImport;
+import dev.synod.state.tree.TreeLevel;
 import dev.synod.state.tree.TreeOperation;
 import dev.synod.state.tree.TreeOutcome;
 import java.util.ArrayList;
@@ -51,7 +55,7 @@ final class TreeComparisonTest {
     private static final UUID CLUSTER = new UUID(1, 1);
     private static final Bytes SECRET = Bytes.of(new byte[32]);
 
-    private final StateMachine product = new StateMachine(CLUSTER);
+    private final StateMachine product = new StateMachine(CLUSTER, StoreRegistry.ALL);
     private final Comparison comparison = new Comparison(CLUSTER, product);
     private final List<Long> sessions = new ArrayList<>();
     private final Map<Long, Long> numbers = new TreeMap<>();
@@ -93,21 +97,21 @@ final class TreeComparisonTest {
                 sessions.remove(session);
             } else if (random.chance(0.1)) {
                 long seen = Math.max(0, product.revision() - random.below(3));
-                kinds.merge("prune " + changed(apply(new Command.PruneTree(operations.path(), seen))), 1,
-                        Integer::sum);
+                Applied pruned = apply(new TreeCommand.PruneTree(operations.path(), seen).asCommand());
+                kinds.merge("prune " + changed(pruned), 1, Integer::sum);
             } else if (seed % 4 == 0 && random.chance(0.1)) { // imports open the access lists again
                 long seen = Math.max(0, product.revision() - random.below(30));
-                Command imported = random.chance(0.3)
-                        ? new Command.PlantTree(RandomImport.next(random, seen))
-                        : new Command.ImportTree(RandomImport.next(random, seen, product.tree()));
-                Reply reply = apply(imported).reply();
+                TreeCommand imported = random.chance(0.3)
+                        ? new TreeCommand.PlantTree(RandomImport.next(random, seen))
+                        : new TreeCommand.ImportTree(RandomImport.next(random, seen, Tree.of(product)));
+                Reply reply = apply(imported.asCommand()).reply();
                 boolean written = reply instanceof Reply.Done(boolean done) && done;
                 kinds.merge(imported.getClass().getSimpleName() + " " + written, 1, Integer::sum);
                 if (written && random.chance(0.5)) {
-                    apply(imported); // again
+                    apply(imported.asCommand()); // again
                 }
             } else if (random.chance(0.3)) {
-                apply(new Command.SetTreeClock(i));
+                apply(new TreeCommand.SetTreeClock(i).asCommand());
             } else {
                 change(session, operations, random, kinds);
             }
@@ -120,7 +124,7 @@ final class TreeComparisonTest {
     }
 
     private void agree() {
-        Payload payload = new Payload.Agreement(Level.IMPORTS, Limits.STATE_BYTES_LEAST);
+        Payload payload = new Payload.Agreement(TreeLevel.IMPORTS, Limits.STATE_BYTES_LEAST);
         product.apply(new Entry(1, Ballot.BOTTOM, payload));
         comparison.passed(payload);
     }
@@ -171,15 +175,15 @@ final class TreeComparisonTest {
         do {
             transactions.add(operations.transaction());
         } while (random.chance(0.3));
-        Applied applied = apply(new Command.ChangeTree(session, generation, number, operations.client(),
-                transactions));
+        Applied applied = apply(new TreeCommand.ChangeTree(session, generation, number, operations.client(),
+                transactions).asCommand());
         if (!changed(applied)) {
             kinds.merge("change false", 1, Integer::sum);
             return;
         }
         numbers.put(session, number);
         for (StateEvent event : applied.events()) {
-            if (event instanceof StateEvent.TreeAnswered answered) {
+            if (event instanceof TreeAnswered answered) {
                 note(transactions.get(answered.transaction()), answered.outcome(), kinds);
             }
         }
@@ -210,28 +214,28 @@ final class TreeComparisonTest {
         change(session, 2, 3, new TreeOperation.Delete("/a/n-0000000000", -1));
         change(session, 2, 4, create("/a/n-", 2));
         change(session, 2, 5, create("/box", 4), create("/box/full", 0));
-        apply(new Command.PruneTree("/box", product.revision()));
-        apply(new Command.PlantTree(new TreeImport(product.revision(), List.of(),
-                List.of(new TreeElement.OfFamily("/a", 1, 0)))));
+        apply(new TreeCommand.PruneTree("/box", product.revision()).asCommand());
+        apply(new TreeCommand.PlantTree(new TreeImport(product.revision(), List.of(),
+                List.of(new TreeElement.OfFamily("/a", 1, 0)))).asCommand());
         Command creates = importOf("/box");
         apply(creates);
         change(session, 2, 6, new TreeOperation.SetData("/a", LARGE, -1));
         apply(importOf("/box"));
         apply(creates);
         comparison.everything();
-        assertThat(Objects.requireNonNull(product.tree().find("/")).children())
+        assertThat(Objects.requireNonNull(Tree.of(product).find("/")).children())
                 .containsExactly("a", "box", "zookeeper");
     }
 
     /** Raises the number of the next sequential node, by a caller that reads the tree now. */
     private Command importOf(String path) {
-        return new Command.ImportTree(new TreeImport(product.revision(), 1, List.of(), List.of(),
-                List.of(new TreeElement.OfFamily(path, Math.toIntExact(product.revision()), 0))));
+        return new TreeCommand.ImportTree(new TreeImport(product.revision(), 1, List.of(), List.of(),
+                List.of(new TreeElement.OfFamily(path, Math.toIntExact(product.revision()), 0)))).asCommand();
     }
 
     private void change(long session, long generation, long number, TreeOperation... operations) {
-        apply(new Command.ChangeTree(session, generation, number, List.of(),
-                List.of(List.of(operations))));
+        apply(new TreeCommand.ChangeTree(session, generation, number, List.of(),
+                List.of(List.of(operations))).asCommand());
     }
 
     private static TreeOperation create(String path, int flags) {
@@ -259,7 +263,7 @@ final class TreeComparisonTest {
         var stream = new ByteWriter(1_024);
         product.capture().writeTo(stream::writeBytes);
         byte[] bytes = stream.toArray();
-        Restore restore = new Restore();
+        Restore restore = new Restore(StoreRegistry.ALL);
         restore.accept(bytes, 0, bytes.length);
         return restore.finish();
     }

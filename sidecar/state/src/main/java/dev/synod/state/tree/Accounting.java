@@ -1,18 +1,19 @@
 package dev.synod.state.tree;
 
 import dev.synod.paxos.ByteWriter;
+import dev.synod.state.StoreHost;
 
 /** Counts the elements of the tree in the state around it. */
 final class Accounting {
     private static final int CAPACITY_BYTES = 1_024;
     private static final int OVERHEAD_BYTES = 256;
 
-    private final TreeHost host;
+    private final StoreHost host;
     private final ByteWriter scratch = new ByteWriter(CAPACITY_BYTES);
     private long bytes;
     private long count;
 
-    Accounting(TreeHost host) {
+    Accounting(StoreHost host) {
         this.host = host;
     }
 

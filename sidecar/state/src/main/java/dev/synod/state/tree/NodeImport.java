@@ -1,5 +1,6 @@
 package dev.synod.state.tree;
 
+import dev.synod.state.StoreHost;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -13,12 +14,12 @@ import org.jspecify.annotations.Nullable;
  * <p>To write the same again changes nothing, so a command can be repeated.
  */
 final class NodeImport {
-    private final TreeHost host;
+    private final StoreHost host;
     private final Accounting accounting;
     private final Nodes nodes;
     private final Transactions transactions;
 
-    NodeImport(TreeHost host, Accounting accounting, Nodes nodes, Transactions transactions) {
+    NodeImport(StoreHost host, Accounting accounting, Nodes nodes, Transactions transactions) {
         this.host = host;
         this.accounting = accounting;
         this.nodes = nodes;

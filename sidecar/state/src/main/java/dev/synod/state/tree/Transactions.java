@@ -1,6 +1,7 @@
 package dev.synod.state.tree;
 
 import dev.synod.paxos.Bytes;
+import dev.synod.state.StoreHost;
 import dev.synod.state.tree.TreeOutcome.Result;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,12 +28,12 @@ final class Transactions {
     static final List<String> RESERVED =
             List.of(Paths.ROOT, "/zookeeper", "/zookeeper/quota", "/zookeeper/config");
 
-    private final TreeHost host;
+    private final StoreHost host;
     private final Accounting accounting;
     private final Nodes nodes;
     private final List<TreeEvent> events = new ArrayList<>();
 
-    Transactions(TreeHost host, Accounting accounting, Nodes nodes) {
+    Transactions(StoreHost host, Accounting accounting, Nodes nodes) {
         this.host = host;
         this.accounting = accounting;
         this.nodes = nodes;

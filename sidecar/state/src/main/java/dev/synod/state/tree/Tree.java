@@ -1,6 +1,8 @@
 package dev.synod.state.tree;
 
 import dev.synod.paxos.MalformedException;
+import dev.synod.state.StateMachine;
+import dev.synod.state.StoreHost;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -15,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p>For one thread. Reads change nothing.
  */
 public final class Tree {
-    /** What {@link #plant(TreeImport)} returns if there is no room. */
+    /** What {@link #plant(TreeImport)} returns if the state is full. */
     public static final String FULL = "the state is full";
 
     /** Imports are counted like the writes of a session with this number, which no session has. */
@@ -29,11 +31,16 @@ public final class Tree {
     private @Nullable Counted<TreeElement.OfClock> clock;
 
     /** A tree without any node, which {@link #plant()} or {@link #restore} fills. */
-    public Tree(TreeHost host) {
+    Tree(StoreHost host) {
         accounting = new Accounting(host);
         nodes = new Nodes(accounting);
         transactions = new Transactions(host, accounting, nodes);
         nodeImport = new NodeImport(host, accounting, nodes, transactions);
+    }
+
+    /** The tree of a state. It has no nodes before level {@link TreeLevel#NODES}. */
+    public static Tree of(StateMachine state) {
+        return state.store(TreeStore.class).tree();
     }
 
     // Changing.

@@ -1,11 +1,30 @@
 package dev.synod.state.tree;
 
+import dev.synod.paxos.ByteWriter;
 import dev.synod.paxos.Bytes;
+import dev.synod.state.Place;
+import dev.synod.state.StoreElement;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** An immutable piece of the tree. A snapshot consists of them, in the order of {@link Tree#forEach}. */
-public sealed interface TreeElement {
+public sealed interface TreeElement extends StoreElement {
+    @Override
+    default Place place() {
+        int type = TreeForms.typeOf(this);
+        return switch (this) {
+            case OfNode e -> new Place(type, 0, e.parent(), 0, e.name());
+            case OfFamily e -> new Place(type, 0, e.path(), 0, "");
+            case OfStream e -> new Place(type, e.session(), "", 0, "");
+            case OfClock e -> new Place(type, 0, "", 0, "");
+        };
+    }
+
+    @Override
+    default void write(ByteWriter writer) {
+        TreeForms.write(writer, this);
+    }
+
     /**
      * A node, without what its children change.
      *

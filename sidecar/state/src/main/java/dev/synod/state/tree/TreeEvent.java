@@ -1,5 +1,6 @@
 package dev.synod.state.tree;
 
+import dev.synod.state.StateEvent;
 import java.util.List;
 
 /**
@@ -12,7 +13,8 @@ import java.util.List;
  *     may not read the node are not notified
  * @param parentAcl the access control list of its parent, for watches of the parent's children
  */
-public record TreeEvent(Kind kind, String path, long revision, List<Acl> acl, List<Acl> parentAcl) {
+public record TreeEvent(Kind kind, String path, long revision, List<Acl> acl, List<Acl> parentAcl)
+        implements StateEvent.OfStore {
     /** What happened to a node. */
     public enum Kind {
         /** It was created. */

@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 public final class TreeForms {
     // The number of a type never changes, and is never used again. Those of elements go on where the other
     // elements of the state end, and are the order in a snapshot.
-    private static final int NODE = 8;
+    static final int NODE = 8;
     private static final int FAMILY = 9;
     private static final int STREAM = 10;
-    private static final int CLOCK = 11;
+    static final int CLOCK = 11;
 
     private static final int CREATE = 0;
     private static final int DELETE = 1;

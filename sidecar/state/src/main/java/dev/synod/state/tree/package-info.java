@@ -1,13 +1,13 @@
 /**
- * The tree of nodes that ZooKeeper's clients see, as a part of the replicated state.
+ * The tree of nodes that ZooKeeper's clients see, as a store of the replicated state.
  *
  * <p>In: {@link dev.synod.state.tree.TreeOperation}s, in transactions that take effect as a whole or not at
  * all, and the end of sessions. Out: {@link dev.synod.state.tree.TreeOutcome}s with the error codes of
  * ZooKeeper, {@link dev.synod.state.tree.TreeEvent}s for watches, reads, and the elements that a snapshot
- * consists of. {@link dev.synod.state.tree.TreeHost} is the state around it.
+ * consists of. {@link dev.synod.state.tree.TreeStore} connects the tree to the state.
  *
- * <p>It may touch values of {@code java.base} only, and of {@code dev.synod.paxos} nothing but bytes and
- * their reader and writer: no clock, thread, disk, network, logger, or randomness.
+ * <p>It may touch values of {@code java.base} and {@code dev.synod.state}, and of {@code dev.synod.paxos}
+ * nothing but bytes and their reader and writer: no clock, thread, disk, network, logger, or randomness.
  */
 @NullMarked
 package dev.synod.state.tree;

@@ -3,11 +3,16 @@ package dev.synod.state.tree;
 import dev.synod.paxos.ByteReader;
 import dev.synod.paxos.ByteWriter;
 import dev.synod.paxos.SeededRandom;
+import dev.synod.state.Level;
+import dev.synod.state.Session;
+import dev.synod.state.StateEvent;
+import dev.synod.state.StoreHost;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A state that holds nothing but a tree. */
-final class PlainHost implements TreeHost {
+final class PlainHost implements StoreHost {
     final List<TreeEvent> events = new ArrayList<>();
     long revision = 1;
     long hashes;
@@ -16,8 +21,18 @@ final class PlainHost implements TreeHost {
     long bytesMax = Long.MAX_VALUE;
 
     @Override
-    public long nextRevision() {
-        return revision + 1;
+    public int level() {
+        return Level.KNOWN;
+    }
+
+    @Override
+    public @Nullable Session session(long id) {
+        return null;
+    }
+
+    @Override
+    public long revision() {
+        return revision;
     }
 
     @Override
@@ -51,8 +66,8 @@ final class PlainHost implements TreeHost {
     }
 
     @Override
-    public void report(TreeEvent event) {
-        events.add(event);
+    public void report(StateEvent.OfStore event) {
+        events.add((TreeEvent) event);
     }
 
     /** The events since the last call. */

@@ -1,0 +1,53 @@
+package dev.synod.state;
+
+import dev.synod.paxos.ByteWriter;
+import org.jspecify.annotations.Nullable;
+
+/** The common data of the state, as a {@link Store} uses it: level, revision, sessions, size and digest. */
+public interface StoreHost {
+    /** The level of the formats that all members share. */
+    int level();
+
+    /** Finds a session; null if it does not exist or has ended. */
+    @Nullable
+    Session session(long id);
+
+    /** The revision of the last change. */
+    long revision();
+
+    /** The revision that {@link #advance()} will return. */
+    default long nextRevision() {
+        return revision() + 1;
+    }
+
+    /** Increases and returns the revision, after a transaction that changed something. */
+    long advance();
+
+    /**
+     * Adds an element to the size and the digest of the state.
+     *
+     * @param form the element as it is encoded in a snapshot; valid during the call
+     * @param memoryBytes upper bound of the memory that it takes
+     * @return the hash of the element, which {@link #remove} needs
+     */
+    long add(ByteWriter form, long memoryBytes);
+
+    /**
+     * Removes an element from the size and the digest of the state.
+     *
+     * @param hash returned by {@link #add}
+     * @param formBytes the size of the encoded element
+     * @param memoryBytes the same number as in the call of {@link #add}
+     */
+    void remove(long hash, int formBytes, long memoryBytes);
+
+    /**
+     * Whether the state is larger than its limit.
+     *
+     * @param overheadBytes bytes that the store counts in addition to its encoded elements
+     */
+    boolean isFull(long overheadBytes);
+
+    /** Adds an event to the effects of the current command. */
+    void report(StateEvent.OfStore event);
+}
