@@ -1,10 +1,10 @@
 package dev.synod.simulation.check;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +63,7 @@ public final class Beliefs {
 
     private final Clocks clocks;
     private final Consumer<String> overlap;
-    private final Map<String, List<Belief>> byLock = new TreeMap<>();
+    private final Map<String, List<Belief>> byLock = new HashMap<>();
 
     /**
      * @param overlap receives a description of two clients that are holders at the same time
@@ -125,7 +125,9 @@ public final class Beliefs {
 
     private static @Nullable Belief find(List<Belief> all, Holder holder) {
         for (Belief belief : all) {
-            if (belief.holder.equals(holder)) {
+            // The first two tests avoid most calls of equals(), which is slow for a record without C2.
+            if (belief.holder == holder
+                    || belief.holder.machine() == holder.machine() && belief.holder.equals(holder)) {
                 return belief;
             }
         }

@@ -95,9 +95,14 @@ final class Applications {
         return taken;
     }
 
+    /** Whether {@link #takeGiven} would return anything. */
+    boolean hasGiven() {
+        return !given.isEmpty();
+    }
+
     /** The notices since the last call that a session has expired or moved. */
     List<SessionNotice.Status> takeEnds() {
-        List<SessionNotice.Status> taken = List.copyOf(ends);
+        List<SessionNotice.Status> taken = ends.isEmpty() ? List.of() : List.copyOf(ends);
         ends.clear();
         return taken;
     }

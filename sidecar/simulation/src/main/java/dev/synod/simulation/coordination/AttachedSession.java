@@ -47,6 +47,8 @@ final class AttachedSession {
     final TreeMap<String, GivenUp> givenUp = new TreeMap<>();
     /** When the application last sent something, by the machine's clock. */
     long heardNanos;
+    /** Whether {@link KeyOracle} has noted the key. */
+    boolean keyIsKnown;
 
     AttachedSession(Reply.Attached reply, long app, long sinceRevision, long heardNanos) {
         this.id = reply.session();

@@ -10,6 +10,7 @@ import dev.synod.simulation.check.Beliefs.Holder;
 import dev.synod.simulation.check.Beliefs.Sharing;
 import dev.synod.simulation.check.ChosenLog;
 import dev.synod.simulation.check.Violation;
+import dev.synod.simulation.coordination.AttachedSession.Holding;
 import dev.synod.simulation.port.History;
 import dev.synod.simulation.port.Knob;
 import dev.synod.simulation.port.Oracle;
@@ -23,12 +24,10 @@ import dev.synod.state.Session;
 import dev.synod.state.StateMachine;
 import dev.synod.state.registry.StoreRegistry;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,25 +53,36 @@ final class GuaranteeOracle implements Oracle {
     private static final long ROUNDING_NANOS = 3;
     private static final long GIVEN_UP_NANOS = 8 * SECOND_NANOS;
 
-    private static final Comparator<Holder> BY_LOCK =
-            Comparator.comparing(Holder::lock).thenComparing(Holder::claimant);
+    /** What is known about one grant. */
+    private static final class Grant {
+        /** The application that received it; null if none has yet. */
+        @Nullable String claimant;
+        /** Whether it was released or taken away. */
+        boolean taken;
+    }
+
+    /** A grant that an application holds. It is kept between steps, because most steps change no grant. */
+    private record Held(AttachedSession session, String claim, Holding holding, Holder holder, Grant grant) {
+        boolean isSameClaimAs(Held other) {
+            return session.id == other.session.id && holder.equals(other.holder);
+        }
+    }
 
     /** What is known about one machine. */
     private static final class Seat {
         @Nullable CoordinationView view;
         long trueNanos = -1;
         long localNanos;
-        final TreeMap<Holder, Long> told = new TreeMap<>(BY_LOCK);
+        /** The grants that its applications held after the previous step. */
+        List<Held> held = List.of();
     }
 
     private final ChosenLog chosen;
     private final List<Seat> seats = new ArrayList<>();
     /** The newest attachment of each session that was reported to its application. */
-    private final Map<Long, Long> generations = new TreeMap<>();
-    /** The tokens of grants that were released or taken away. */
-    private final Map<String, Set<Long>> taken = new TreeMap<>();
-    /** The tokens that applications received, with the application. */
-    private final Map<String, Map<Long, String>> known = new TreeMap<>();
+    private final Map<Long, Long> generations = new HashMap<>();
+    /** The grants by the name of the lock or election, and by token. */
+    private final Map<String, Map<Long, Grant>> grants = new TreeMap<>();
     private long chosenSeen;
     private @Nullable StateMachine state;
     private final Beliefs beliefs = new Beliefs(machine -> facts().localNanos(machine), this::overlap);
@@ -145,7 +155,7 @@ final class GuaranteeOracle implements Oracle {
         Seat seat = seat(machine);
         if (seat.view != process) {
             seat.view = process;
-            seat.told.clear(); // grants from the previous process are valid until their time ends
+            seat.held = List.of(); // grants from the previous process are valid until their time ends
         }
         Member member = process.running();
         if (member == null) {
@@ -154,39 +164,80 @@ final class GuaranteeOracle implements Oracle {
         notice();
         process.applications().takeEnds().forEach(end -> checkEnd(machine, end));
         // This includes processes that ended in the step in which their applications released something.
-        for (Seat any : seats) {
-            CoordinationView there = any.view;
-            if (there != null) {
+        for (int i = 0; i < seats.size(); i++) {
+            CoordinationView there = seats.get(i).view;
+            if (there != null && there.applications().hasGiven()) {
                 there.applications().takeGiven().forEach(this::give);
             }
         }
-        TreeMap<Holder, Long> before = new TreeMap<>(seat.told);
-        seat.told.clear();
-        Set<Holder> ended = new TreeSet<>(BY_LOCK);
-        ended.addAll(before.keySet());
-        List<AttachedSession> holding = new ArrayList<>();
+        List<Held> before = seat.held;
+        List<Long> attachedAgain = new ArrayList<>();
+        List<Held> held = new ArrayList<>(before.size());
         for (AttachedSession session : process.applications().sessions()) {
             long newest = generations.getOrDefault(session.id, 0L);
             if (session.generation > newest) {
                 newest = session.generation;
                 generations.put(session.id, newest);
-                for (String claimant : claimants(session.id)) {
-                    beliefs.endOf(claimant);
-                    before.keySet().removeIf(holder -> holder.claimant().equals(claimant));
-                }
+                claimants(session.id).forEach(beliefs::endOf);
+                attachedAgain.add(session.id);
             }
             if (session.generation == newest && !session.holdings.isEmpty()) {
-                holding.add(session);
+                addHeld(machine, session, before, held);
             }
         }
-        // Ends are processed before new grants, because applications of one member are notified of both in
-        // one step.
-        for (AttachedSession session : holding) {
-            session.holdings.keySet().forEach(claim -> ended.remove(holder(claim, session.id, machine)));
+        seat.held = held;
+        if (!attachedAgain.isEmpty() || !isSame(before, held)) {
+            checkChanges(machine, member, before, held, attachedAgain);
         }
-        ended.forEach(beliefs::end);
-        for (AttachedSession session : holding) {
-            believe(machine, member, session, seat, before);
+        believe(machine, member, held);
+    }
+
+    /** Adds the grants of a session to {@code held}; those that have not changed are the same objects. */
+    private void addHeld(int machine, AttachedSession session, List<Held> before, List<Held> held) {
+        for (Map.Entry<String, Holding> entry : session.holdings.entrySet()) {
+            Held same = held.size() < before.size() ? before.get(held.size()) : null;
+            if (same == null || same.session != session || same.holding != entry.getValue()
+                    || !same.claim.equals(entry.getKey())) {
+                Holder holder = holder(entry.getKey(), session.id, machine);
+                same = new Held(session, entry.getKey(), entry.getValue(), holder,
+                        grant(holder.lock(), entry.getValue().token()));
+            }
+            held.add(same);
+        }
+    }
+
+    private static boolean isSame(List<Held> before, List<Held> held) {
+        boolean same = before.size() == held.size();
+        for (int i = 0; same && i < held.size(); i++) {
+            same = before.get(i) == held.get(i);
+        }
+        return same;
+    }
+
+    /**
+     * Ends the beliefs in grants that are gone, and checks that each new grant has a guarantee. Ends are
+     * processed before new beliefs, because applications of one member are notified of both in one step.
+     */
+    private void checkChanges(int machine, Member member, List<Held> before, List<Held> held,
+            List<Long> attachedAgain) {
+        for (Held earlier : before) {
+            if (held.stream().noneMatch(earlier::isSameClaimAs)) {
+                beliefs.end(earlier.holder);
+            }
+        }
+        for (Held now : held) {
+            long token = now.holding.token();
+            if (!attachedAgain.contains(now.session.id) && before.stream()
+                    .anyMatch(earlier -> earlier.holding.token() == token && earlier.isSameClaimAs(now))) {
+                continue;
+            }
+            long guaranteed = member.guaranteedForNanos(now.session.id, facts().localNanos(machine));
+            if (guaranteed <= 0) {
+                throw new Violation("guarantee", now.holder.claimant() + " was notified on machine " + machine
+                        + " that it holds " + now.holder.lock() + " by token " + token
+                        + ", but its guarantee was over since " + -guaranteed + " ns");
+            }
+            facts().count(BELIEFS);
         }
     }
 
@@ -256,49 +307,39 @@ final class GuaranteeOracle implements Oracle {
         List<String> claimants = given.claim().isEmpty()
                 ? claimants(given.session())
                 : List.of(claimant(given.session(), Ask.ownerOf(given.claim())));
-        known.forEach((name, tokens) -> {
+        grants.forEach((name, byToken) -> {
             if (given.claim().isEmpty() || Ask.nameOf(given.claim()).equals(name)) {
-                tokens.forEach((token, holder) -> {
-                    if (claimants.contains(holder)) {
-                        taken.computeIfAbsent(name, any -> new TreeSet<>()).add(token);
-                    }
-                });
+                for (Grant grant : byToken.values()) {
+                    grant.taken = grant.taken || grant.claimant != null && claimants.contains(grant.claimant);
+                }
                 claimants.forEach(claimant -> beliefs.end(name, claimant));
             }
         });
     }
 
     private void take(String name, long token) {
-        taken.computeIfAbsent(name, any -> new TreeSet<>()).add(token);
-        String holder = known.getOrDefault(name, new TreeMap<>()).get(token);
-        if (holder != null) {
-            beliefs.end(name, holder);
+        Grant grant = grant(name, token);
+        grant.taken = true;
+        if (grant.claimant != null) {
+            beliefs.end(name, grant.claimant);
         }
     }
 
-    private void believe(int machine, Member member, AttachedSession session, Seat seat,
-            Map<Holder, Long> before) {
+    private Grant grant(String name, long token) {
+        return grants.computeIfAbsent(name, any -> new TreeMap<>())
+                .computeIfAbsent(token, any -> new Grant());
+    }
+
+    private void believe(int machine, Member member, List<Held> held) {
         long local = facts().localNanos(machine);
-        long guaranteed = member.guaranteedForNanos(session.id, local);
-        session.holdings.forEach((claim, holding) -> {
-            Holder holder = holder(claim, session.id, machine);
-            String name = holder.lock();
-            Long told = before.remove(holder);
-            if (told == null || told != holding.token()) {
-                if (guaranteed <= 0) {
-                    throw new Violation("guarantee", holder.claimant() + " was notified on machine " + machine
-                            + " that it holds " + name + " by token " + holding.token()
-                            + ", but its guarantee was over since " + -guaranteed + " ns");
-                }
-                facts().count(BELIEFS);
+        for (int i = 0; i < held.size(); i++) {
+            Held one = held.get(i);
+            one.grant.claimant = one.holder.claimant();
+            if (!one.grant.taken) {
+                beliefs.believe(one.holder, sharing(one.holding.permits()), one.holding.token(),
+                        local + member.guaranteedForNanos(one.session.id, local));
             }
-            seat.told.put(holder, holding.token());
-            known.computeIfAbsent(name, any -> new TreeMap<>()).put(holding.token(), holder.claimant());
-            if (taken.containsKey(name) && taken.get(name).contains(holding.token())) {
-                return;
-            }
-            beliefs.believe(holder, sharing(holding.permits()), holding.token(), local + guaranteed);
-        });
+        }
     }
 
     private static String claimant(long session, String owner) {

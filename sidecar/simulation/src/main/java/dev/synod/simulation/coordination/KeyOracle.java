@@ -40,7 +40,8 @@ final class KeyOracle implements Oracle {
             return;
         }
         for (AttachedSession session : ((CoordinationView) view).applications().sessions()) {
-            if (session.key != 0) {
+            if (session.key != 0 && !session.keyIsKnown) {
+                session.keyIsKnown = true;
                 keys.put(session.id, session.key);
             }
         }
