@@ -78,7 +78,8 @@ public final class Main {
                     + (whole ? "other processes kept the machine busy" : "some measurements failed"));
             return false;
         }
-        Document.replaceFigures(options.docs().get(), Text.markdown(report));
+        Document.replaceFigures(options.docs().get(), Text.markdownSummary(report),
+                Text.markdown(report.tables()));
         return true;
     }
 }

@@ -27,6 +27,8 @@ record Report(
     static final String WITH_RULES = "cluster with access rules";
     /** If other processes use more of the processors, they may have changed the results. */
     private static final double OTHERS_MOST_PERCENT = 10;
+    private static final Row LOADED_MEMORY =
+            new Row("resident memory of a member, loaded", Scenario.WRITE_256, Quantity.MEMORY);
 
     /** A row with one value for each system. */
     record Row(String title, Scenario scenario, Quantity quantity) {
@@ -53,7 +55,7 @@ record Report(
                 Scenario.WRITE_256,
                 Quantity.P99));
         speed.add(new Row("resident memory of a member, idle", Scenario.START, Quantity.MEMORY));
-        speed.add(new Row("resident memory of a member, loaded", Scenario.WRITE_256, Quantity.MEMORY));
+        speed.add(LOADED_MEMORY);
         speed.add(new Row("resident memory of a member, 10,000 idle sessions", Scenario.IDLE_10000,
                 Quantity.MEMORY));
         speed.add(new Row("bytes on the wire, a second with 10,000 idle sessions", Scenario.IDLE_10000,
@@ -103,9 +105,24 @@ record Report(
 
     /** The sections with medians, and ratios to the better peer and to another build. */
     List<Table> tables() {
+        return tables(sections());
+    }
+
+    /** The ten figures with which the documentation begins; none if none of them was measured. */
+    List<Table> summary() {
+        List<Row> rows = new ArrayList<>();
+        Stream.of(Scenario.LOCK_1, Scenario.LOCKS_64, Scenario.WRITE_1, Scenario.WRITE_256, Scenario.READ_1,
+                Scenario.READ_256, Scenario.WATCH_1000, Scenario.KILLED, Scenario.STOPPED)
+                .forEach(scenario -> rows.add(new Row(scenario, scenario.headline)));
+        rows.add(LOADED_MEMORY);
+        Section summary = measured(new Section("Summary", false, rows));
+        return tables(summary.rows().isEmpty() ? List.of() : List.of(summary));
+    }
+
+    private List<Table> tables(List<Section> sections) {
         List<Table> tables = new ArrayList<>();
         boolean compared = systems.containsKey(SYNOD);
-        for (Section section : sections()) {
+        for (Section section : sections) {
             List<String> header = new ArrayList<>(List.of(""));
             header.addAll(systems.keySet());
             if (compared && !peers().isEmpty()) {

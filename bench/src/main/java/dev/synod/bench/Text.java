@@ -37,10 +37,15 @@ final class Text {
         return width < 0 ? cell + space : space + cell;
     }
 
-    static String markdown(Report report) {
+    /** The conditions of the run and the summary, as Markdown. */
+    static String markdownSummary(Report report) {
+        return String.join("\n", report.conditions()) + "\n" + markdown(report.summary());
+    }
+
+    /** Tables as Markdown. */
+    static String markdown(List<Report.Table> tables) {
         StringBuilder text = new StringBuilder();
-        report.conditions().forEach(sentence -> text.append(sentence).append('\n'));
-        for (Report.Table table : report.tables()) {
+        for (Report.Table table : tables) {
             text.append("\n**").append(table.title()).append("**\n\n").append(row(table.header()))
                     .append('|');
             text.append("---|").append("--:|".repeat(table.header().size() - 1)).append('\n');

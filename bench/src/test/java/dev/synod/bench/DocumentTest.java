@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class DocumentTest {
     private static final Path PAGE = Path.of(System.getProperty("synod.tree", ".."), "docs/performance.md");
@@ -14,18 +15,22 @@ final class DocumentTest {
     @Test
     void onlyTheTextBetweenTheTwoLinesIsReplaced() throws IOException {
         String text = "before\n" + Document.BEGIN + "old\n" + Document.END + "after\n";
-        assertThat(Document.replaced(text, "new\n", PAGE))
+        assertThat(Document.replaced(text, Document.BEGIN, "new\n", PAGE))
                 .isEqualTo("before\n" + Document.BEGIN + "new\n" + Document.END + "after\n");
     }
 
     @Test
     void aPageWithoutTheTwoLinesIsNotChanged() {
-        assertThatThrownBy(() -> Document.replaced("figures\n", "new\n", PAGE))
+        assertThatThrownBy(() -> Document.replaced("figures\n", Document.BEGIN, "new\n", PAGE))
                 .isInstanceOf(IOException.class).hasMessageContaining("has no place for results");
     }
 
     @Test
-    void theDocumentationHasAPlaceForResults() throws IOException {
-        assertThat(Document.replaced(Files.readString(PAGE), "new\n", PAGE)).contains("new\n");
+    void theDocumentationHasAPlaceForTheSummaryAndOneForAllResults(@TempDir Path folder) throws IOException {
+        Path copy = Files.copy(PAGE, folder.resolve("page.md"));
+        Document.replaceFigures(copy, "ten\n", "all\n");
+        assertThat(Files.readString(copy)).containsSubsequence(
+                Document.BEGIN_SUMMARY + "ten\n" + Document.END,
+                "## Measure it yourself", Document.BEGIN + "all\n" + Document.END);
     }
 }
