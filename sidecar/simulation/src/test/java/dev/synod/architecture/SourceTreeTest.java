@@ -27,7 +27,7 @@ final class SourceTreeTest {
             "[^"\\\\\\n]*+(?:\\\\.[^"\\\\\\n]*+)*+"(\\s*\\+\\s*(?="))?""");
 
     @Test
-    void aFileIsReadInOneSitting() throws IOException {
+    void noFileHasMoreThan600Lines() throws IOException {
         List<String> found = new ArrayList<>();
         for (Path file : javaFiles()) {
             int lines = Files.readAllLines(file).size();

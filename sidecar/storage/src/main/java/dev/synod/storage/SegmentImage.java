@@ -110,28 +110,28 @@ final class SegmentImage {
         return entriesUpTo;
     }
 
-    /** How many records the last batch walked over holds, COMMIT not counted. */
+    /** The number of records in the batch that was read last, without its COMMIT record. */
     int records() {
         return count;
     }
 
-    /** Type of one of them. */
+    /** The type of a record of that batch; {@code number} counts from 0. */
     int type(int number) {
         return records.typeAt(batchRecords[number]);
     }
 
-    /** Index in the header of one of them. */
+    /** The log index in the header of a record of that batch. */
     long index(int number) {
         return records.indexAt(batchRecords[number]);
     }
 
-    /** One of them. */
+    /** Decodes a record of that batch. */
     LogRecord record(int number) throws DamagedException {
         return records.recordAt(batchRecords[number]);
     }
 
     /**
-     * Walks over the next batch.
+     * Reads the next batch.
      *
      * @return false when what follows is not a whole and intact batch
      * @throws DamagedException when it is intact, but in a form unknown here

@@ -69,8 +69,8 @@ final class Tokens {
                 containers = containers(folder);
             } catch (IOException e) {
                 throw new IllegalArgumentException("""
-                        the folder of client tokens %s cannot be used: %s; use a folder with a file for \
-                        each container that contains its token"""
+                        the folder of client tokens %s cannot be used: %s; it must contain one file for \
+                        each container, with the token of that container"""
                         .formatted(folder, e.getMessage()), e);
             }
         }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class Beliefs {
     /** The current time of a machine's clock. */
     public interface Clocks {
-        /** Now, there. */
+        /** The current time of the clock of {@code machine}. */
         long localNanos(int machine);
     }
 

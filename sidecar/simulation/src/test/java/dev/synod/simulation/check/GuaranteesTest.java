@@ -24,7 +24,7 @@ final class GuaranteesTest {
     }
 
     @Test
-    void aBeliefThatBeginsAfterTheOtherIsOverIsFine() {
+    void aHolderMayBeginAfterTheGuaranteeOfAnotherHasEnded() {
         beliefs.believe(holder(0, "a"), ALONE, 5, 100);
         clocks[0] = 100;
         beliefs.believe(holder(1, "b"), ALONE, 6, 100);
@@ -32,7 +32,7 @@ final class GuaranteesTest {
     }
 
     @Test
-    void aBeliefWithinAnotherIsSeen() {
+    void twoHoldersAtTheSameTimeAreReported() {
         beliefs.believe(holder(0, "a"), ALONE, 5, 100);
         clocks[0] = 99;
         beliefs.believe(holder(1, "b"), ALONE, 6, 100);
@@ -56,7 +56,7 @@ final class GuaranteesTest {
     }
 
     @Test
-    void aBeliefThatRevivesIsLookedAtAgain() {
+    void aGuaranteeThatIsExtendedAfterItsEndIsCheckedAgain() {
         beliefs.believe(holder(0, "a"), ALONE, 5, 100);
         clocks[0] = 100;
         beliefs.believe(holder(1, "b"), ALONE, 6, 100);
@@ -65,7 +65,7 @@ final class GuaranteesTest {
     }
 
     @Test
-    void oneClaimantInTwoPlacesIsOne() {
+    void aClientThatHoldsALockOnTwoMachinesCountsAsOneHolder() {
         beliefs.believe(holder(0, "a"), ALONE, 5, 100);
         beliefs.believe(holder(1, "a"), ALONE, 5, 100);
         assertThat(overlaps).isEmpty();
@@ -92,7 +92,7 @@ final class GuaranteesTest {
     }
 
     @Test
-    void tokensThatRiseAreFine() {
+    void increasingTokensAreAccepted() {
         tokens.granted("lock", "a", true, 5, 0, 10);
         tokens.granted("lock", "b", true, 6, 11, 20);
         tokens.granted("lock", "b", true, 6, 21, 30);
@@ -108,21 +108,21 @@ final class GuaranteesTest {
     }
 
     @Test
-    void aTokenThatFallsIsFound() {
+    void aDecreasingTokenIsReported() {
         tokens.granted("lock", "a", true, 6, 0, 10);
         tokens.granted("lock", "b", true, 5, 11, 20);
         assertThatThrownBy(tokens::check).hasMessageContaining("P1");
     }
 
     @Test
-    void oneTokenForTwoIsFound() {
+    void oneTokenForTwoHoldersIsReported() {
         tokens.granted("lock", "a", true, 6, 0, 10);
         tokens.granted("lock", "b", true, 6, 0, 20);
         assertThatThrownBy(tokens::check).hasMessageContaining("both granted");
     }
 
     @Test
-    void aFencedRegisterTakesNoOldToken() {
+    void aFencedRegisterRejectsAStaleToken() {
         FencedRegister register = new FencedRegister();
         assertThat(register.write("lock", 5, "a")).isTrue();
         assertThat(register.write("lock", 6, "b")).isTrue();
