@@ -1,5 +1,6 @@
 package dev.synod.node.zookeeper;
 
+import com.google.protobuf.ByteString;
 import dev.synod.node.api.Uncaught;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -7,12 +8,13 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Recognizes the words, such as {@code ruok}, that monitoring sends in place of the first frame. As the
  * length of a frame they would be far too large.
  */
-final class FourLetterWord extends ByteToMessageDecoder {
+public final class FourLetterWord extends ByteToMessageDecoder {
     private static final int LETTERS = 4;
 
     private final ZooKeeperDoor door;
@@ -20,6 +22,25 @@ final class FourLetterWord extends ByteToMessageDecoder {
 
     FourLetterWord(ZooKeeperDoor door) {
         this.door = door;
+    }
+
+    private static boolean isWord(String text) {
+        return text.length() == LETTERS && text.chars().allMatch(letter -> letter >= 'a' && letter <= 'z');
+    }
+
+    /**
+     * The answer of an agent that has no member, which is that of a member without a quorum.
+     *
+     * @param first the first bytes of a connection
+     * @return null if they are not a word
+     */
+    public static @Nullable String answerWithoutMember(ByteString first) {
+        String word = first.substring(0, Math.min(first.size(), LETTERS)).toString(StandardCharsets.US_ASCII);
+        return switch (word) {
+            case "ruok" -> "imok";
+            case "isro" -> "null";
+            default -> isWord(word) ? "This ZooKeeper instance is not currently serving requests\n" : null;
+        };
     }
 
     @Override
@@ -32,7 +53,7 @@ final class FourLetterWord extends ByteToMessageDecoder {
             return;
         }
         String word = in.toString(in.readerIndex(), LETTERS, StandardCharsets.US_ASCII);
-        if (!word.chars().allMatch(letter -> letter >= 'a' && letter <= 'z')) {
+        if (!isWord(word)) {
             context.pipeline().remove(this); // passes on what it has read
             return;
         }

@@ -16,6 +16,7 @@ import io.netty.channel.DefaultChannelConfig;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.net.SocketAddress;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The connection of a client behind an agent. Its bytes travel over a call on the peer port, and all else is
@@ -24,19 +25,28 @@ import java.net.SocketAddress;
  */
 final class TunnelChannel extends AbstractChannel {
     private static final ChannelMetadata METADATA = new ChannelMetadata(false);
-    private static final int MESSAGE_BYTES = 32 << 10;
+    private static final long CHECK_MILLIS = 2;
+    /** How long the last requests of a client that has closed its end may wait to be read. */
+    private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     private final ServerCall<TunnelRequest, TunnelResponse> call;
     private final SocketAddress agent;
+    private final TunnelFlow flow;
     private final ChannelConfig config = new DefaultChannelConfig(this);
+    private ByteString unread = ByteString.EMPTY;
     private boolean open = true;
     private boolean broken;
+    /** Whether the handlers have asked for more bytes. */
     private boolean reads;
+    /** Whether the next message was requested and has not arrived. */
+    private boolean receives;
 
-    TunnelChannel(ServerCall<TunnelRequest, TunnelResponse> call, SocketAddress agent) {
+    TunnelChannel(ServerCall<TunnelRequest, TunnelResponse> call, SocketAddress agent, TunnelFlow flow) {
         super(null);
         this.call = call;
         this.agent = agent;
+        this.flow = flow;
+        receive();
     }
 
     /** Whether the call was broken off, so that nobody knows whether the client is still there. */
@@ -50,10 +60,18 @@ final class TunnelChannel extends AbstractChannel {
     final class Listener extends ServerCall.Listener<TunnelRequest> {
         @Override
         public void onMessage(TunnelRequest message) {
-            reads = false;
-            if (open) {
-                pipeline().fireChannelRead(Unpooled.wrappedBuffer(message.getData().asReadOnlyByteBuffer()));
-                pipeline().fireChannelReadComplete();
+            receives = false;
+            if (!open) {
+                return;
+            }
+            flow.received(message.getData().size(), message.getCredit(), message.getWaiting());
+            unread = unread.concat(message.getData());
+            if (message.getCredit() != 0) {
+                unsafe().flush();
+            }
+            deliver();
+            if (message.getEnded()) {
+                closeAfterPause(System.nanoTime() + PAUSE_NANOS_MAX);
             }
         }
 
@@ -74,42 +92,90 @@ final class TunnelChannel extends AbstractChannel {
         }
     }
 
-    // ---- to the agent -------------------------------------------------------------------------------------
-
-    @Override
-    protected void doBeginRead() {
-        if (!reads) {
-            reads = true;
+    private void receive() {
+        if (open && !receives && flow.mayReceive()) {
+            receives = true;
             call.request(1);
         }
     }
 
     @Override
-    protected void doWrite(ChannelOutboundBuffer waiting) throws IOException {
-        while (call.isReady() && waiting.current() != null) {
-            ByteString data = take(waiting);
-            if (!data.isEmpty()) {
-                call.sendMessage(TunnelResponse.newBuilder().setData(data).build());
+    protected void doBeginRead() {
+        if (!reads && !unread.isEmpty()) {
+            eventLoop().execute(this::deliver); // not now, because a decoder may be the caller
+        }
+        reads = true;
+    }
+
+    private void deliver() {
+        if (open && reads && !unread.isEmpty()) {
+            reads = false;
+            int bytes = Math.min(unread.size(), TunnelFlow.MESSAGE_BYTES);
+            ByteBuf data = Unpooled.wrappedBuffer(unread.substring(0, bytes).toByteArray());
+            unread = unread.substring(bytes);
+            int credit = flow.consumed(bytes);
+            if (credit > 0) {
+                call.sendMessage(TunnelResponse.newBuilder().setCredit(credit).build());
             }
+            pipeline().fireChannelRead(data);
+            pipeline().fireChannelReadComplete();
+        }
+        receive();
+    }
+
+    /** Leaves time for the answers to a client that has closed its end, as {@code EndOfInput} does. */
+    private void closeAfterPause(long deadlineNanos) {
+        eventLoop().schedule(() -> {
+            boolean isPaused = !unread.isEmpty() || !config.isAutoRead();
+            if (open && isPaused && System.nanoTime() - deadlineNanos < 0) {
+                closeAfterPause(deadlineNanos);
+            } else if (open) {
+                unread = ByteString.EMPTY;
+                ZooKeeperDoor.closeAfterWriting(this);
+            }
+        }, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    // ---- to the agent -------------------------------------------------------------------------------------
+
+    @Override
+    protected void doWrite(ChannelOutboundBuffer waiting) throws Exception {
+        waiting.removeBytes(0); // empty buffers need no credit
+        while (open && call.isReady() && flow.sendable() > 0 && !waiting.isEmpty()) {
+            var next = new NextMessage(flow.sendable());
+            waiting.forEachFlushedMessage(next);
+            flow.sent(next.data.size());
+            call.sendMessage(TunnelResponse.newBuilder().setData(next.data.toByteString())
+                    .setWaiting(next.restBytes).build());
+            waiting.removeBytes(next.data.size()); // last, because a listener may close the channel
         }
     }
 
-    private static ByteString take(ChannelOutboundBuffer waiting) throws IOException {
-        ByteString.Output data = ByteString.newOutput();
-        while (data.size() < MESSAGE_BYTES && waiting.current() instanceof ByteBuf next) {
-            int bytes = Math.min(next.readableBytes(), MESSAGE_BYTES - data.size());
-            next.readBytes(data, bytes);
-            waiting.progress(bytes);
-            if (!next.isReadable()) {
-                waiting.remove();
-            }
+    /** Copies the first waiting bytes, and counts the rest. */
+    private static final class NextMessage implements ChannelOutboundBuffer.MessageProcessor {
+        private final ByteString.Output data = ByteString.newOutput();
+        private final int bytesMax;
+        private int restBytes;
+
+        NextMessage(int bytesMax) {
+            this.bytesMax = bytesMax;
         }
-        return data.toByteString();
+
+        @Override
+        public boolean processMessage(Object message) throws IOException {
+            ByteBuf next = (ByteBuf) message;
+            int bytes = Math.min(next.readableBytes(), bytesMax - data.size());
+            next.getBytes(next.readerIndex(), data, bytes);
+            restBytes += next.readableBytes() - bytes;
+            return restBytes < TunnelFlow.POOL_BYTES;
+        }
     }
 
     @Override
     protected void doClose() {
         open = false;
+        unread = ByteString.EMPTY;
+        flow.close();
         if (!broken) {
             call.close(Status.OK, new io.grpc.Metadata());
         }

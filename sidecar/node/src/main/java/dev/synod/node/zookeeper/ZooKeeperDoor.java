@@ -9,7 +9,6 @@ import dev.synod.node.socket.SpareBuffers;
 import dev.synod.state.tree.AuthId;
 import dev.synod.transport.v1.TunnelServiceGrpc;
 import io.grpc.Grpc;
-import io.grpc.Metadata;
 import io.grpc.ServerServiceDefinition;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.bootstrap.ServerBootstrap;
@@ -120,13 +119,14 @@ public final class ZooKeeperDoor {
 
     /** The service that carries connections of clients behind agents. */
     public ServerServiceDefinition tunnels() {
+        var pool = new TunnelFlow.Pool();
         return ServerServiceDefinition.builder(TunnelServiceGrpc.getServiceDescriptor())
                 .addMethod(TunnelServiceGrpc.getTunnelMethod(), (call, headers) -> {
                     SocketAddress agent = Objects.requireNonNull(
                             call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
                             "the peer port uses TCP");
-                    call.sendHeaders(new Metadata());
-                    var channel = new TunnelChannel(call, agent);
+                    call.sendHeaders(TunnelFlow.headers());
+                    var channel = new TunnelChannel(call, agent, new TunnelFlow(pool, headers));
                     loop.register(channel);
                     enter(channel, hostOf(agent));
                     return channel.new Listener();

@@ -8,6 +8,7 @@ import dev.synod.node.StartException;
 import dev.synod.node.WholeMember;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -78,6 +79,30 @@ final class TunnelTest {
                 var got = new GetDataResponse();
                 got.deserialize(reply.body(), "");
                 assertThat(got.getData()).hasSize(data.length);
+            }
+        }
+    }
+
+    @Test
+    void clientsThatReadNothingDoNotStopAClientWithLargeNodes() throws IOException {
+        var create = new CreateRequest("/unread", new byte[1_000_000], OPEN, 0);
+        List<RawClient> paused = new ArrayList<>();
+        try (RawClient client = connect()) {
+            client.ask(Opcode.CREATE, create);
+            for (int i = 0; i < 4; i++) {
+                RawClient next = connect();
+                paused.add(next);
+                for (int xid = 1; xid <= 20; xid++) {
+                    next.send(new RequestHeader(xid, Opcode.GET_DATA), new GetDataRequest("/unread", false));
+                }
+            }
+
+            var got = new GetDataResponse();
+            got.deserialize(client.ask(Opcode.GET_DATA, new GetDataRequest("/unread", false)).body(), "");
+            assertThat(got.getData()).hasSize(1_000_000);
+        } finally {
+            for (RawClient next : paused) {
+                next.close();
             }
         }
     }
