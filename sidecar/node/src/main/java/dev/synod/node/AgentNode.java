@@ -2,6 +2,7 @@ package dev.synod.node;
 
 import dev.synod.node.agent.Agent;
 import dev.synod.node.agent.AgentSettings;
+import dev.synod.node.api.ServedApi;
 import dev.synod.node.door.Door;
 import dev.synod.node.probe.Metrics;
 import dev.synod.node.probe.ProbeServer;
@@ -70,13 +71,27 @@ public final class AgentNode implements Running {
                 new AgentSettings(settings.members().stream().map(HostPort::unresolved).toList()),
                 security::client, runtime.loop());
         Door door = new Door(agent);
-        ports.probes(new ProbeServer(new Probes(runtime.probes().next(), runtime.loop(), () -> true,
-                () -> agent.connected() && !draining.get(), metrics, door::probe)), runtime.probes());
+        agent.bindTo(metrics.registry());
+        var probes = new Probes(runtime.probes().next(), runtime.loop(),
+                () -> ports.areOpen() && agent.wasAnswered(),
+                () -> ports.areOpen() && agent.connected() && !draining.get(), metrics, door::probe);
+        probes.explainBy(() -> agent.connected() ? "its ports are not open, or it is stopping" : agent.whyNotConnected());
+        ports.probes(new ProbeServer(probes), runtime.probes());
         ports.applications(agent, door);
         ports.zookeeper(address -> agent.listenForZooKeeper(address, runtime.loops()));
         security.ensureSound();
+        ports.opened();
         runtime.bulk().every(REFRESH, security::refresh);
         return new AgentNode(settings, runtime, metrics, ports, agent, draining);
+    }
+
+    /** Whether the agent is connected to a member that is ready. */
+    public boolean connected() {
+        return agent.connected();
+    }
+
+    ServedApi api() {
+        return agent;
     }
 
     @Override

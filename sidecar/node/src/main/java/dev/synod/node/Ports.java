@@ -183,18 +183,11 @@ public final class Ports implements AutoCloseable {
         ServerInterceptor agents = security.allowPeers(EnumSet.of(PeerRole.AGENT, PeerRole.MEMBER));
         serve(Setting.LISTEN_PEERS, peers, security.server(), server -> {
             keepAlive(inTurns(server, PEER_READS)).maxInboundMessageSize(PEER_MESSAGE_BYTES_MAX)
-                    .maxConcurrentCallsPerConnection(api.limits().callsOfConnectionMax())
-                    .addService(checked(ReadableRequests.of(links.service().bindService()), members))
-                    .addTransportFilter(api.transportFilter())
-                    .addStreamTracerFactory(api.requestTracers());
+                    .addService(checked(ReadableRequests.of(links.service().bindService()), members));
             if (door != null) {
                 server.addService(checked(ReadableRequests.of(door.tunnels()), agents));
             }
-            for (ServerServiceDefinition service : api.services()) {
-                var gated = ServerInterceptors.intercept(
-                        ReadableRequests.of(service), api.interceptors(Trust.CONNECTION));
-                server.addService(checked(gated, agents));
-            }
+            api.serveAgentsBy(server, service -> checked(service, agents));
         });
     }
 

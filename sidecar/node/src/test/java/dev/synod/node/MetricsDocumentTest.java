@@ -23,7 +23,7 @@ final class MetricsDocumentTest {
     @TempDir Path folder;
 
     @Test
-    void thePageListsAllMetricsOfAMember() throws Exception {
+    void thePageListsAllMetricsOfMembersAndAgents() throws Exception {
         Path page = Path.of(System.getProperty("synod.tree"), "docs", "operate", "metrics.md");
         String text = Files.readString(page);
         String head = text.substring(0, text.indexOf(MARK) + MARK.length());
@@ -52,11 +52,18 @@ final class MetricsDocumentTest {
         try (var cluster = new Cluster(folder, 3); var http = HttpClient.newHttpClient()) {
             int leader = cluster.awaitLeader();
             cluster.put(leader, "a", "1").get();
-            URI uri = URI.create(
-                    "http://127.0.0.1:" + cluster.nodes.get(leader).ports().ofProbes() + "/metrics");
-            return http.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString())
-                    .body();
+            Node member = cluster.nodes.get(leader);
+            member.metrics().ofLog(() -> 0);
+            try (AgentNode agent = AgentNode.start(Cluster.settings(folder, "agent").with(Setting.FORM, "agent")
+                    .with(Setting.MEMBERS, "127.0.0.1:" + member.ports().ofPeers()), (code, text, cause) -> {})) {
+                return scrape(http, member) + scrape(http, agent);
+            }
         }
+    }
+
+    private static String scrape(HttpClient http, Running sidecar) throws Exception {
+        URI uri = URI.create("http://127.0.0.1:" + sidecar.ports().ofProbes() + "/metrics");
+        return http.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString()).body();
     }
 
     /** The metrics of Synod. Those of the JVM come from Micrometer. */

@@ -7,6 +7,7 @@ import dev.synod.coordination.v1.ElectionServiceGrpc;
 import dev.synod.coordination.v1.LockServiceGrpc;
 import dev.synod.coordination.v1.SessionServiceGrpc;
 import dev.synod.coordination.v1.ValueServiceGrpc;
+import dev.synod.node.agent.LinkFailure.Reason;
 import dev.synod.node.api.ApiSettings;
 import dev.synod.node.api.Backlog;
 import dev.synod.node.api.CommonApi;
@@ -18,6 +19,9 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -60,7 +64,7 @@ public final class Agent implements ServedApi, AutoCloseable {
         this.common = new CommonApi(settings, this::connected, eventLoop);
         this.backlog = common.backlog();
         var forwarding = new Forwarding(
-                upstream, sessions, common::viewer, eventLoop, settings.unaryTimeout());
+                upstream, sessions, common::viewer, eventLoop, settings.unaryTimeout(), backlog);
         List<ServerServiceDefinition> all = new ArrayList<>(common.services());
         all.add(forwarding.service(SessionServiceGrpc.getServiceDescriptor(), attachSession()));
         all.add(forwarding.service(LockServiceGrpc.getServiceDescriptor()));
@@ -94,6 +98,31 @@ public final class Agent implements ServedApi, AutoCloseable {
     /** Whether the agent is connected to a member that is ready. */
     public boolean connected() {
         return upstream.current() != null;
+    }
+
+    /**
+     * Whether a member has ever accepted a connection of this agent, which proves its addresses and its
+     * certificate. Any thread may call it.
+     */
+    public boolean wasAnswered() {
+        return upstream.wasAnswered();
+    }
+
+    /** Why the agent is not connected. Any thread may call it. */
+    public String whyNotConnected() {
+        return upstream.outage().text();
+    }
+
+    /** Adds the metrics of an agent. */
+    public void bindTo(MeterRegistry registry) {
+        Gauge.builder("synod.agent.connected", this, agent -> agent.connected() ? 1 : 0)
+                .description("agents: 1 while the agent is connected to a member that is ready")
+                .register(registry);
+        for (Reason reason : Reason.values()) {
+            FunctionCounter.builder("synod.agent.failures", upstream.outage(), outage -> outage.count(reason))
+                    .tag("reason", reason.label())
+                    .description("agents: times that a member could not be used, by reason").register(registry);
+        }
     }
 
     @Override

@@ -1,19 +1,30 @@
 package dev.synod.node.agent;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
 import dev.synod.coordination.v1.AcquireLockResponse;
 import dev.synod.coordination.v1.CampaignResponse;
 import dev.synod.coordination.v1.ElectionServiceGrpc;
 import dev.synod.coordination.v1.LockServiceGrpc;
+import dev.synod.member.Answer;
+import dev.synod.member.Failure;
+import dev.synod.node.api.Backlog;
+import dev.synod.node.api.Errors;
+import dev.synod.node.api.Feed;
+import dev.synod.node.api.Uncaught;
 import dev.synod.node.api.Viewer;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.Marshaller;
+import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoop;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -23,6 +34,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +74,9 @@ final class Forwarding {
     private final Supplier<Viewer> application;
     private final EventLoop eventLoop;
     private final Duration patience;
+    private final Backlog backlog;
+    private final HeldRequests requests = new HeldRequests();
+    private final StreamAnswers.Copies copies = new StreamAnswers.Copies();
 
     /**
      * Forwards calls over {@code upstream}.
@@ -69,12 +85,13 @@ final class Forwarding {
      * @param patience how long a call without a deadline waits for a member
      */
     Forwarding(Upstream upstream, AgentSessions sessions, Supplier<Viewer> application, EventLoop eventLoop,
-            Duration patience) {
+            Duration patience, Backlog backlog) {
         this.upstream = upstream;
         this.sessions = sessions;
         this.application = application;
         this.eventLoop = eventLoop;
         this.patience = patience;
+        this.backlog = backlog;
     }
 
     /** Forwards all methods of a service, except for those that {@code own} implements. */
@@ -99,7 +116,7 @@ final class Forwarding {
             }
         }
         MethodDescriptor<byte[], byte[]> inBytes = method.toBuilder(BYTES, BYTES).build();
-        return ServerMethodDefinition.create(inBytes, new Handler(inBytes));
+        return ServerMethodDefinition.create(inBytes, new Handler(inBytes, method));
     }
 
     private static boolean isSame(MethodDescriptor<?, ?> one, MethodDescriptor<?, ?> other) {
@@ -126,16 +143,45 @@ final class Forwarding {
     private final class Handler implements ServerCallHandler<byte[], byte[]> {
         private final MethodDescriptor<byte[], byte[]> method;
         private final @Nullable Grants grants;
+        private final Function<byte[], Message> parser;
 
-        Handler(MethodDescriptor<byte[], byte[]> method) {
+        Handler(MethodDescriptor<byte[], byte[]> method, MethodDescriptor<?, ?> typed) {
+            this.parser = answer -> (Message) typed.parseResponse(new ByteArrayInputStream(answer));
             this.method = method;
             this.grants = OF_ATTACHED.get(method.getFullMethodName());
         }
 
         @Override
         public ServerCall.Listener<byte[]> startCall(ServerCall<byte[], byte[]> call, Metadata headers) {
-            call.request(1);
-            return new ForwardedCall(Forwarding.this, call, method, grants, application.get());
+            ServerCallHandler<byte[], byte[]> handler = method.getType() == MethodType.UNARY
+                    ? ServerCalls.asyncUnaryCall((request, out) -> forward(call, request, out))
+                    : ServerCalls.asyncServerStreamingCall((request, out) -> forward(call, request, out));
+            return handler.startCall(call, headers);
+        }
+
+        private void forward(ServerCall<byte[], byte[]> call, byte[] request, StreamObserver<byte[]> answers) {
+            var out = (ServerCallStreamObserver<byte[]>) answers;
+            Runnable release = requests.hold(request.length);
+            if (release == null) {
+                out.onError(Errors.failed(new Answer.Failed(Failure.BUSY, false, null, 0)));
+                return;
+            }
+            var ended = new CompletableFuture<Boolean>();
+            ServerCall<byte[], byte[]> app;
+            if (method.getType() == MethodType.UNARY) {
+                out.setOnCancelHandler(() -> ended.complete(true));
+                app = new UnaryAnswer(call, release);
+            } else {
+                var feed = new Feed<>(out, backlog, () -> ended.complete(true));
+                app = new StreamAnswers(call, feed, parser, copies, release);
+            }
+            var forwarded = new ForwardedCall(Forwarding.this, app, method, grants, application.get());
+            Uncaught.then(ended, over -> {
+                release.run();
+                forwarded.onCancel();
+            });
+            forwarded.onMessage(request);
+            forwarded.onHalfClose();
         }
     }
 }

@@ -30,7 +30,7 @@ final class Link {
     private @Nullable Future<?> heartbeats;
     private int unanswered;
     private boolean closed;
-    private String failure = "it does not answer";
+    private LinkFailure failure = LinkFailure.NO_ANSWER;
 
     Link(Upstream.Target address, ManagedChannel channel, EventLoop eventLoop) {
         this.address = address;
@@ -52,7 +52,7 @@ final class Link {
                 new StreamObserver<>() {
                     @Override
                     public void onNext(HealthCheckResponse response) {
-                        failure = "it is not ready";
+                        failure = LinkFailure.NOT_READY;
                         tell(response.getStatus() == ServingStatus.SERVING
                                 ? Standing.READY
                                 : Standing.NOT_READY);
@@ -60,8 +60,7 @@ final class Link {
 
                     @Override
                     public void onError(Throwable error) {
-                        Throwable cause = error.getCause();
-                        failure = error.getMessage() + (cause == null ? "" : " (" + cause.getMessage() + ")");
+                        failure = LinkFailure.of(error);
                         tell(Standing.BROKEN);
                     }
 
@@ -80,6 +79,7 @@ final class Link {
 
     private void heartbeat(BiConsumer<Link, Standing> news) {
         if (unanswered == UNANSWERED_MAX) {
+            failure = LinkFailure.NO_ANSWER;
             news.accept(this, Standing.BROKEN);
             return;
         }
@@ -101,8 +101,8 @@ final class Link {
                 });
     }
 
-    /** Why the member could not be used; for the log. */
-    String failure() {
+    /** Why the member could not be used. */
+    LinkFailure failure() {
         return failure;
     }
 

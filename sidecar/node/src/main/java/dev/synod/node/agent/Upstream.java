@@ -3,6 +3,7 @@ package dev.synod.node.agent;
 import dev.synod.node.agent.Link.Standing;
 import dev.synod.node.socket.Sockets;
 import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
@@ -53,7 +54,7 @@ final class Upstream {
     private final Supplier<@Nullable SslContext> tls;
     private final EventLoop eventLoop;
     private final Runnable changed;
-    private final Consumer<String> warnings;
+    private final Outage outage;
     private final Set<CompletableFuture<@Nullable Link>> waiting =
             Collections.newSetFromMap(new IdentityHashMap<>());
     private final ArrayDeque<Target> targets = new ArrayDeque<>();
@@ -66,9 +67,7 @@ final class Upstream {
     /** The number of the current look-up. Results of earlier ones, which took too long, are ignored. */
     private long lookUp;
     private boolean closed;
-    private String failure = "";
-    /** Whether the warning was logged since the agent last had a member. */
-    private boolean outageLogged;
+    private volatile boolean wasAnswered;
 
     /** An address of a member's name. */
     record Target(String authority, InetSocketAddress address) {
@@ -95,7 +94,7 @@ final class Upstream {
         this.tls = tls;
         this.eventLoop = eventLoop;
         this.changed = changed;
-        this.warnings = warnings;
+        this.outage = new Outage(warnings);
     }
 
     void begin() {
@@ -105,6 +104,20 @@ final class Upstream {
     @Nullable
     Link current() {
         return current;
+    }
+
+    /** Whether a member has ever accepted a connection of this agent, even if it was not ready. */
+    boolean wasAnswered() {
+        return wasAnswered;
+    }
+
+    Outage outage() {
+        return outage;
+    }
+
+    /** The error for a call that found no member. */
+    StatusRuntimeException unreachable() {
+        return outage.error();
     }
 
     /**
@@ -152,7 +165,7 @@ final class Upstream {
     }
 
     private void resolve(InetSocketAddress member, List<Target> found) {
-        String authority = member.getHostString() + ":" + member.getPort();
+        String authority = authority(member);
         try {
             for (InetAddress address : names.addresses(member.getHostString())) {
                 found.add(new Target(authority, new InetSocketAddress(address, member.getPort())));
@@ -163,10 +176,19 @@ final class Upstream {
         }
     }
 
+    private static String authority(InetSocketAddress member) {
+        return member.getHostString() + ":" + member.getPort();
+    }
+
     private void round(List<Target> found) {
         targets.clear();
         targets.addAll(found);
-        failure = "none of their names has an address";
+        for (InetSocketAddress member : members) {
+            String name = authority(member);
+            if (found.stream().noneMatch(target -> target.authority.equals(name))) {
+                outage.failed(name, LinkFailure.NO_ADDRESS);
+            }
+        }
         if (lost != null && targets.remove(lost)) {
             targets.add(lost);
         }
@@ -180,11 +202,7 @@ final class Upstream {
         }
         Target target = targets.poll();
         if (target == null) {
-            LOG.debug("no member could be used in this round: {}", failure);
-            if (delayMillis == DELAY_MILLIS_MAX && !outageLogged) {
-                outageLogged = true;
-                warnings.accept("no member in --members can be used, and the agent keeps trying: " + failure);
-            }
+            outage.roundFailed(delayMillis == DELAY_MILLIS_MAX);
             delayMillis = Math.min(2 * delayMillis, DELAY_MILLIS_MAX);
             after(jittered(delayMillis), this::lookUp);
             return;
@@ -198,7 +216,7 @@ final class Upstream {
     private void giveUp(Link link) {
         if (link == trying) {
             trying = null;
-            failure = link.address() + ": " + link.failure();
+            outage.failed(link.address().authority, link.failure());
             link.close();
             tryNext();
         }
@@ -224,6 +242,7 @@ final class Upstream {
         if (closed) {
             return;
         }
+        wasAnswered = wasAnswered || standing != Standing.BROKEN;
         if (link == trying) {
             if (standing == Standing.READY) {
                 trying = null;
@@ -257,13 +276,16 @@ final class Upstream {
         current = link;
         lookUp++; // the current round began earlier
         delayMillis = DELAY_MILLIS_MIN;
-        outageLogged = false;
+        if (outage.end()) {
+            LOG.info("this agent has a member again: {}", link.address());
+        }
         release(link);
         changed.run();
     }
 
     private void lose(Link link, Standing standing) {
         current = null;
+        outage.failed(link.address().authority, link.failure());
         if (standing == Standing.BROKEN) {
             lost = link.address();
             link.close();

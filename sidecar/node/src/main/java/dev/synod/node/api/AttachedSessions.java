@@ -84,9 +84,9 @@ final class AttachedSessions implements LocalSessions {
     }
 
     private CompletableFuture<Attachment> begin(Command command, Attachment attachment) {
-        attachment.connection.asksForSession();
+        attachment.connection.asksForSession(attachment);
         return coordinator.attach(command, calls.firstTimeout(), attachment::hear).thenApply(answer -> {
-            attachment.connection.asked();
+            attachment.connection.asked(attachment);
             Answer.Replied replied = UnaryCalls.replied(answer);
             Reply.Attached attached = UnaryCalls.as(Reply.Attached.class, replied);
             attachment.session = attached.session();

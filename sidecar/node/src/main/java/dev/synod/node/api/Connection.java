@@ -11,16 +11,31 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The open sessions and calls of one connection. */
+/**
+ * The open sessions and calls of one connection. The limits of an agent's connection apply to each of its
+ * applications: the agent counts their calls, and the member their sessions.
+ */
 final class Connection {
     private static final Attributes.Key<Connection> ATTRIBUTE = Attributes.Key.create("synod-connection");
+    private static final Attributes.Key<Boolean> OF_AGENT = Attributes.Key.create("synod-of-agent");
+
+    /** Marks all connections of a server as those of agents. It must come before {@link #filter}. */
+    static final ServerTransportFilter OF_AGENTS = new ServerTransportFilter() {
+        @Override
+        public Attributes transportReady(Attributes attributes) {
+            return attributes.toBuilder().set(OF_AGENT, true).build();
+        }
+    };
+
     private static final AtomicLong NAMES = new AtomicLong();
     private static final int FORMER_MAX = 64;
 
     private final CallLimits limits;
     private final Caller peer;
+    private final boolean isOfAgent;
     private final @Nullable ApplicationSocket socket;
     private final AnswerRoom.Share share = new AnswerRoom.Share();
     private final Set<Attachment> sessions = new HashSet<>();
@@ -28,20 +43,24 @@ final class Connection {
     private final ArrayDeque<Former> former = new ArrayDeque<>();
     private final Viewer viewer;
     private final StreamedCalls streamed;
+    /** Sessions that were requested, until the member has answered. */
+    private final Set<Attachment> requested = new HashSet<>();
     private long name;
     private int calls;
     private int watches;
     private int acquisitions;
-    private int sessionsAsked;
 
     /** A session that is no longer attached over this connection, with the id that its client has. */
     private record Former(long session, long application, long id) {}
 
     Connection(CallLimits limits, Caller peer) {
-        this(limits, peer, false, null);
+        this(limits, peer, Attributes.EMPTY, null);
     }
 
-    private Connection(CallLimits limits, Caller peer, boolean isShared, @Nullable ApplicationSocket socket) {
+    private Connection(CallLimits limits, Caller peer, Attributes attributes,
+            @Nullable ApplicationSocket socket) {
+        boolean isShared = Viewer.isShared(attributes);
+        this.isOfAgent = attributes.get(OF_AGENT) != null;
         this.limits = limits;
         this.peer = peer;
         this.socket = socket;
@@ -59,7 +78,7 @@ final class Connection {
             @Override
             public Attributes transportReady(Attributes attributes) {
                 var connection = new Connection(limits, ClientIdentity.of(attributes),
-                        Viewer.isShared(attributes), ApplicationSocket.of(attributes));
+                        attributes, ApplicationSocket.of(attributes));
                 return attributes.toBuilder().set(ATTRIBUTE, connection).build();
             }
 
@@ -156,6 +175,9 @@ final class Connection {
     /** The error if the connection may not have another call of that kind; null if it may. */
     @Nullable
     StatusRuntimeException wrong(CallKind kind) {
+        if (isOfAgent) {
+            return null;
+        }
         if (kind.isWatch() && watches >= limits.watchesMax()) {
             return Errors.connectionLimit("watches, campaigns and observations", limits.watchesMax());
         }
@@ -185,16 +207,18 @@ final class Connection {
      * Counts a requested session until {@link #asked}. Ends the call if the connection may not have another
      * session.
      */
-    void asksForSession() {
-        if (sessions.size() + sessionsAsked >= limits.sessionsMax()) {
+    void asksForSession(Attachment session) {
+        long own = Stream.concat(sessions.stream(), requested.stream())
+                .filter(other -> !isOfAgent || other.application == session.application).count();
+        if (own >= limits.sessionsMax()) {
             throw Errors.connectionLimit("sessions", limits.sessionsMax());
         }
-        sessionsAsked++;
+        requested.add(session);
     }
 
     /** Ends the request for a session, which has succeeded or failed. */
-    void asked() {
-        sessionsAsked--;
+    void asked(Attachment session) {
+        requested.remove(session);
     }
 
     void add(Attachment session) {

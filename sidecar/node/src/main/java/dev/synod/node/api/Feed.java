@@ -1,15 +1,15 @@
 package dev.synod.node.api;
 
-import com.google.protobuf.MessageLite;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The unsent messages of a stream. It accepts messages at any speed, sends them as fast as the client reads,
  * and ends the stream if the client falls too far behind.
  */
-public final class Feed<T extends MessageLite> {
+public final class Feed<T> {
     private record Waiting<T>(T message, int events, int bytes, long revision) {}
 
     private final ServerCallStreamObserver<T> out;
@@ -20,6 +20,7 @@ public final class Feed<T extends MessageLite> {
     private int bytesWaiting;
     private long revisionSent;
     private boolean complete;
+    private @Nullable StatusRuntimeException lastError;
     private boolean over;
 
     /**
@@ -48,7 +49,7 @@ public final class Feed<T extends MessageLite> {
             out.onNext(message);
             return;
         }
-        int bytes = message.getSerializedSize();
+        int bytes = Messages.bytes(message);
         CallLimits limits = backlog.limits();
         // One message alone may be larger.
         boolean tooFar = !waiting.isEmpty() && (eventsWaiting + events > limits.backlogEventsMax()
@@ -63,7 +64,7 @@ public final class Feed<T extends MessageLite> {
     }
 
     /** Sends a message without new data, unless other messages are waiting. */
-    void addIfIdle(T message, long revision) {
+    public void addIfIdle(T message, long revision) {
         if (waiting.isEmpty() && out.isReady()) {
             add(message, 0, revision);
         }
@@ -73,6 +74,12 @@ public final class Feed<T extends MessageLite> {
     public void complete() {
         complete = true;
         send();
+    }
+
+    /** Ends the stream with an error after all messages have been sent. */
+    public void failAfterMessages(StatusRuntimeException status) {
+        lastError = status;
+        complete();
     }
 
     /**
@@ -98,6 +105,10 @@ public final class Feed<T extends MessageLite> {
             out.onNext(next.message);
         }
         if (!over && complete && waiting.isEmpty()) {
+            if (lastError != null) {
+                fail(lastError);
+                return;
+            }
             out.onCompleted();
             end();
         }

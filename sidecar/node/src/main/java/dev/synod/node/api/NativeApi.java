@@ -70,13 +70,6 @@ public final class NativeApi implements ServedApi {
                 common.openCalls(), revision));
     }
 
-    /**
-     * Unsent bytes of answers of all connections. Any thread may call it; the value may be slightly outdated.
-     */
-    public long unsentBytes() {
-        return common.unsentBytes();
-    }
-
     @Override
     public void readinessChanged() {
         common.readinessChanged();

@@ -3,6 +3,7 @@ package dev.synod.node.api;
 import io.grpc.Metadata;
 import io.grpc.ServerBuilder;
 import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerStreamTracer;
 import io.grpc.ServerTransportFilter;
@@ -11,6 +12,7 @@ import io.grpc.netty.NettyServerBuilder;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +61,13 @@ public interface ServedApi {
         return common().limits();
     }
 
+    /**
+     * Unsent bytes of answers of all connections. Any thread may call it; the value may be slightly outdated.
+     */
+    default long unsentBytes() {
+        return common().unsentBytes();
+    }
+
     /** The sessions whose applications are attached to this process. */
     LocalSessions sessions();
 
@@ -100,5 +109,23 @@ public interface ServedApi {
         services().forEach(service -> server.addService(ReadableRequests.of(service)));
         server.addService(ReadableRequests.of(callStreams(trust)));
         interceptors(trust).forEach(server::intercept);
+    }
+
+    /**
+     * Adds the services to a server for agents. One connection carries the calls of many applications, so it
+     * gets none of the limits that one of them could reach for all.
+     *
+     * @param checked adds the check of the client's role to a service
+     */
+    default void serveAgentsBy(NettyServerBuilder server, UnaryOperator<ServerServiceDefinition> checked) {
+        // The gate refuses calls long before this number is open, so that heartbeats never wait for a stream.
+        server.directExecutor().maxConcurrentCallsPerConnection(2 * limits().callsMax())
+                .maxRstFramesPerWindow(Integer.MAX_VALUE, 1)
+                .addTransportFilter(Connection.OF_AGENTS).addTransportFilter(transportFilter())
+                .addStreamTracerFactory(requestTracers());
+        for (ServerServiceDefinition service : services()) {
+            server.addService(checked.apply(
+                    ServerInterceptors.intercept(ReadableRequests.of(service), interceptors(Trust.CONNECTION))));
+        }
     }
 }

@@ -7,6 +7,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Answers requests about the state of the process, on a thread of its own. It knows whether the process is
@@ -30,6 +32,7 @@ public final class Probes {
     private final BooleanSupplier ready;
     private final Metrics metrics;
     private final BiFunction<String, String, CompletableFuture<DoorReply>> elections;
+    private @Nullable Supplier<String> reason;
 
     /**
      * Creates the probes of a process.
@@ -50,6 +53,11 @@ public final class Probes {
         this.ready = ready;
         this.metrics = metrics;
         this.elections = elections;
+    }
+
+    /** Replaces the reason in failed startup and readiness probes. Call it before the port listens. */
+    public void explainBy(Supplier<String> own) {
+        reason = own;
     }
 
     /** Starts to observe the event loop. */
@@ -81,10 +89,12 @@ public final class Probes {
             case "/healthz/live" -> pulse.missed() < LIVE_BEATS
                     ? now(200, "live")
                     : now(503, "stuck: the event loop has done nothing for " + pulse.missed() + " s");
-            case "/healthz/started" -> started.getAsBoolean() ? now(200, "started") : now(503, "starting");
+            case "/healthz/started" -> started.getAsBoolean() ? now(200, "started") : now(503, reason == null ? "starting" : "starting: " + reason.get());
             case "/healthz/ready" -> ready.getAsBoolean() && pulse.missed() < READY_BEATS
                     ? now(200, "ready")
-                    : now(503, "not ready: there is no leader, or this member is behind, or it is stopping");
+                    : now(503, "not ready: " + (reason == null
+                            ? "there is no leader, or this member is behind, or it is stopping"
+                            : reason.get()));
             case "/metrics" -> requests.put(() -> metrics.scrape()
                     .thenApply(text -> new ProbeAnswer(200, METRICS_TYPE, text)));
             default -> now(404, """

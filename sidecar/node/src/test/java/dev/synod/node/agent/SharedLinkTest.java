@@ -1,0 +1,147 @@
+package dev.synod.node.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import dev.synod.coordination.v1.CreateSessionRequest;
+import dev.synod.coordination.v1.KeyRange;
+import dev.synod.coordination.v1.PutValueRequest;
+import dev.synod.coordination.v1.PutValueResponse;
+import dev.synod.coordination.v1.SessionServiceGrpc;
+import dev.synod.coordination.v1.ValueServiceGrpc;
+import dev.synod.coordination.v1.WatchValuesRequest;
+import dev.synod.coordination.v1.WatchValuesResponse;
+import dev.synod.member.Failure;
+import dev.synod.node.Form;
+import dev.synod.node.api.CallLimits;
+import dev.synod.node.api.Received;
+import dev.synod.node.api.ServedCoordinator;
+import dev.synod.node.api.Shown;
+import io.grpc.ManagedChannel;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Applications behind one agent share its connection to a member, and do not notice each other. */
+@Timeout(120)
+final class SharedLinkTest {
+    private static final ByteString VALUE = ByteString.copyFrom(new byte[50_000]);
+
+    private final ServedCoordinator served = new ServedCoordinator(Form.AGENT);
+
+    @AfterEach
+    void close() {
+        served.close();
+        assertThat(served.defects()).isEmpty();
+    }
+
+    /** Opens watches whose application reads only their first message. */
+    private List<Received<WatchValuesResponse>> paused(int number) {
+        ManagedChannel application = served.connect();
+        List<Received<WatchValuesResponse>> watches = new ArrayList<>();
+        for (int i = 0; i < number; i++) {
+            var watch = new Received<WatchValuesResponse>(false);
+            ValueServiceGrpc.newStub(application).watchValues(WatchValuesRequest.newBuilder()
+                    .setRange(KeyRange.newBuilder().setKey("config")).build(), watch);
+            watch.read(1);
+            watch.next();
+            watches.add(watch);
+        }
+        return watches;
+    }
+
+    private List<Long> put(int times) {
+        var request = PutValueRequest.newBuilder().setKey("config").setValue(VALUE).build();
+        return Stream.generate(() -> served.values().putValue(request).getRevision()).limit(times).toList();
+    }
+
+    @Test
+    void equalMessagesOfPausedWatchesWaitOnceAndNoneIsLost() {
+        List<Received<WatchValuesResponse>> watches = paused(20);
+
+        List<Long> revisions = put(30); // 30 MB in all, and 8 MiB are allowed
+
+        for (Received<WatchValuesResponse> watch : watches) {
+            watch.read(revisions.size());
+            revisions.forEach(revision -> assertThat(watch.next().getRevision()).isEqualTo(revision));
+        }
+    }
+
+    @Test
+    void aWatchThatFallsBehindEndsAndNamesTheLastRevisionThatItDelivered() {
+        Received<WatchValuesResponse> watch = paused(1).getFirst();
+
+        put(100);
+
+        await().until(() -> served.coordinator.watches() == 0);
+        watch.read(100);
+        long last = 0;
+        Object next = watch.any();
+        for (; next instanceof WatchValuesResponse message; next = watch.any()) {
+            last = message.getRevision();
+        }
+        Shown shown = Shown.of((Throwable) next);
+        assertThat(shown.reason()).isEqualTo("SLOW_CONSUMER");
+        assertThat(shown.metadata()).containsEntry("current", Long.toString(last));
+    }
+
+    @Test
+    void anErrorOfTheMemberComesAfterTheMessagesBeforeIt() {
+        Received<WatchValuesResponse> watch = paused(1).getFirst();
+        List<Long> revisions = put(10);
+
+        served.coordinator.endWatches(Failure.COMPACTED, 1);
+        put(1); // its answer follows the error
+
+        watch.read(revisions.size() + 1);
+        revisions.forEach(revision -> assertThat(watch.next().getRevision()).isEqualTo(revision));
+        assertThat(Shown.of(watch.error()).reason()).isEqualTo("REVISION_COMPACTED");
+    }
+
+    @Test
+    void eachApplicationMayHaveAsManySessionsAndWatchesAsAtAMember() {
+        for (int application = 0; application < 2; application++) {
+            var sessions = SessionServiceGrpc.newBlockingStub(served.connect());
+            for (int i = 0; i < CallLimits.DEFAULT.sessionsMax(); i++) {
+                sessions.createSession(CreateSessionRequest.getDefaultInstance());
+            }
+            paused(CallLimits.DEFAULT.watchesMax());
+        }
+
+        assertThat(served.coordinator.watches()).isEqualTo(2 * CallLimits.DEFAULT.watchesMax());
+    }
+
+    @Test
+    void largeRequestsAreRefusedWhileTooManyWaitForTheMemberAndAcceptedAfterwards() {
+        served.coordinator.fallSilent();
+        var large = PutValueRequest.newBuilder().setKey("a")
+                .setValue(ByteString.copyFrom(new byte[1_000_000])).build();
+        var values = ValueServiceGrpc.newStub(served.channel).withDeadlineAfter(2, TimeUnit.MINUTES);
+        List<Received<PutValueResponse>> waiting = new ArrayList<>();
+        Runnable put = () -> {
+            waiting.add(new Received<>());
+            values.putValue(large, waiting.getLast());
+            awaitCallsAtMember(waiting.size());
+        };
+        while (waiting.size() < HeldRequests.BYTES_MAX / large.getSerializedSize()) {
+            put.run();
+        }
+
+        assertThat(Shown.of(() -> served.values().putValue(large)).reason()).isEqualTo("OVERLOADED");
+
+        waiting.removeFirst().cancel();
+        awaitCallsAtMember(waiting.size());
+        put.run();
+    }
+
+    private void awaitCallsAtMember(int number) {
+        await().pollInterval(Duration.ofMillis(5))
+                .until(() -> served.loop().submit(served.api.common()::openCalls).get() == number);
+    }
+}
