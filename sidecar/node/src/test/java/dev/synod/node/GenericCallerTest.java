@@ -44,8 +44,8 @@ final class GenericCallerTest {
 
     @BeforeAll
     void start() throws Exception {
-        member = new WholeMember(folder.resolve("member"), 1);
-        alone = new WholeMember(folder.resolve("alone"), 3);
+        member = new WholeMember(Form.MEMBER, folder.resolve("member"), 1);
+        alone = new WholeMember(Form.MEMBER, folder.resolve("alone"), 3);
         calls = new ReflectedCalls(member.channel, 30);
         stale = token("fenced");
         token("fenced");

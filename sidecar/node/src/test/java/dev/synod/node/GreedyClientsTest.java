@@ -28,16 +28,22 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Clients of a member that do not read their answers, and other clients at the same time. */
 @Tag("whole")
 @Timeout(120)
+@ParameterizedClass
+@EnumSource(Form.class)
 final class GreedyClientsTest {
     private static final int LARGE = 1_000_000;
 
@@ -48,11 +54,12 @@ final class GreedyClientsTest {
 
     @TempDir Path folder;
     private final List<ManagedChannel> channels = new ArrayList<>();
+    @Parameter Form form;
     private WholeMember member;
 
     @BeforeEach
     void start() throws StartException {
-        member = new WholeMember(folder, 1);
+        member = new WholeMember(form, folder, 1);
         put("large", LARGE);
     }
 
@@ -63,7 +70,7 @@ final class GreedyClientsTest {
     }
 
     private ManagedChannel connect() {
-        ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", member.node.ports().ofNative())
+        ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", member.ports().ofNative())
                 .flowControlWindow(WINDOW_BYTES).usePlaintext().maxInboundMessageSize(8 << 20).build();
         channels.add(channel);
         return channel;
@@ -105,14 +112,14 @@ final class GreedyClientsTest {
             assertThat(values().getValue(get("large")).getValue().getValue().size()).isEqualTo(LARGE);
         }
 
-        assertThat(member.node.api().unsentBytes()).isPositive()
+        assertThat(member.api().unsentBytes()).isPositive()
                 .isLessThan(CallLimits.DEFAULT.answerBytesMax());
         session.heartbeat(1);
         assertThat(session.received().next().getHeartbeatReply().getSequence()).isEqualTo(1);
     }
 
     private int openCalls() {
-        return member.node.api().status().join().calls();
+        return member.api().status().join().calls();
     }
 
     @Test
@@ -154,6 +161,28 @@ final class GreedyClientsTest {
 
         session.heartbeat(1);
         assertThat(session.received().next().getHeartbeatReply().getSequence()).isEqualTo(1);
+    }
+
+    @Test
+    @Tag("long")
+    void theCancellationsOfSeveralApplicationsDoNotAddUp() {
+        AttachedSession holder = WholeMember.session(member.channel);
+
+        for (int application = 0; application < 60; application++) {
+            ManagedChannel impatient = connect();
+            List<Received<WatchValuesResponse>> watches = Stream.generate(Received<WatchValuesResponse>::new).limit(200).toList();
+            for (Received<WatchValuesResponse> watch : watches) {
+                ValueServiceGrpc.newStub(impatient).watchValues(WatchValuesRequest.newBuilder()
+                        .setRange(KeyRange.newBuilder().setKey("none")).build(), watch);
+            }
+            watches.forEach(Received::next);
+            impatient.shutdownNow();
+        }
+
+        put("after", 1);
+        holder.heartbeat(1);
+        assertThat(holder.received().next().hasHeartbeatReply()).as("the session was not attached again")
+                .isTrue();
     }
 
     private static AcquireLockRequest acquire(AttachedSession session, String owner) {

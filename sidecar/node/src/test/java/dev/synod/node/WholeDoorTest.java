@@ -38,8 +38,8 @@ final class WholeDoorTest {
 
     @BeforeAll
     void start() throws Exception {
-        member = new WholeMember(folder.resolve("member"), 1);
-        alone = new WholeMember(folder.resolve("alone"), 3);
+        member = new WholeMember(Form.MEMBER, folder.resolve("member"), 1);
+        alone = new WholeMember(Form.MEMBER, folder.resolve("alone"), 3);
     }
 
     @AfterAll

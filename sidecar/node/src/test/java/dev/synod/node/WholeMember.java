@@ -13,53 +13,90 @@ import dev.synod.coordination.v1.ElectionServiceGrpc;
 import dev.synod.coordination.v1.SessionServiceGrpc;
 import dev.synod.node.api.AttachedSession;
 import dev.synod.node.api.Received;
+import dev.synod.node.api.ServedApi;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 
-/** One complete member with a client. It is the only one of its cluster, or its peers never start. */
+/**
+ * One complete member with a client. It is the only one of its cluster, or its peers never start. Clients
+ * connect to the member, or to an agent in front of it.
+ */
 public final class WholeMember implements AutoCloseable {
     final Path socket;
     final Node node;
     final ManagedChannel channel;
     private final Cluster cluster;
+    private final Running sidecar;
 
     /** Starts the only member of a cluster. */
     public WholeMember(Path folder) throws StartException {
-        this(folder, 1, Map.of());
+        this(Form.MEMBER, folder, Map.of());
     }
 
     /** Starts the only member of a cluster with other settings than usual. */
     public WholeMember(Path folder, Map<Setting, String> own) throws StartException {
-        this(folder, 1, own);
+        this(Form.MEMBER, folder, own);
+    }
+
+    /** The same with an agent, if that is the form. Both get the settings. */
+    public WholeMember(Form form, Path folder, Map<Setting, String> own) throws StartException {
+        this(form, folder, 1, own);
     }
 
     /** Starts a member of a cluster with this number of voters. */
-    WholeMember(Path folder, int voters) throws StartException {
-        this(folder, voters, Map.of());
+    WholeMember(Form form, Path folder, int voters) throws StartException {
+        this(form, folder, voters, Map.of());
     }
 
-    private WholeMember(Path folder, int voters, Map<Setting, String> own) throws StartException {
+    private WholeMember(Form form, Path folder, int voters, Map<Setting, String> own) throws StartException {
         cluster = new Cluster(folder, voters, 1, null, own);
         node = cluster.nodes.getFirst();
-        socket = folder.resolve("s0");
-        channel = NettyChannelBuilder.forAddress("127.0.0.1", node.ports().ofNative()).usePlaintext().build();
         if (voters == 1) {
             await().atMost(Cluster.PATIENCE).until(() -> node.status().ready());
         }
+        socket = folder.resolve(form == Form.MEMBER ? "s0" : "agent");
+        if (form == Form.MEMBER) {
+            sidecar = node;
+        } else {
+            Map<Setting, String> ofAgent = new HashMap<>(own);
+            ofAgent.put(Setting.NATIVE_SOCKET, socket.toString());
+            AgentNode agent = agent(ofAgent);
+            await().atMost(Cluster.PATIENCE).until(() -> voters > 1 || agent.connected());
+            sidecar = agent;
+        }
+        channel = NettyChannelBuilder.forAddress("127.0.0.1", ports().ofNative()).usePlaintext().build();
+    }
+
+    /** The ports to which clients connect. */
+    Ports ports() {
+        return sidecar.ports();
+    }
+
+    /** The API to which clients connect. */
+    ServedApi api() {
+        return sidecar instanceof AgentNode agent ? agent.api() : node.api();
     }
 
     /** Where clients of ZooKeeper connect. */
     public int zooKeeperPort() {
-        return node.ports().ofZooKeeper();
+        return ports().ofZooKeeper();
     }
 
     /** Starts an agent that uses this member alone. */
     public AgentNode agent() throws StartException {
-        return AgentNode.start(Cluster.settings(Path.of("unused"), "agent").with(Setting.FORM, "agent")
-                .with(Setting.MEMBERS, "127.0.0.1:" + node.ports().ofPeers()),
-                (code, message, cause) -> cluster.halts.add(code + ": " + message));
+        return agent(Map.of());
+    }
+
+    private AgentNode agent(Map<Setting, String> own) throws StartException {
+        Settings settings = Cluster.settings(Path.of("unused"), "agent").with(Setting.FORM, "agent")
+                .with(Setting.MEMBERS, "127.0.0.1:" + node.ports().ofPeers());
+        for (Map.Entry<Setting, String> setting : own.entrySet()) {
+            settings = settings.with(setting.getKey(), setting.getValue());
+        }
+        return AgentNode.start(settings, (code, message, cause) -> cluster.halts.add(code + ": " + message));
     }
 
     /**
@@ -92,6 +129,9 @@ public final class WholeMember implements AutoCloseable {
     @Override
     public void close() {
         channel.shutdownNow();
+        if (sidecar instanceof AgentNode agent) {
+            agent.close();
+        }
         cluster.close();
         if (!cluster.halts.isEmpty()) {
             throw new AssertionError(cluster.halts);

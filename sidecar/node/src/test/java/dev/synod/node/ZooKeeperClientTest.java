@@ -26,9 +26,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** ZooKeeper's own client at one whole member. */
 @Tag("whole")
+@ParameterizedClass
+@EnumSource(Form.class)
 final class ZooKeeperClientTest {
     private static final int TIMEOUT_MILLIS = 10_000;
     private static final long PATIENCE_SECONDS = 60;
@@ -37,11 +42,12 @@ final class ZooKeeperClientTest {
 
     private final List<ZooKeeper> clients = new ArrayList<>();
     private final LinkedBlockingQueue<WatchedEvent> events = new LinkedBlockingQueue<>();
+    @Parameter Form form;
     private WholeMember member;
 
     @BeforeEach
     void start(@TempDir Path folder) throws StartException {
-        member = new WholeMember(folder);
+        member = new WholeMember(form, folder, 1);
     }
 
     @AfterEach

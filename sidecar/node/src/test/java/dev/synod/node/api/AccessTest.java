@@ -17,10 +17,12 @@ import dev.synod.coordination.v1.NameProof;
 import dev.synod.coordination.v1.Operation;
 import dev.synod.coordination.v1.PutValueRequest;
 import dev.synod.coordination.v1.Right;
+import dev.synod.coordination.v1.ValueServiceGrpc;
 import dev.synod.coordination.v1.ValueServiceGrpc.ValueServiceBlockingStub;
 import dev.synod.coordination.v1.Verb;
 import dev.synod.coordination.v1.WhoAmIRequest;
 import dev.synod.coordination.v1.WhoAmIResponse;
+import dev.synod.node.Form;
 import dev.synod.node.access.Access;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -32,10 +34,24 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Access rules with a real server: the container {@code app} has few rights, and {@code admin} has all. */
+/**
+ * Access rules with a real server: the container {@code app} has few rights, and {@code admin} has all. Behind
+ * an agent, every container has the rights of the agent, which are those of {@code app} here.
+ */
+@ParameterizedClass
+@EnumSource(Form.class)
 final class AccessTest {
+    private final Form form;
+    private final String name;
     private ServedCoordinator served;
+
+    AccessTest(Form form) {
+        this.form = form;
+        this.name = form == Form.MEMBER ? "container:app" : "agent:default";
+    }
 
     @BeforeEach
     void serve(@TempDir Path folder) throws Exception {
@@ -45,9 +61,11 @@ final class AccessTest {
         Path rules = Files.writeString(folder.resolve("rules"), """
                 container:app    read,write  default/config/
                 container:app    hold        default/jobs/
+                agent:default    read,write  default/config/
+                agent:default    hold        default/jobs/
                 container:admin  *           *
                 """);
-        served = new ServedCoordinator(
+        served = new ServedCoordinator(form,
                 ApiSettings.withAccess("orders", "orders-0", Access.of(null, clients, rules)));
     }
 
@@ -82,9 +100,10 @@ final class AccessTest {
     @Test
     void aDenialNamesTheMissingRightAndTheClientsRights() {
         assertThat(values("app").putValue(put("config/level")).getRevision()).isPositive();
-        assertDenied(() -> values("app").putValue(put("flags/new")), "container:app may not write",
+        assertDenied(() -> values("app").putValue(put("flags/new")), name + " may not write",
                 "default/flags/new", "it may write default/config/", "--access-file");
-        assertThat(values("admin").getValue(GetValueRequest.newBuilder().setKey("flags/new").build())
+        var atMember = ValueServiceGrpc.newBlockingStub(served.connect(served.serve(served.api, 0).getPort()));
+        assertThat(as("admin", atMember).getValue(GetValueRequest.newBuilder().setKey("flags/new").build())
                 .getFound()).isFalse();
     }
 
@@ -136,8 +155,9 @@ final class AccessTest {
     void aClientLearnsItsNameAndItsRights() {
         WhoAmIResponse app = as("app", access()).whoAmI(WhoAmIRequest.getDefaultInstance());
 
-        assertThat(app.getClient()).isEqualTo("container:app");
-        assertThat(app.getProof()).isEqualTo(NameProof.NAME_PROOF_TOKEN);
+        assertThat(app.getClient()).isEqualTo(name);
+        assertThat(app.getProof()).isEqualTo(
+                form == Form.MEMBER ? NameProof.NAME_PROOF_TOKEN : NameProof.NAME_PROOF_CERTIFICATE);
         assertThat(app.getUnrestricted()).isFalse();
         assertThat(app.getRightsList()).containsExactly(
                 Right.newBuilder().setVerb(Verb.VERB_READ).addPrefixes("default/config/").build(),
@@ -151,7 +171,7 @@ final class AccessTest {
 
         CheckAccessResponse yes = as("app", access()).checkAccess(write.clone().setName("config/a").build());
         assertThat(yes.getAllowed()).isTrue();
-        assertThat(yes.getReason()).isEqualTo("the client container:app may write default/config/a");
+        assertThat(yes.getReason()).isEqualTo("the client " + name + " may write default/config/a");
 
         CheckAccessResponse no = as("app", access()).checkAccess(write.clone().setName("jobs/").build());
         assertThat(no.getAllowed()).isFalse();

@@ -14,7 +14,7 @@ import dev.synod.coordination.v1.PutValueRequest;
 import dev.synod.coordination.v1.PutValueResponse;
 import dev.synod.coordination.v1.ReleaseLockRequest;
 import dev.synod.coordination.v1.ValueServiceGrpc;
-import dev.synod.node.access.Access;
+import dev.synod.node.Form;
 import io.grpc.ManagedChannel;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse;
@@ -27,19 +27,23 @@ import java.util.function.BiConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @Timeout(60)
+@ParameterizedClass
+@EnumSource(Form.class)
 class CallLimitsTest {
     private static final int LARGE = 1_000_000;
     private static final int WAITS_MAX = 3;
     private static final int CALLS_MAX = 64;
 
-    private final ServedCoordinator served =
-            new ServedCoordinator(new ApiSettings("c", "m", Access.toAll(null),
-                    Duration.ofSeconds(5),
-                    new CallLimits(1_024, 32, 256, WAITS_MAX, CALLS_MAX, 1_000, 4 << 20, 8 << 20, 4 << 20,
-                            4 << 20,
-                            Duration.ofMillis(200))));
+    private final ServedCoordinator served;
+
+    CallLimitsTest(Form form) {
+        served = new ServedCoordinator(form, ApiSettings.of("c", "m", null).with(new CallLimits(1_024, 32,
+                256, WAITS_MAX, CALLS_MAX, 1_000, 4 << 20, 8 << 20, 4 << 20, 4 << 20, Duration.ofMillis(200))));
+    }
 
     @AfterEach
     void close() {
@@ -92,7 +96,7 @@ class CallLimitsTest {
                 unread.add(get(greedy, false));
             }
         }
-        await().until(() -> served.api.unsentBytes() > 3 * LARGE / 2);
+        await().until(() -> served.sidecar.unsentBytes() > 3 * LARGE / 2);
 
         for (int i = 0; i < 5; i++) {
             assertThat(get(served.channel, true).next().getValue().getValue().size()).isEqualTo(LARGE);

@@ -18,6 +18,7 @@ import dev.synod.coordination.v1.GetValueRequest;
 import dev.synod.coordination.v1.GetValueResponse;
 import dev.synod.coordination.v1.PutValueRequest;
 import dev.synod.coordination.v1.ReleaseLockRequest;
+import dev.synod.node.Form;
 import dev.synod.node.access.Access;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -36,12 +37,22 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
+@ParameterizedClass
+@EnumSource(Form.class)
 class CallStreamTest {
     private static final int LARGE = 600_000;
 
-    private ServedCoordinator served = new ServedCoordinator();
+    private final Form form;
+    private ServedCoordinator served;
     private final Received<ExchangeCallsResponse> responses = new Received<>();
+
+    CallStreamTest(Form form) {
+        this.form = form;
+        served = new ServedCoordinator(form);
+    }
 
     @AfterEach
     void close() {
@@ -69,7 +80,7 @@ class CallStreamTest {
     }
 
     private int openCalls() throws Exception {
-        return served.loop().submit(served.api::status).get().get().calls();
+        return served.loop().submit(served.sidecar::status).get().get().calls();
     }
 
     private int queue(String lock) {
@@ -144,7 +155,7 @@ class CallStreamTest {
         requests.onNext(call(2, "LockService/AcquireLock", waitFor(served.session("b"), "orders")));
         await().until(() -> queue("orders") == 1);
 
-        served.loop().submit(served.api::ending).sync();
+        served.loop().submit(served.sidecar.common()::ending).sync();
 
         Shown ended = error(responses.next());
         assertThat(ended.code()).isEqualTo(Status.Code.UNAVAILABLE);
@@ -194,13 +205,14 @@ class CallStreamTest {
         var requests = open();
 
         requests.onNext(call(1, "ValueService/GetValue", GetValueRequest.getDefaultInstance()));
-        requests.onNext(call(2, "ValueService/WatchValues", GetValueRequest.getDefaultInstance()));
-        requests.onNext(ExchangeCallsRequest.newBuilder().setCallId(3).setMethod("ValueService/GetValue")
-                .setRequest(ByteString.copyFromUtf8("no message")).build());
-
         assertThat(error(responses.next())).isEqualTo(
                 Shown.of(() -> served.values().getValue(GetValueRequest.getDefaultInstance())));
+
+        requests.onNext(call(2, "ValueService/WatchValues", GetValueRequest.getDefaultInstance()));
         assertThat(error(responses.next()).code()).isEqualTo(Status.Code.UNIMPLEMENTED);
+
+        requests.onNext(ExchangeCallsRequest.newBuilder().setCallId(3).setMethod("ValueService/GetValue")
+                .setRequest(ByteString.copyFromUtf8("no message")).build());
         assertThat(error(responses.next()).code()).isEqualTo(Status.Code.INVALID_ARGUMENT);
     }
 
@@ -233,9 +245,10 @@ class CallStreamTest {
         served.close();
         Path clients = Files.createDirectory(folder.resolve("clients"));
         Path token = Files.writeString(clients.resolve("app"), "first");
-        Path rules = Files.writeString(folder.resolve("rules"), "container:app write default/config/\n");
-        served = new ServedCoordinator(
-                ApiSettings.withAccess("orders", "orders-0", Access.of(null, clients, rules)));
+        Path rules = Files.writeString(folder.resolve("rules"), 
+                "container:app write default/config/\nagent:default write default/config/\n");
+        served = new ServedCoordinator(form,
+                 ApiSettings.withAccess("orders", "orders-0", Access.of(null, clients, rules)));
         var headers = new Metadata();
         headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer first");
         var requests = CallServiceGrpc.newStub(served.channel)
@@ -322,7 +335,7 @@ class CallStreamTest {
     /** Has memory for only a few large responses. */
     private void serveLargeValue(java.time.Duration unreadMax) {
         served.close();
-        served = new ServedCoordinator(new ApiSettings("c", "m", Access.toAll(null),
+        served = new ServedCoordinator(form, new ApiSettings("c", "m", Access.toAll(null),
                 java.time.Duration.ofSeconds(5), new CallLimits(1_024, 32, 256, 100, 1_000, 1_000, 4 << 20,
                         8 << 20, 4 << 20, 4 * LARGE, unreadMax)));
         served.values().putValue(PutValueRequest.newBuilder().setKey("large")
@@ -340,7 +353,7 @@ class CallStreamTest {
                 unread.onNext(call(i, "ValueService/GetValue", get));
             }
         }
-        await().until(() -> served.api.unsentBytes() > 5 * LARGE / 2);
+        await().until(() -> served.sidecar.unsentBytes() > 5 * LARGE / 2);
 
         open().onNext(call(1, "ValueService/GetValue", get).toBuilder()
                 .setTimeout(Duration.newBuilder().setNanos(200_000_000)).build());
@@ -362,8 +375,8 @@ class CallStreamTest {
             }
             unread.add(received);
         }
-        await().until(() -> served.api.unsentBytes() > 3 * LARGE / 2);
-        assertThat(served.api.unsentBytes()).isLessThanOrEqualTo(4 * LARGE);
+        await().until(() -> served.sidecar.unsentBytes() > 3 * LARGE / 2);
+        assertThat(served.sidecar.unsentBytes()).isLessThanOrEqualTo(4 * LARGE);
 
         var requests = open();
         for (int i = 0; i < 5; i++) {

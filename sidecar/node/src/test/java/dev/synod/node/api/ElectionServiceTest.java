@@ -22,12 +22,21 @@ import dev.synod.coordination.v1.ResignRequest;
 import dev.synod.coordination.v1.TransferLeadershipRequest;
 import dev.synod.coordination.v1.TransferLeadershipResponse;
 import dev.synod.member.Failure;
+import dev.synod.node.Form;
 import io.grpc.Status;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
+@ParameterizedClass
+@EnumSource(Form.class)
 class ElectionServiceTest {
-    private final ServedCoordinator served = new ServedCoordinator();
+    private final ServedCoordinator served;
+
+    ElectionServiceTest(Form form) {
+        served = new ServedCoordinator(form);
+    }
 
     @AfterEach
     void close() throws InterruptedException {

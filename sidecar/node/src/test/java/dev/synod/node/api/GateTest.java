@@ -14,6 +14,7 @@ import dev.synod.coordination.v1.LockServiceGrpc;
 import dev.synod.coordination.v1.PutValueRequest;
 import dev.synod.coordination.v1.WatchLockRequest;
 import dev.synod.coordination.v1.WatchLockResponse;
+import dev.synod.node.Form;
 import dev.synod.node.access.Access;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -35,11 +36,21 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
+@ParameterizedClass
+@EnumSource(Form.class)
 class GateTest {
     private static final GetLockRequest GET = GetLockRequest.newBuilder().setName("orders").build();
 
-    private ServedCoordinator served = new ServedCoordinator();
+    private final Form form;
+    private ServedCoordinator served;
+
+    GateTest(Form form) {
+        this.form = form;
+        served = new ServedCoordinator(form);
+    }
 
     @AfterEach
     void close() throws InterruptedException {
@@ -49,7 +60,7 @@ class GateTest {
 
     private void serve(ApiSettings settings) throws InterruptedException {
         served.close();
-        served = new ServedCoordinator(settings);
+        served = new ServedCoordinator(form, settings);
     }
 
     private static ApiSettings limits(int sessions, int watches) {
@@ -67,7 +78,7 @@ class GateTest {
 
     private CompletableFuture<Void> drain() {
         return CompletableFuture.supplyAsync(
-                () -> served.api.drain(Duration.ofSeconds(20)), served.group()).join();
+                () -> served.sidecar.drain(Duration.ofSeconds(20)), served.group()).join();
     }
 
     private ServingStatus health(String service) {
@@ -231,13 +242,13 @@ class GateTest {
         served.session("a").received().next();
 
         SidecarStatus status =
-                CompletableFuture.supplyAsync(served.api::status, served.group()).join().join();
+                CompletableFuture.supplyAsync(served.sidecar::status, served.group()).join().join();
 
-        assertThat(status.role()).isEqualTo("member");
+        assertThat(status.role()).isEqualToIgnoringCase(form.name());
         assertThat(status.cluster()).isEqualTo("orders");
         assertThat(status.ready()).isTrue();
         assertThat(status.sessions()).isEqualTo(1);
-        assertThat(status.revision()).isPositive();
+        assertThat(status.revision() > 0).as("an agent has no state").isEqualTo(form == Form.MEMBER);
     }
 
     // The token.

@@ -29,15 +29,24 @@ import dev.synod.coordination.v1.Request;
 import dev.synod.coordination.v1.WatchLockRequest;
 import dev.synod.coordination.v1.WatchLockResponse;
 import dev.synod.member.Failure;
+import dev.synod.node.Form;
 import dev.synod.state.LockView;
 import io.grpc.Status;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
+@ParameterizedClass
+@EnumSource(Form.class)
 class LockServiceTest {
-    private final ServedCoordinator served = new ServedCoordinator();
+    private final ServedCoordinator served;
+
+    LockServiceTest(Form form) {
+        served = new ServedCoordinator(form);
+    }
 
     @AfterEach
     void close() throws InterruptedException {

@@ -1,5 +1,7 @@
 package dev.synod.node.api;
 
+import static org.awaitility.Awaitility.await;
+
 import com.google.protobuf.util.Durations;
 import dev.synod.coordination.v1.AttachSessionRequest;
 import dev.synod.coordination.v1.AttachSessionResponse;
@@ -9,7 +11,10 @@ import dev.synod.coordination.v1.ElectionServiceGrpc;
 import dev.synod.coordination.v1.LockServiceGrpc;
 import dev.synod.coordination.v1.SessionServiceGrpc;
 import dev.synod.coordination.v1.ValueServiceGrpc;
+import dev.synod.node.Form;
 import dev.synod.node.InMemoryCoordinator;
+import dev.synod.node.agent.Agent;
+import dev.synod.node.agent.AgentSettings;
 import dev.synod.node.socket.Sockets;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
@@ -29,10 +34,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.params.provider.Arguments;
 
-/** A native API with the in-memory coordinator, with a real server on loopback and one connection to it. */
+/**
+ * A native API with the in-memory coordinator, with a real server on loopback and one connection to it. The
+ * server is that of the member, or of an agent in front of it.
+ */
 public final class ServedCoordinator implements AutoCloseable {
     static {
         Awaitility.setDefaultTimeout(Duration.ofMinutes(1)); // for a busy machine
@@ -50,7 +60,10 @@ public final class ServedCoordinator implements AutoCloseable {
     private final Server server;
     public final InMemoryCoordinator coordinator;
     public final AtomicBoolean ready = new AtomicBoolean(true);
+    /** The API of the member. */
     public final NativeApi api;
+    /** The API that clients connect to. */
+    public final ServedApi sidecar;
     public final ManagedChannel channel;
 
     public ServedCoordinator() {
@@ -65,7 +78,19 @@ public final class ServedCoordinator implements AutoCloseable {
         this(settings, Sockets.fastest());
     }
 
+    public ServedCoordinator(Form form) {
+        this(form, ApiSettings.of("orders", "orders-0", null));
+    }
+
+    public ServedCoordinator(Form form, ApiSettings settings) {
+        this(form, settings, Sockets.fastest());
+    }
+
     public ServedCoordinator(ApiSettings settings, Sockets sockets) {
+        this(Form.MEMBER, settings, sockets);
+    }
+
+    public ServedCoordinator(Form form, ApiSettings settings, Sockets sockets) {
         group = new MultiThreadIoEventLoopGroup(1, task -> {
             var thread = new Thread(task, "event-loop");
             thread.setUncaughtExceptionHandler((t, e) -> defects.add(e));
@@ -73,8 +98,24 @@ public final class ServedCoordinator implements AutoCloseable {
         }, sockets.handlers());
         coordinator = new InMemoryCoordinator(group.next());
         api = new NativeApi(coordinator, settings, ready::get, group.next());
-        server = serve(api, 0);
+        sidecar = form == Form.MEMBER ? api : agent(settings);
+        server = serve(sidecar, 0);
         channel = connect();
+    }
+
+    /** Starts an agent, and waits for its connection. It passes encoded requests, so only tokens apply. */
+    private Agent agent(ApiSettings settings) {
+        int port = listen(0, builder -> api.serveAgentsBy(builder, service -> service)).getPort();
+        var member = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+        var agent = new Agent(settings, new AgentSettings(List.of(member)), () -> null, group.next());
+        await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(2)).until(agent::connected);
+        return agent;
+    }
+
+    /** The sidecars for tests that depend on the kind of sockets: a member with each kind, and an agent. */
+    public static Stream<Arguments> sidecars() {
+        return Stream.concat(sockets().map(kind -> Arguments.of(Form.MEMBER, kind)),
+                Stream.of(Arguments.of(Form.AGENT, Sockets.fastest())));
     }
 
     /** The kinds of sockets that this machine has. */
@@ -84,12 +125,16 @@ public final class ServedCoordinator implements AutoCloseable {
 
     /** Starts another server with the same state, like another member of the same cluster. */
     public Server serve(ServedApi served, int port) {
+        return listen(port, builder -> served.serveBy(builder, ServedApi.Trust.TOKEN));
+    }
+
+    private Server listen(int port, Consumer<NettyServerBuilder> content) {
         var builder =
                 NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
                         .bossEventLoopGroup(group)
                         .workerEventLoopGroup(group)
                         .channelFactory(Sockets.of(group)::newServer);
-        served.serveBy(builder, ServedApi.Trust.TOKEN);
+        content.accept(builder);
         try {
             Server started = builder.build().start();
             servers.add(started);
@@ -177,6 +222,9 @@ public final class ServedCoordinator implements AutoCloseable {
     @Override
     public void close() {
         channels.forEach(ManagedChannel::shutdownNow);
+        if (sidecar instanceof Agent agent && !group.isShuttingDown()) {
+            coordinator.play(agent::close);
+        }
         try {
             for (Server running : servers) {
                 running.shutdownNow().awaitTermination(10, TimeUnit.SECONDS);

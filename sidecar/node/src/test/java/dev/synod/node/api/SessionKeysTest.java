@@ -37,6 +37,7 @@ import dev.synod.coordination.v1.TransferLeadershipRequest;
 import dev.synod.coordination.v1.ValueServiceGrpc;
 import dev.synod.coordination.v1.WatchLockRequest;
 import dev.synod.coordination.v1.WatchLockResponse;
+import dev.synod.node.Form;
 import dev.synod.state.SessionKey;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
@@ -46,12 +47,20 @@ import java.util.function.LongConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * A session belongs to the client that opened it. Other clients see nothing with which they could act for it.
  */
+@ParameterizedClass
+@EnumSource(Form.class)
 class SessionKeysTest {
-    private final ServedCoordinator served = new ServedCoordinator();
+    private final ServedCoordinator served;
+
+    SessionKeysTest(Form form) {
+        served = new ServedCoordinator(form);
+    }
 
     @BeforeEach
     void raiseLevel() {

@@ -2,9 +2,11 @@ package dev.synod.node.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Duration;
+import com.google.protobuf.util.Durations;
 import dev.synod.coordination.v1.AcquireLockRequest;
 import dev.synod.coordination.v1.AttachSessionRequest;
 import dev.synod.coordination.v1.AttachSessionResponse;
@@ -20,13 +22,25 @@ import dev.synod.coordination.v1.Session;
 import dev.synod.coordination.v1.SessionServiceGrpc;
 import dev.synod.coordination.v1.SessionState;
 import dev.synod.member.SessionStatus;
+import dev.synod.node.Form;
+import dev.synod.node.agent.Agent;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
+@ParameterizedClass
+@EnumSource(Form.class)
 class SessionServiceTest {
-    private final ServedCoordinator served = new ServedCoordinator();
+    private final Form form;
+    private final ServedCoordinator served;
+
+    SessionServiceTest(Form form) {
+        this.form = form;
+        served = new ServedCoordinator(form);
+    }
 
     @AfterEach
     void close() throws InterruptedException {
@@ -44,8 +58,19 @@ class SessionServiceTest {
 
     private static boolean guarantees(ServedCoordinator served, long session) {
         boolean[] guarantees = new boolean[1];
-        served.coordinator.play(() -> guarantees[0] = served.api.sessions().guarantees(session));
+        served.coordinator.play(() -> guarantees[0] = served.sidecar.sessions().guarantees(session));
         return guarantees[0];
+    }
+
+    /** An agent subtracts the time since it asked the member. */
+    private void assertGuarantees(Duration reported, Duration ofMember) {
+        long nanos = Durations.toNanos(ofMember);
+        assertThat(Durations.toNanos(reported)).isBetween(form == Form.MEMBER ? nanos : 1, nanos);
+    }
+
+    /** An application that returns to its agent continues with the same attachment. */
+    private long generationOfSecondStream() {
+        return form == Form.MEMBER ? 2 : 1;
     }
 
     private static Duration seconds(long seconds) {
@@ -83,7 +108,7 @@ class SessionServiceTest {
 
         assertThat(first.getAttached().getAttachGeneration()).isEqualTo(1);
         assertThat(first.getAttached().getState()).isEqualTo(SessionState.SESSION_STATE_ACTIVE);
-        assertThat(first.getAttached().getGuaranteedFor()).isEqualTo(seconds(10));
+        assertGuarantees(first.getAttached().getGuaranteedFor(), seconds(10));
         assertThat(first.getAttached().getTtl()).isEqualTo(seconds(10));
         assertThat(first.getRevision()).isPositive();
         assertThat(served.coordinator.applied()).isEqualTo(applied);
@@ -101,7 +126,7 @@ class SessionServiceTest {
         AttachSessionResponse.HeartbeatReply reply = session.received().next().getHeartbeatReply();
         assertThat(reply.getSequence()).isEqualTo(5);
         assertThat(reply.getState()).isEqualTo(SessionState.SESSION_STATE_ACTIVE);
-        assertThat(reply.getGuaranteedFor()).isEqualTo(session.created().getGrantedTtl());
+        assertGuarantees(reply.getGuaranteedFor(), session.created().getGrantedTtl());
     }
 
     @Test
@@ -115,7 +140,7 @@ class SessionServiceTest {
 
         AttachSessionResponse.StateChange change = session.received().next().getStateChange();
         assertThat(change.getState()).isEqualTo(SessionState.SESSION_STATE_SUSPENDED);
-        assertThat(change.getGuaranteedFor()).isEqualTo(seconds(3));
+        assertGuarantees(change.getGuaranteedFor(), seconds(3));
         change = session.received().next().getStateChange();
         assertThat(change.getState()).isEqualTo(SessionState.SESSION_STATE_JEOPARDY);
         assertThat(change.getGuaranteedFor()).isEqualTo(seconds(0));
@@ -131,6 +156,7 @@ class SessionServiceTest {
 
         served.coordinator.stand(session.id(), SessionStatus.JEOPARDY, java.time.Duration.ZERO);
 
+        session.received().next();
         assertThat(guarantees(served, session.id())).isFalse();
     }
 
@@ -179,7 +205,7 @@ class SessionServiceTest {
 
         AttachedSession second = served.attach(served.channel, created);
 
-        assertThat(second.received().next().getAttached().getAttachGeneration()).isEqualTo(2);
+        assertThat(second.received().next().getAttached().getAttachGeneration()).isEqualTo(generationOfSecondStream());
         assertThat(lives(created.getSessionId())).isTrue();
     }
 
@@ -204,7 +230,7 @@ class SessionServiceTest {
                         .setOnDisconnectGrace(Duration.getDefaultInstance())).build());
         received.next();
 
-        served.coordinator.play(served.api::ending);
+        served.coordinator.play(served.sidecar instanceof Agent agent ? agent::close : served.api::ending);
 
         assertThat(Shown.of(received.error()).code()).isEqualTo(Status.Code.UNAVAILABLE);
         assertThat(guarantees(served, created.getSessionId())).isFalse();
@@ -229,7 +255,7 @@ class SessionServiceTest {
 
         AttachedSession second = served.attach(served.connect(), first.created());
 
-        assertThat(second.received().next().getAttached().getAttachGeneration()).isEqualTo(2);
+        assertThat(second.received().next().getAttached().getAttachGeneration()).isEqualTo(generationOfSecondStream());
         assertThat(first.received().next().getStateChange().getState())
                 .isEqualTo(SessionState.SESSION_STATE_MOVED);
         first.received().end();
@@ -238,6 +264,7 @@ class SessionServiceTest {
 
     @Test
     void anApplicationThatLeftBeforeItWasAttachedKeepsItsSessionForTheTtl() {
+        assumeTrue(form == Form.MEMBER, "an agent attaches a second stream without asking its member");
         AttachedSession first = served.session("a");
         first.received().next();
         served.coordinator.holdAttachments(true);

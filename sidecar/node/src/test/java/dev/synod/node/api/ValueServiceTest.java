@@ -27,12 +27,21 @@ import dev.synod.coordination.v1.ValueServiceGrpc;
 import dev.synod.coordination.v1.WatchValuesRequest;
 import dev.synod.coordination.v1.WatchValuesResponse;
 import dev.synod.member.Failure;
+import dev.synod.node.Form;
 import io.grpc.Status;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
+@ParameterizedClass
+@EnumSource(Form.class)
 class ValueServiceTest {
-    private final ServedCoordinator served = new ServedCoordinator();
+    private final ServedCoordinator served;
+
+    ValueServiceTest(Form form) {
+        served = new ServedCoordinator(form);
+    }
 
     @AfterEach
     void close() throws InterruptedException {

@@ -12,6 +12,7 @@ import dev.synod.coordination.v1.ElectionServiceGrpc;
 import dev.synod.coordination.v1.PutValueRequest;
 import dev.synod.member.Failure;
 import dev.synod.member.SessionStatus;
+import dev.synod.node.Form;
 import dev.synod.node.api.ApiSettings;
 import dev.synod.node.api.AttachedSession;
 import dev.synod.node.api.Received;
@@ -32,6 +33,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -41,15 +43,17 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 @ParameterizedClass
-@MethodSource("dev.synod.node.api.ServedCoordinator#sockets")
+@MethodSource("dev.synod.node.api.ServedCoordinator#sidecars")
 class DoorTest {
     private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final Form form;
     private final Sockets kind;
     private ServedCoordinator served;
     private Door door;
     private int port;
 
-    DoorTest(Sockets kind) {
+    DoorTest(Form form, Sockets kind) {
+        this.form = form;
         this.kind = kind;
     }
 
@@ -59,8 +63,8 @@ class DoorTest {
     }
 
     private void open(ApiSettings settings) {
-        served = new ServedCoordinator(settings, kind);
-        door = CompletableFuture.supplyAsync(() -> new Door(served.api), served.group()).join();
+        served = new ServedCoordinator(form, settings, kind);
+        door = CompletableFuture.supplyAsync(() -> new Door(served.sidecar), served.group()).join();
         var channel = door.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), served.group())
                 .syncUninterruptibly().channel();
         port = ((InetSocketAddress) channel.localAddress()).getPort();
@@ -222,7 +226,7 @@ class DoorTest {
 
     @Test
     void theSidecarReportsItsStatus() throws Exception {
-        assertThat(get("/v1/status").body()).contains("\"role\":\"member\"", "\"cluster\":\"orders\"",
+        assertThat(get("/v1/status").body()).contains("\"role\":\"" + form.name().toLowerCase(Locale.ROOT) + "\"", "\"cluster\":\"orders\"",
                 "\"ready\":true", "\"sessions\":0");
     }
 

@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.synod.coordination.v1.PutValueRequest;
+import dev.synod.node.Form;
+import dev.synod.node.api.ApiSettings;
 import dev.synod.node.api.ServedCoordinator;
 import dev.synod.node.http.RawAnswer;
 import dev.synod.node.socket.Sockets;
@@ -30,18 +32,20 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Clients that send many requests to the HTTP API and read late or never, or send incomplete bodies. */
 @Timeout(120)
 @ParameterizedClass
-@MethodSource("dev.synod.node.api.ServedCoordinator#sockets")
+@MethodSource("dev.synod.node.api.ServedCoordinator#sidecars")
 class UnreadAnswersTest {
     private static final int VALUE_BYTES = 700_000;
     private static final long SOON = 50;
     private static final long NEVER = 1_000_000;
 
     private final List<Socket> sockets = new ArrayList<>();
+    private final Form form;
     private final Sockets kind;
     private ServedCoordinator served;
     private int port;
 
-    UnreadAnswersTest(Sockets kind) {
+    UnreadAnswersTest(Form form, Sockets kind) {
+        this.form = form;
         this.kind = kind;
     }
 
@@ -50,8 +54,8 @@ class UnreadAnswersTest {
      * traffic.
      */
     private void open(long patienceMillis) {
-        served = new ServedCoordinator(kind);
-        Door door = CompletableFuture.supplyAsync(() -> new Door(served.api, patienceMillis), served.group())
+        served = new ServedCoordinator(form, ApiSettings.of("orders", "orders-0", null), kind);
+        Door door = CompletableFuture.supplyAsync(() -> new Door(served.sidecar, patienceMillis), served.group())
                 .join();
         var channel = door.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), served.group())
                 .syncUninterruptibly().channel();

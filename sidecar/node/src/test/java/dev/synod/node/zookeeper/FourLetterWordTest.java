@@ -2,6 +2,7 @@ package dev.synod.node.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.node.Form;
 import dev.synod.node.Setting;
 import dev.synod.node.StartException;
 import dev.synod.node.WholeMember;
@@ -20,25 +21,31 @@ import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.proto.CreateRequest;
 import org.apache.zookeeper.proto.ExistsRequest;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Monitoring of a member that listens on localhost. */
 @Tag("whole")
+@ParameterizedClass
+@EnumSource(Form.class)
 final class FourLetterWordTest {
     private static final List<ACL> OPEN = Collections.singletonList(new ACL(31, new Id("world", "anyone")));
 
     private static WholeMember member;
+    @Parameter Form form;
 
-    @BeforeAll
-    static void start(@TempDir Path folder) throws StartException {
-        member = new WholeMember(folder, Map.of(Setting.LISTEN_ZOOKEEPER, "localhost:0"));
+    @BeforeParameterizedClassInvocation
+    static void start(Form form, @TempDir Path folder) throws StartException {
+        member = new WholeMember(form, folder, Map.of(Setting.LISTEN_ZOOKEEPER, "localhost:0"));
     }
 
-    @AfterAll
+    @AfterParameterizedClassInvocation
     static void end() {
         member.close();
     }
@@ -74,7 +81,7 @@ final class FourLetterWordTest {
                 .containsPattern("\nMode: standalone\n")
                 .containsPattern("\nNode count: \\d+\n");
         assertThat(ask("envi")).containsPattern("\nzookeeper.version=3.9.5-");
-        assertThat(ask("conf")).contains("clientPort=" + member.zooKeeperPort() + "\n",
+        assertThat(ask("conf")).contains(form == Form.MEMBER ? "clientPort=" + member.zooKeeperPort() + "\n" : "clientPort=",
                 "maxSessionTimeout=40000\n");
         assertThat(ask("nope")).startsWith("nope is unknown").contains("mntr");
     }
@@ -128,6 +135,12 @@ final class FourLetterWordTest {
             assertThat(dump.length()).isBetween(1 << 20, (1 << 20) + 5_000);
             assertThat(dump.contains("/later")).isFalse();
             assertThat(dump.substring(dump.lastIndexOf('\t'))).contains("\nConnections (3):\n");
+            try (var socket = new Socket(InetAddress.getLoopbackAddress(), member.zooKeeperPort())) {
+                socket.getOutputStream().write("dump".getBytes(StandardCharsets.US_ASCII));
+                socket.shutdownOutput();
+                assertThat(socket.getInputStream().readAllBytes().length).as("after a half-close")
+                        .isGreaterThan(1 << 20);
+            }
             many.endSession();
             later.endSession();
         }

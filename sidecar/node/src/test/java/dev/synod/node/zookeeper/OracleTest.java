@@ -3,6 +3,7 @@ package dev.synod.node.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import dev.synod.node.Form;
 import dev.synod.node.Setting;
 import dev.synod.node.WholeMember;
 import dev.synod.node.zookeeper.RandomSteps.Step;
@@ -37,9 +38,10 @@ final class OracleTest {
         System.setProperty("znode.container.checkIntervalMs", Integer.toString(Integer.MAX_VALUE));
     }
 
+    /** Even seeds run through an agent. */
     static IntStream seeds() {
         int first = Integer.getInteger("synod.seed", 1);
-        return IntStream.range(first, first + Integer.getInteger("synod.seeds", 1));
+        return IntStream.range(first, first + Integer.getInteger("synod.seeds", 2));
     }
 
     private static ZooKeeperServerEmbedded zooKeeper(Path folder) throws Exception {
@@ -53,7 +55,7 @@ final class OracleTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void aMemberAnswersLikeZooKeeper(int seed, @TempDir Path folder) throws Exception {
-        try (var member = new WholeMember(folder.resolve("member"),
+        try (var member = new WholeMember(seed % 2 == 0 ? Form.AGENT : Form.MEMBER, folder.resolve("member"),
                 Map.of(Setting.SNAPSHOT_ENTRIES, "5000", Setting.ZOOKEEPER_SUPER_DIGEST, SUPER_DIGEST));
                 var zooKeeper = zooKeeper(folder)) {
             zooKeeper.start();

@@ -2,6 +2,7 @@ package dev.synod.node.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.node.Form;
 import dev.synod.node.Setting;
 import dev.synod.node.StartException;
 import dev.synod.node.WholeMember;
@@ -39,14 +40,19 @@ import org.apache.zookeeper.proto.RequestHeader;
 import org.apache.zookeeper.proto.SetDataRequest;
 import org.apache.zookeeper.proto.SetWatches;
 import org.apache.zookeeper.proto.WhoAmIResponse;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** What clients of ZooKeeper rely on without saying so. All tests use one member, and paths of their own. */
 @Tag("whole")
+@ParameterizedClass
+@EnumSource(Form.class)
 final class ZooKeeperDoorTest {
     private static final List<ACL> OPEN = Collections.singletonList(new ACL(31, new Id("world", "anyone")));
     private static final byte[] ANNA = "anna:secret".getBytes(StandardCharsets.UTF_8);
@@ -56,15 +62,16 @@ final class ZooKeeperDoorTest {
     private static final int SET_WATCHES = -8;
 
     private static WholeMember member;
+    @Parameter Form form;
 
-    @BeforeAll
-    static void start(@TempDir Path folder) throws StartException {
-        member = new WholeMember(folder, Map.of(Setting.ZOOKEEPER_SESSION_MAX, "60m",
+    @BeforeParameterizedClassInvocation
+    static void start(Form form, @TempDir Path folder) throws StartException {
+        member = new WholeMember(form, folder, Map.of(Setting.ZOOKEEPER_SESSION_MAX, "60m",
                 Setting.ZOOKEEPER_GRACE, "100ms", Setting.POD_ADDRESS, "10.1.2.3",
                 Setting.ZOOKEEPER_SUPER_DIGEST, "super:D/InIHSb7yEEbrWz8b9l71RjZJU="));
     }
 
-    @AfterAll
+    @AfterParameterizedClassInvocation
     static void end() {
         member.close();
     }
@@ -229,7 +236,7 @@ final class ZooKeeperDoorTest {
         try (RawClient client = connect()) {
             client.ask(Opcode.AUTH, new AuthPacket(0, "digest", ANNA));
             assertThat(read(new WhoAmIResponse(), client.ask(Opcode.WHO_AM_I)).getClientInfo())
-                    .containsExactly(new ClientInfo("ip", "10.1.2.3"), new ClientInfo("digest", "anna"));
+                    .containsExactly(new ClientInfo("ip", form == Form.MEMBER ? "10.1.2.3" : "127.0.0.1"), new ClientInfo("digest", "anna"));
         }
     }
 
