@@ -104,7 +104,8 @@ public final class MemberProcess implements AutoCloseable {
         return ports.get(4);
     }
 
-    private String peerAddress() {
+    /** The address for other members and for agents. */
+    public String peerAddress() {
         return "127.0.0.1:" + ports.get(1);
     }
 

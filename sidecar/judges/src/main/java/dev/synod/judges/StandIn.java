@@ -1,5 +1,7 @@
 package dev.synod.judges;
 
+import dev.synod.node.AgentNode;
+import dev.synod.node.Halt;
 import dev.synod.node.LoopbackMember;
 import dev.synod.node.Node;
 import dev.synod.node.Setting;
@@ -14,10 +16,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A member in the JVM of the tests, in place of a ZooKeeper server. Started again with the same folder, it
- * continues with its data.
+ * continues with its data. With {@code run --agent}, clients connect to an agent in front of it.
  */
 public final class StandIn implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -36,11 +39,15 @@ public final class StandIn implements AutoCloseable {
 
     private static final int MINUTE_MILLIS = 60_000;
 
+    private static final boolean HAS_AGENT = System.getenv("SYNOD_JUDGES_AGENT") != null;
+
     private final Node node;
+    private final @Nullable AgentNode agent;
     private final Pruner pruner;
 
-    private StandIn(Node node) {
+    private StandIn(Node node, @Nullable AgentNode agent) {
         this.node = node;
+        this.agent = agent;
         this.pruner = Pruner.start(node, Integer.getInteger(PRUNE_MILLIS, MINUTE_MILLIS));
     }
 
@@ -67,7 +74,7 @@ public final class StandIn implements AutoCloseable {
     /** Returns when the member serves clients. */
     public void awaitReady() {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
-        while (!node.status().ready()) {
+        while (!node.status().ready() || agent != null && !agent.connected()) {
             if (System.nanoTime() - deadline > 0) {
                 throw new IllegalStateException(
                         "the member is not ready after " + PATIENCE.toSeconds() + " s: " + node.status());
@@ -89,7 +96,7 @@ public final class StandIn implements AutoCloseable {
         try {
             Settings settings = LoopbackMember.settings(volume, "member-" + index, OTHER_HOST)
                     .with(Setting.STATE_SIZE, "64MiB")
-                    .with(Setting.LISTEN_ZOOKEEPER, "127.0.0.1:" + port)
+                    .with(Setting.LISTEN_ZOOKEEPER, HAS_AGENT ? OTHER_HOST + ":0" : "127.0.0.1:" + port)
                     .with(Setting.LISTEN_PEERS, peers.get(index))
                     .with(Setting.ZOOKEEPER_SESSION_MIN, Math.max(1_000, sessionMinMillis) + "ms")
                     .with(Setting.ZOOKEEPER_SESSION_MAX, sessionMaxMillis + "ms");
@@ -97,16 +104,26 @@ public final class StandIn implements AutoCloseable {
             if (superDigest != null) {
                 settings = settings.with(Setting.ZOOKEEPER_SUPER_DIGEST, superDigest);
             }
-            Node node = Node.start(settings, (code, message, cause) -> {
-                throw new IllegalStateException("the member in " + folder + " halted: " + message, cause);
-            });
+            Halt halt = (code, message, cause) -> {
+                throw new IllegalStateException("the sidecar in " + folder + " halted: " + message, cause);
+            };
+            Node node = Node.start(settings, halt);
             if (isNew) {
                 create(node, peers, index);
             }
-            return new StandIn(node);
+            return new StandIn(node, HAS_AGENT ? agent(node, peers.get(index), port, halt) : null);
         } catch (StartException e) {
             throw new IllegalStateException("the member in " + folder + " cannot start", e);
         }
+    }
+
+    private static AgentNode agent(Node member, String peerAddress, int port, Halt halt)
+            throws StartException {
+        String host = peerAddress.substring(0, peerAddress.lastIndexOf(':'));
+        return AgentNode.start(LoopbackMember.settings(Path.of("unused"), "agent", OTHER_HOST)
+                .with(Setting.FORM, "agent")
+                .with(Setting.MEMBERS, host + ":" + member.ports().ofPeers())
+                .with(Setting.LISTEN_ZOOKEEPER, "127.0.0.1:" + port), halt);
     }
 
     /** Formats the new volume for this member. */
@@ -128,18 +145,25 @@ public final class StandIn implements AutoCloseable {
 
     /** Returns the port for clients. */
     public int port() {
-        return node.ports().ofZooKeeper();
+        return (agent == null ? node.ports() : agent.ports()).ofZooKeeper();
     }
 
     /** Ends the member as a crash would. */
     public void kill() {
-        pruner.close();
+        closeAllButMember();
         node.abandon();
+    }
+
+    private void closeAllButMember() {
+        pruner.close();
+        if (agent != null) {
+            agent.close();
+        }
     }
 
     @Override
     public void close() {
-        pruner.close();
+        closeAllButMember();
         node.close();
     }
 }

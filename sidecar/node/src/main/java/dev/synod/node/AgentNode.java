@@ -75,7 +75,9 @@ public final class AgentNode implements Running {
         var probes = new Probes(runtime.probes().next(), runtime.loop(),
                 () -> ports.areOpen() && agent.wasAnswered(),
                 () -> ports.areOpen() && agent.connected() && !draining.get(), metrics, door::probe);
-        probes.explainBy(() -> agent.connected() ? "its ports are not open, or it is stopping" : agent.whyNotConnected());
+        probes.explainBy(() -> agent.connected()
+                ? "its ports are not open, or it is stopping"
+                : agent.whyNotConnected());
         ports.probes(new ProbeServer(probes), runtime.probes());
         ports.applications(agent, door);
         ports.zookeeper(address -> agent.listenForZooKeeper(address, runtime.loops()));

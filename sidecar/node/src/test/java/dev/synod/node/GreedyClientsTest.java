@@ -35,7 +35,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -54,8 +53,12 @@ final class GreedyClientsTest {
 
     @TempDir Path folder;
     private final List<ManagedChannel> channels = new ArrayList<>();
-    @Parameter Form form;
+    private final Form form;
     private WholeMember member;
+
+    GreedyClientsTest(Form form) {
+        this.form = form;
+    }
 
     @BeforeEach
     void start() throws StartException {
@@ -170,7 +173,8 @@ final class GreedyClientsTest {
 
         for (int application = 0; application < 60; application++) {
             ManagedChannel impatient = connect();
-            List<Received<WatchValuesResponse>> watches = Stream.generate(Received<WatchValuesResponse>::new).limit(200).toList();
+            List<Received<WatchValuesResponse>> watches =
+                    Stream.generate(Received<WatchValuesResponse>::new).limit(200).toList();
             for (Received<WatchValuesResponse> watch : watches) {
                 ValueServiceGrpc.newStub(impatient).watchValues(WatchValuesRequest.newBuilder()
                         .setRange(KeyRange.newBuilder().setKey("none")).build(), watch);

@@ -54,8 +54,10 @@ final class MetricsDocumentTest {
             cluster.put(leader, "a", "1").get();
             Node member = cluster.nodes.get(leader);
             member.metrics().ofLog(() -> 0);
-            try (AgentNode agent = AgentNode.start(Cluster.settings(folder, "agent").with(Setting.FORM, "agent")
-                    .with(Setting.MEMBERS, "127.0.0.1:" + member.ports().ofPeers()), (code, text, cause) -> {})) {
+            try (AgentNode agent = AgentNode.start(
+                    Cluster.settings(folder, "agent").with(Setting.FORM, "agent")
+                            .with(Setting.MEMBERS, "127.0.0.1:" + member.ports().ofPeers()),
+                    (code, text, cause) -> {})) {
                 return scrape(http, member) + scrape(http, agent);
             }
         }

@@ -26,7 +26,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -42,8 +41,12 @@ final class ZooKeeperClientTest {
 
     private final List<ZooKeeper> clients = new ArrayList<>();
     private final LinkedBlockingQueue<WatchedEvent> events = new LinkedBlockingQueue<>();
-    @Parameter Form form;
+    private final Form form;
     private WholeMember member;
+
+    ZooKeeperClientTest(Form form) {
+        this.form = form;
+    }
 
     @BeforeEach
     void start(@TempDir Path folder) throws StartException {

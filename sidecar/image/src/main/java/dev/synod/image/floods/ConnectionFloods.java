@@ -52,11 +52,11 @@ final class ConnectionFloods {
     }
 
     private static void door(Members members, Tally tally) throws IOException, InterruptedException {
-        MemberProcess leader = members.leader();
-        try (Calls calls = new Calls(leader, 1)) {
+        MemberProcess target = members.target();
+        try (Calls calls = new Calls(target, 1)) {
             calls.write("flood/door", Calls.random(700_000));
         }
-        try (Socket socket = connect(leader.httpPort())) {
+        try (Socket socket = connect(target.httpPort())) {
             socket.setSoTimeout((int) TimeUnit.SECONDS.toMillis(20));
             for (int i = 0; i < DOOR_READS; i++) {
                 socket.getOutputStream().write(get("/v1/values/flood/door"));
@@ -94,7 +94,7 @@ final class ConnectionFloods {
 
     private static void idle(Members members, Tally tally) throws IOException, InterruptedException {
         List<SocketChannel> connections = new ArrayList<>();
-        String[] endpoint = members.leader().endpoint().split(":", -1);
+        String[] endpoint = members.target().endpoint().split(":", -1);
         var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(endpoint[1]));
         try {
             for (int i = 0; i < IDLE; i++) {

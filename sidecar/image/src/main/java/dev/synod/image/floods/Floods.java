@@ -32,15 +32,17 @@ public final class Floods {
     /**
      * Runs the floods.
      *
-     * @param arguments the distribution, an empty working folder, the cgroups for {@link Members}, and names
-     *     of floods, or none for all; or only {@code --list}
+     * @param arguments the distribution, an empty working folder, the cgroups for {@link Members},
+     *     {@code --agent} if an agent gets the floods, and names of floods, or none for all; or only
+     *     {@code --list}
      */
     public static void main(String[] arguments) throws Exception {
         if (arguments.length == 1 && arguments[0].equals("--list")) {
             ALL.forEach(flood -> System.out.printf("%-13s %s%n", flood.name(), flood.sent()));
             return;
         }
-        List<String> names = List.of(arguments).subList(3, arguments.length);
+        List<String> names = new ArrayList<>(List.of(arguments).subList(3, arguments.length));
+        boolean hasAgent = names.remove("--agent");
         List<Flood> wanted = new ArrayList<>(ALL);
         wanted.removeIf(flood -> !names.isEmpty() && !names.contains(flood.name()));
         if (wanted.size() < names.size()) {
@@ -51,8 +53,8 @@ public final class Floods {
         }
         Path work = Files.createDirectories(Path.of(arguments[1]).toAbsolutePath());
         int failed;
-        try (Members members =
-                new Members(Distribution.in(arguments[0]), work, Certificate.make(work), arguments[2])) {
+        try (Members members = new Members(Distribution.in(arguments[0]), work, Certificate.make(work),
+                arguments[2], hasAgent)) {
             Runtime.getRuntime().addShutdownHook(new Thread(members::close)); // Ctrl-C also ends the members
             Floods floods = new Floods(members);
             floods.run(wanted);

@@ -9,32 +9,54 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
-/** The flooded cluster of three members. Not thread-safe, except for methods that only read. */
+/**
+ * The flooded cluster of three members, with or without an agent. Not thread-safe, except for methods that
+ * only read.
+ */
 final class Members implements AutoCloseable {
+    private static final int MEMBERS = 3;
+
     private final Distribution distribution;
     private final Path work;
     private final Credentials credentials;
     private final String cgroup;
+    private final boolean hasAgent;
     private volatile List<MemberProcess> flooded = List.of();
     private int clusters;
 
     /**
      * Does not start the members yet.
      *
-     * @param cgroup the common beginning of the paths of three cgroups, which end with 0, 1 and 2 and limit
-     *     the memory of one member each; empty if there are none
+     * @param cgroup the common beginning of the paths of four cgroups, which end with 0 to 3 and limit the
+     *     memory of one process each; empty if there are none
      */
-    Members(Distribution distribution, Path work, Credentials credentials, String cgroup) {
+    Members(Distribution distribution, Path work, Credentials credentials, String cgroup, boolean hasAgent) {
         this.distribution = distribution;
         this.work = work;
         this.credentials = credentials;
         this.cgroup = cgroup;
+        this.hasAgent = hasAgent;
     }
 
-    /** All three members. */
+    /** All three members, and then the agent. */
     List<MemberProcess> flooded() {
         return flooded;
+    }
+
+    private List<MemberProcess> members() {
+        return flooded.subList(0, MEMBERS);
+    }
+
+    /** The name of a process in {@link #flooded}. */
+    static String name(int index) {
+        return index < MEMBERS ? "member " + index : "the agent";
+    }
+
+    /** The process that gets the requests of a flood: the agent, or else the leader. */
+    MemberProcess target() {
+        return hasAgent ? flooded.getLast() : leader();
     }
 
     /** Whether the kernel limits the memory of the members. */
@@ -50,8 +72,8 @@ final class Members implements AutoCloseable {
         }
     }
 
-    private void startAll() throws IOException {
-        for (int i = 0; i < flooded.size(); i++) {
+    private void startMembers() throws IOException {
+        for (int i = 0; i < MEMBERS; i++) {
             start(i);
         }
     }
@@ -71,23 +93,32 @@ final class Members implements AutoCloseable {
             member.close();
         }
         clusters++;
-        List<MemberProcess> three = new ArrayList<>();
-        for (int i = 0; i < 3; i++) {
-            three.add(new MemberProcess(distribution, work.resolve("cluster-" + clusters + "/member-" + i),
-                    credentials, List.of()));
+        Path folder = work.resolve("cluster-" + clusters);
+        List<MemberProcess> all = new ArrayList<>();
+        for (int i = 0; i < MEMBERS; i++) {
+            all.add(new MemberProcess(distribution, folder.resolve("member-" + i), credentials, List.of()));
         }
-        flooded = List.copyOf(three);
-        startAll();
-        flooded.forEach(MemberProcess::awaitStarted);
-        MemberProcess.formCluster(flooded);
+        if (hasAgent) {
+            String addresses = all.stream().map(MemberProcess::peerAddress).collect(Collectors.joining(","));
+            all.add(new MemberProcess(distribution, folder.resolve("agent"), credentials,
+                    List.of("--form", "agent", "--members", addresses)));
+        }
+        flooded = List.copyOf(all);
+        startMembers();
+        members().forEach(MemberProcess::awaitStarted);
+        MemberProcess.formCluster(members());
         leader();
+        if (hasAgent) {
+            start(MEMBERS);
+            flooded.getLast().awaitReady();
+        }
     }
 
     /** Waits for a leader, and returns it. */
-    MemberProcess leader() {
+    private MemberProcess leader() {
         List<MemberProcess> found = new ArrayList<>();
         Patience.await("a leader", () -> {
-            for (MemberProcess member : flooded) {
+            for (MemberProcess member : members()) {
                 if (member.leads()) {
                     found.add(member);
                     return true;
@@ -100,10 +131,10 @@ final class Members implements AutoCloseable {
 
     /** Kills all three members at once, and starts them again on their volumes. */
     void killAndStart() throws IOException, InterruptedException {
-        for (MemberProcess member : flooded) {
+        for (MemberProcess member : members()) {
             member.kill();
         }
-        startAll();
+        startMembers();
         flooded.forEach(MemberProcess::awaitReady);
         leader();
     }

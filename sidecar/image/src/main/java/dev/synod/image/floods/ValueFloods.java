@@ -43,6 +43,8 @@ final class ValueFloods {
                 new Flood("unread", "1,000 reads of 1 MB on one connection, unread", ValueFloods::unread),
                 new Flood("watchers", "10 values of 100 kB to 400 watchers of one key",
                         ValueFloods::watchers),
+                new Flood("paused", "40 values of 50 kB to 250 unread watches", ValueFloods::paused),
+                new Flood("uploads", "200 writes of 1 MB at once", ValueFloods::uploads),
                 new Flood("large-values", LARGE_WRITES + " writes of 1 MB to one key",
                         ValueFloods::largeValues));
     }
@@ -57,7 +59,7 @@ final class ValueFloods {
 
     private static void largeValues(Members members, Tally tally) {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(LARGE_SECONDS);
-        try (Calls calls = new Calls(members.leader(), 1)) {
+        try (Calls calls = new Calls(members.target(), 1)) {
             while (tally.taken() < LARGE_WRITES && System.nanoTime() < end) {
                 write(calls, "flood/report", Calls.random(MEGABYTE), tally);
             }
@@ -79,7 +81,7 @@ final class ValueFloods {
     }
 
     private static void smallKeys(Members members, Tally tally) throws InterruptedException {
-        try (Calls calls = new Calls(members.leader(), 1)) {
+        try (Calls calls = new Calls(members.target(), 1)) {
             Calls.<CommitResponse>keep(8, SMALL_KEYS / BATCH, 20, tally, (batch, observer) -> {
                 var commit = CommitRequest.newBuilder();
                 IntStream.range(0, BATCH).forEach(i -> commit.addSuccess(Operation.newBuilder().setPut(
@@ -91,7 +93,7 @@ final class ValueFloods {
 
     private static void watchers(Members members, Tally tally) throws InterruptedException {
         String key = "flood/watched";
-        try (Calls calls = new Calls(members.leader(), 400)) {
+        try (Calls calls = new Calls(members.target(), 400)) {
             for (int i = 0; i < 400; i++) {
                 ValueServiceGrpc.newStub(calls.channel(i)).watchValues(
                         WatchValuesRequest.newBuilder().setRange(KeyRange.newBuilder().setKey(key)).build(),
@@ -101,6 +103,37 @@ final class ValueFloods {
                 write(calls, key, Calls.random(MEGABYTE / 10), tally);
             }
             Calls.hold(4);
+        }
+    }
+
+    private static void paused(Members members, Tally tally) throws InterruptedException {
+        String key = "flood/paused";
+        try (Calls unread = new Calls(members.target(), 1, UNREAD_WINDOW_BYTES);
+                Calls writer = new Calls(members.target(), 1)) {
+            for (int i = 0; i < 250; i++) {
+                var call = unread.channel(0).newCall(ValueServiceGrpc.getWatchValuesMethod(),
+                        CallOptions.DEFAULT);
+                call.start(new ClientCall.Listener<>() {}, new Metadata());
+                call.sendMessage(
+                        WatchValuesRequest.newBuilder().setRange(KeyRange.newBuilder().setKey(key)).build());
+                call.halfClose();
+            }
+            Calls.hold(1);
+            for (int i = 0; i < 40; i++) {
+                write(writer, key, Calls.random(MEGABYTE / 20), tally);
+            }
+            Calls.hold(2);
+        }
+        if (tally.refusals() > 0) {
+            tally.wrong("the writes of another application were refused");
+        }
+    }
+
+    private static void uploads(Members members, Tally tally) throws InterruptedException {
+        ByteString value = Calls.random(MEGABYTE);
+        try (Calls calls = new Calls(members.target(), 50)) {
+            Calls.<PutValueResponse>keep(200, 200, 10, tally,
+                    (i, observer) -> calls.values(i).putValue(Calls.put("flood/upload", value), observer));
         }
     }
 
@@ -126,7 +159,7 @@ final class ValueFloods {
     }
 
     private static void readers(Members members, Tally tally) throws InterruptedException {
-        try (Calls calls = new Calls(members.leader(), 4)) {
+        try (Calls calls = new Calls(members.target(), 4)) {
             calls.write("flood/read", Calls.random(MEGABYTE));
             Calls.<GetValueResponse>keep(64, Integer.MAX_VALUE, 5, tally,
                     (i, observer) -> calls.values(i).getValue(Calls.get("flood/read"), observer));
@@ -134,7 +167,7 @@ final class ValueFloods {
     }
 
     private static void unread(Members members, Tally tally) throws InterruptedException {
-        try (Calls calls = new Calls(members.leader(), 1, UNREAD_WINDOW_BYTES)) {
+        try (Calls calls = new Calls(members.target(), 1, UNREAD_WINDOW_BYTES)) {
             calls.write("flood/unread", Calls.random(MEGABYTE));
             for (int i = 0; i < 1_000; i++) {
                 ClientCall<?, ?> call = askAndNeverRead(calls, tally);
@@ -160,7 +193,7 @@ final class ValueFloods {
 
     private static void writes(Members members, Tally tally) throws InterruptedException {
         ByteString value = Calls.random(256);
-        try (Calls calls = new Calls(members.leader(), 25)) {
+        try (Calls calls = new Calls(members.target(), 25)) {
             Calls.<PutValueResponse>keep(6_400, Integer.MAX_VALUE, 8, tally,
                     (i, observer) -> calls.values(i).putValue(Calls.put("flood/" + i % 6_400, value),
                             observer));
@@ -168,7 +201,7 @@ final class ValueFloods {
     }
 
     private static void restart(Members members, Tally tally) throws Exception {
-        try (Calls calls = new Calls(members.leader(), 1)) {
+        try (Calls calls = new Calls(members.target(), 1)) {
             Calls.<PutValueResponse>keep(2, 20, 30, tally,
                     (i, observer) -> calls.values(0).putValue(
                             Calls.put("full/large/" + i, Calls.random(MEGABYTE)), observer));
@@ -180,7 +213,7 @@ final class ValueFloods {
             tally.wrong("the state did not become full");
         }
         members.killAndStart();
-        try (Calls calls = new Calls(members.leader(), 1)) {
+        try (Calls calls = new Calls(members.target(), 1)) {
             ValueServiceGrpc.newBlockingStub(calls.channel(0)).deleteRange(
                     DeleteRangeRequest.newBuilder().setRange(KeyRange.newBuilder().setPrefix("")).build());
             int before = tally.taken();

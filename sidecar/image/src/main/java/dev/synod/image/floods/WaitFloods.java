@@ -25,7 +25,7 @@ final class WaitFloods {
     }
 
     private static Coordination application(Members members) {
-        return Coordination.builder().endpoint(members.leader().endpoint()).connectTimeout(PATIENCE)
+        return Coordination.builder().endpoint(members.target().endpoint()).connectTimeout(PATIENCE)
                 .callTimeout(PATIENCE).connect();
     }
 

@@ -66,7 +66,7 @@ final class Watch implements AutoCloseable {
         Integer status = member.exitStatus();
         if (status != null) {
             if (!endsMembers) {
-                problem("member " + index + " exited with status " + status
+                problem(Members.name(index) + " exited with status " + status
                         + (status == KILLED ? ", killed because of its memory" : ""));
             }
             return;
@@ -105,12 +105,12 @@ final class Watch implements AutoCloseable {
             HeldLock lock = locks.get(i);
             unrenewed = lock.unrenewed().compareTo(unrenewed) > 0 ? lock.unrenewed() : unrenewed;
             if (lock.isLost()) {
-                problem("the lock through member " + i + " was lost");
+                problem("the lock through " + Members.name(i) + " was lost");
             }
             Duration live = probed.get(i).slowest();
             slowest = live.compareTo(slowest) > 0 ? live : slowest;
             for (String failure : probed.get(i).failures()) {
-                problem("liveness probe of member " + i + ": " + failure);
+                problem("liveness probe of " + Members.name(i) + ": " + failure);
             }
         }
         if (slowest.compareTo(LIVE_WITHIN) > 0) {

@@ -121,7 +121,8 @@ public final class Agent implements ServedApi, AutoCloseable {
         for (Reason reason : Reason.values()) {
             FunctionCounter.builder("synod.agent.failures", upstream.outage(), outage -> outage.count(reason))
                     .tag("reason", reason.label())
-                    .description("agents: times that a member could not be used, by reason").register(registry);
+                    .description("agents: times that a member could not be used, by reason")
+                    .register(registry);
         }
     }
 

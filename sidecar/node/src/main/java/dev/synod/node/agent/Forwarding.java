@@ -159,7 +159,8 @@ final class Forwarding {
             return handler.startCall(call, headers);
         }
 
-        private void forward(ServerCall<byte[], byte[]> call, byte[] request, StreamObserver<byte[]> answers) {
+        private void forward(ServerCall<byte[], byte[]> call, byte[] request,
+                StreamObserver<byte[]> answers) {
             var out = (ServerCallStreamObserver<byte[]>) answers;
             Runnable release = requests.hold(request.length);
             if (release == null) {

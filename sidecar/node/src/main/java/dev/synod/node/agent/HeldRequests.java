@@ -14,7 +14,9 @@ final class HeldRequests {
 
     private long bytes;
 
-    /** Counts a request. Returns the action that releases it, which may run twice; null if it does not fit. */
+    /**
+     * Counts a request. Returns the action that releases it, which may run twice; null if it does not fit.
+     */
     @Nullable
     Runnable hold(int size) {
         if (bytes + size > (size <= SMALL_BYTES_MAX ? BYTES_MAX + BYTES_MAX / 4 : BYTES_MAX)) {

@@ -73,7 +73,9 @@ final class Outage {
                 + (known.isEmpty() ? "no member has answered yet" : known);
     }
 
-    /** The error for a call that found no member. If a member is only not ready, it is that member's error. */
+    /**
+     * The error for a call that found no member. If a member is only not ready, it is that member's error.
+     */
     StatusRuntimeException error() {
         return examples.containsKey(Reason.NOT_READY)
                 ? Errors.failed(new Answer.Failed(Failure.NO_LEADER, false, null, 0))

@@ -17,9 +17,9 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Passes the messages of a member to the application. It accepts them at any speed: unread messages would fill
- * the buffers of the connection to the member, which all applications share. So they wait in a {@link Feed},
- * and a stream that falls too far behind ends as it does at a member.
+ * Passes the messages of a member to the application. It accepts them at any speed: unread messages would
+ * fill the buffers of the connection to the member, which all applications share. So they wait in a
+ * {@link Feed}, and a stream that falls too far behind ends as it does at a member.
  */
 final class StreamAnswers extends SimpleForwardingServerCall<byte[], byte[]> {
     /**
@@ -58,7 +58,8 @@ final class StreamAnswers extends SimpleForwardingServerCall<byte[], byte[]> {
                 case ObserveElectionResponse m ->
                         new Summary(m.getRevision(), m.hasState() ? 1 : m.getEventsCount());
                 case CampaignResponse m -> new Summary(m.getRevision(), 1);
-                default -> throw new IllegalArgumentException("not a message of a stream: " + message.getClass());
+                default -> throw new IllegalArgumentException(
+                        "not a message of a stream: " + message.getClass());
             };
         }
     }

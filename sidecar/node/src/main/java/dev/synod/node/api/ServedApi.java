@@ -125,7 +125,8 @@ public interface ServedApi {
                 .addStreamTracerFactory(requestTracers());
         for (ServerServiceDefinition service : services()) {
             server.addService(checked.apply(
-                    ServerInterceptors.intercept(ReadableRequests.of(service), interceptors(Trust.CONNECTION))));
+                    ServerInterceptors.intercept(ReadableRequests.of(service),
+                            interceptors(Trust.CONNECTION))));
         }
     }
 }

@@ -89,7 +89,9 @@ public final class Probes {
             case "/healthz/live" -> pulse.missed() < LIVE_BEATS
                     ? now(200, "live")
                     : now(503, "stuck: the event loop has done nothing for " + pulse.missed() + " s");
-            case "/healthz/started" -> started.getAsBoolean() ? now(200, "started") : now(503, reason == null ? "starting" : "starting: " + reason.get());
+            case "/healthz/started" -> started.getAsBoolean()
+                    ? now(200, "started")
+                    : now(503, reason == null ? "starting" : "starting: " + reason.get());
             case "/healthz/ready" -> ready.getAsBoolean() && pulse.missed() < READY_BEATS
                     ? now(200, "ready")
                     : now(503, "not ready: " + (reason == null

@@ -38,8 +38,8 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Access rules with a real server: the container {@code app} has few rights, and {@code admin} has all. Behind
- * an agent, every container has the rights of the agent, which are those of {@code app} here.
+ * Access rules with a real server: the container {@code app} has few rights, and {@code admin} has all.
+ * Behind an agent, every container has the rights of the agent, which are those of {@code app} here.
  */
 @ParameterizedClass
 @EnumSource(Form.class)
@@ -102,7 +102,8 @@ final class AccessTest {
         assertThat(values("app").putValue(put("config/level")).getRevision()).isPositive();
         assertDenied(() -> values("app").putValue(put("flags/new")), name + " may not write",
                 "default/flags/new", "it may write default/config/", "--access-file");
-        var atMember = ValueServiceGrpc.newBlockingStub(served.connect(served.serve(served.api, 0).getPort()));
+        var atMember =
+                ValueServiceGrpc.newBlockingStub(served.connect(served.serve(served.api, 0).getPort()));
         assertThat(as("admin", atMember).getValue(GetValueRequest.newBuilder().setKey("flags/new").build())
                 .getFound()).isFalse();
     }

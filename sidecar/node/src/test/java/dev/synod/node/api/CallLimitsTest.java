@@ -42,7 +42,8 @@ class CallLimitsTest {
 
     CallLimitsTest(Form form) {
         served = new ServedCoordinator(form, ApiSettings.of("c", "m", null).with(new CallLimits(1_024, 32,
-                256, WAITS_MAX, CALLS_MAX, 1_000, 4 << 20, 8 << 20, 4 << 20, 4 << 20, Duration.ofMillis(200))));
+                256, WAITS_MAX, CALLS_MAX, 1_000, 4 << 20, 8 << 20, 4 << 20, 4 << 20,
+                Duration.ofMillis(200))));
     }
 
     @AfterEach

@@ -245,10 +245,10 @@ class CallStreamTest {
         served.close();
         Path clients = Files.createDirectory(folder.resolve("clients"));
         Path token = Files.writeString(clients.resolve("app"), "first");
-        Path rules = Files.writeString(folder.resolve("rules"), 
+        Path rules = Files.writeString(folder.resolve("rules"),
                 "container:app write default/config/\nagent:default write default/config/\n");
         served = new ServedCoordinator(form,
-                 ApiSettings.withAccess("orders", "orders-0", Access.of(null, clients, rules)));
+                ApiSettings.withAccess("orders", "orders-0", Access.of(null, clients, rules)));
         var headers = new Metadata();
         headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer first");
         var requests = CallServiceGrpc.newStub(served.channel)

@@ -2,7 +2,6 @@ package dev.synod.node.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Duration;
@@ -35,7 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @EnumSource(Form.class)
 class SessionServiceTest {
     private final Form form;
-    private final ServedCoordinator served;
+    private ServedCoordinator served;
 
     SessionServiceTest(Form form) {
         this.form = form;
@@ -205,7 +204,8 @@ class SessionServiceTest {
 
         AttachedSession second = served.attach(served.channel, created);
 
-        assertThat(second.received().next().getAttached().getAttachGeneration()).isEqualTo(generationOfSecondStream());
+        assertThat(second.received().next().getAttached().getAttachGeneration())
+                .isEqualTo(generationOfSecondStream());
         assertThat(lives(created.getSessionId())).isTrue();
     }
 
@@ -255,7 +255,8 @@ class SessionServiceTest {
 
         AttachedSession second = served.attach(served.connect(), first.created());
 
-        assertThat(second.received().next().getAttached().getAttachGeneration()).isEqualTo(generationOfSecondStream());
+        assertThat(second.received().next().getAttached().getAttachGeneration())
+                .isEqualTo(generationOfSecondStream());
         assertThat(first.received().next().getStateChange().getState())
                 .isEqualTo(SessionState.SESSION_STATE_MOVED);
         first.received().end();
@@ -264,7 +265,8 @@ class SessionServiceTest {
 
     @Test
     void anApplicationThatLeftBeforeItWasAttachedKeepsItsSessionForTheTtl() {
-        assumeTrue(form == Form.MEMBER, "an agent attaches a second stream without asking its member");
+        served.close();
+        served = new ServedCoordinator(); // an agent attaches a second stream without asking its member
         AttachedSession first = served.session("a");
         first.received().next();
         served.coordinator.holdAttachments(true);

@@ -226,7 +226,8 @@ class DoorTest {
 
     @Test
     void theSidecarReportsItsStatus() throws Exception {
-        assertThat(get("/v1/status").body()).contains("\"role\":\"" + form.name().toLowerCase(Locale.ROOT) + "\"", "\"cluster\":\"orders\"",
+        assertThat(get("/v1/status").body()).contains(
+                "\"role\":\"" + form.name().toLowerCase(Locale.ROOT) + "\"", "\"cluster\":\"orders\"",
                 "\"ready\":true", "\"sessions\":0");
     }
 

@@ -55,8 +55,9 @@ class UnreadAnswersTest {
      */
     private void open(long patienceMillis) {
         served = new ServedCoordinator(form, ApiSettings.of("orders", "orders-0", null), kind);
-        Door door = CompletableFuture.supplyAsync(() -> new Door(served.sidecar, patienceMillis), served.group())
-                .join();
+        Door door =
+                CompletableFuture.supplyAsync(() -> new Door(served.sidecar, patienceMillis), served.group())
+                        .join();
         var channel = door.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), served.group())
                 .syncUninterruptibly().channel();
         port = ((InetSocketAddress) channel.localAddress()).getPort();

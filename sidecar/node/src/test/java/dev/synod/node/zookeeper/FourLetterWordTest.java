@@ -26,7 +26,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
-import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -37,8 +36,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class FourLetterWordTest {
     private static final List<ACL> OPEN = Collections.singletonList(new ACL(31, new Id("world", "anyone")));
 
+    @SuppressWarnings("NullAway.Init") // JUnit calls start
     private static WholeMember member;
-    @Parameter Form form;
+
+    private final Form form;
+
+    FourLetterWordTest(Form form) {
+        this.form = form;
+    }
 
     @BeforeParameterizedClassInvocation
     static void start(Form form, @TempDir Path folder) throws StartException {
@@ -81,7 +86,8 @@ final class FourLetterWordTest {
                 .containsPattern("\nMode: standalone\n")
                 .containsPattern("\nNode count: \\d+\n");
         assertThat(ask("envi")).containsPattern("\nzookeeper.version=3.9.5-");
-        assertThat(ask("conf")).contains(form == Form.MEMBER ? "clientPort=" + member.zooKeeperPort() + "\n" : "clientPort=",
+        assertThat(ask("conf")).contains(
+                form == Form.MEMBER ? "clientPort=" + member.zooKeeperPort() + "\n" : "clientPort=",
                 "maxSessionTimeout=40000\n");
         assertThat(ask("nope")).startsWith("nope is unknown").contains("mntr");
     }

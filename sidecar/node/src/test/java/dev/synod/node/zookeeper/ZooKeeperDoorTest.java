@@ -45,7 +45,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
-import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -61,8 +60,14 @@ final class ZooKeeperDoorTest {
     private static final int AUTH = -4;
     private static final int SET_WATCHES = -8;
 
+    @SuppressWarnings("NullAway.Init") // JUnit calls start
     private static WholeMember member;
-    @Parameter Form form;
+
+    private final Form form;
+
+    ZooKeeperDoorTest(Form form) {
+        this.form = form;
+    }
 
     @BeforeParameterizedClassInvocation
     static void start(Form form, @TempDir Path folder) throws StartException {
@@ -236,7 +241,8 @@ final class ZooKeeperDoorTest {
         try (RawClient client = connect()) {
             client.ask(Opcode.AUTH, new AuthPacket(0, "digest", ANNA));
             assertThat(read(new WhoAmIResponse(), client.ask(Opcode.WHO_AM_I)).getClientInfo())
-                    .containsExactly(new ClientInfo("ip", form == Form.MEMBER ? "10.1.2.3" : "127.0.0.1"), new ClientInfo("digest", "anna"));
+                    .containsExactly(new ClientInfo("ip", form == Form.MEMBER ? "10.1.2.3" : "127.0.0.1"),
+                            new ClientInfo("digest", "anna"));
         }
     }
 
