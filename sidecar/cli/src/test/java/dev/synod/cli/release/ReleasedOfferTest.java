@@ -29,7 +29,7 @@ final class ReleasedOfferTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = "a1d1031")
+    @ValueSource(strings = {"a1d1031", "54ddacb3"})
     void methodsCommandsFieldsAndFlagsOfAReleaseStillExist(String commit) throws Exception {
         assertThat(released(commit + "/programs.txt").missingIn(WriteOffer.programs(TREE)))
                 .as(MISSED, commit).isEmpty();
@@ -37,7 +37,7 @@ final class ReleasedOfferTest {
 
     @Tag("whole")
     @ParameterizedTest
-    @ValueSource(strings = "a1d1031")
+    @ValueSource(strings = {"a1d1031", "54ddacb3"})
     void routesMetricsAndOutputOfAReleaseStillExist(String commit, @TempDir Path folder) throws Exception {
         assertThat(released(commit + "/answers.txt").missingIn(WriteOffer.answers(folder)))
                 .as(MISSED, commit).isEmpty();

@@ -21,6 +21,7 @@ import dev.synod.state.StateMachine;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -29,10 +30,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /** This build opens the volumes and backups of each release. */
 final class ReleasedVolumesTest {
+    static final List<String> SAMPLES = List.of("a1d1031/volumes", "54ddacb3/volumes",
+            "54ddacb3/volumes-encrypted", "54ddacb3/volumes-level-2", "54ddacb3/volumes-level-3");
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @TempDir private Path folder = Path.of("");
@@ -45,12 +48,12 @@ final class ReleasedVolumesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = "a1d1031")
-    void everyVolumeContainsTheStateOfItsMember(String commit) throws Exception {
-        ReleasedVolumes volumes = ReleasedVolumes.of(commit, folder);
+    @FieldSource("SAMPLES")
+    void everyVolumeContainsTheStateOfItsMember(String sample) throws Exception {
+        ReleasedVolumes volumes = ReleasedVolumes.of(sample, folder);
         assertThat(volumes.states()).hasSize(4);
         for (Map.Entry<String, Applied> member : volumes.states().entrySet()) {
-            Run verify = Run.of("volume", "verify", folder.resolve(member.getKey()));
+            Run verify = volumes.volumeCommand("verify", folder.resolve(member.getKey()));
             assertThat(verify.status()).as(verify.out()).isZero();
             StateMachine state = volumes.state(member.getKey(), member.getValue().index());
             assertThat(SampleCluster.contents(state)).as(member.getKey()).isEqualTo(volumes.contents());
@@ -59,12 +62,11 @@ final class ReleasedVolumesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = "a1d1031")
-    void theBackupIsRestoredAndItsTokensAreNotIssuedAgain(String commit) throws Exception {
-        ReleasedVolumes volumes = ReleasedVolumes.of(commit, folder);
-        Run run = Run.of("volume", "restore", folder.resolve("backup"), "--into", folder.resolve("new"),
-                "--yes",
-                "--address", "here:1");
+    @FieldSource("SAMPLES")
+    void theBackupIsRestoredAndItsTokensAreNotIssuedAgain(String sample) throws Exception {
+        ReleasedVolumes volumes = ReleasedVolumes.of(sample, folder);
+        Run run = volumes.volumeCommand("restore", folder.resolve("backup"), "--into", folder.resolve("new"),
+                "--yes", "--address", "here:1");
         assertThat(run.status()).as(run.err()).isZero();
         StateMachine state = volumes.state("new", Long.MAX_VALUE);
         assertThat(withoutHistory(SampleCluster.contents(state)))
@@ -79,13 +81,13 @@ final class ReleasedVolumesTest {
 
     @Tag("whole")
     @ParameterizedTest
-    @ValueSource(strings = "a1d1031")
-    void theClusterKeepsRunningWithAllDataWhenItsLevelIsRaised(String commit) throws Exception {
-        ReleasedVolumes volumes = ReleasedVolumes.of(commit, folder);
+    @FieldSource("SAMPLES")
+    void theClusterKeepsRunningWithAllDataWhenItsLevelIsRaised(String sample) throws Exception {
+        ReleasedVolumes volumes = ReleasedVolumes.of(sample, folder);
 
         start(Map.of()); // the level is raised after ten minutes
         awaitAll(node -> node.status().ready());
-        assertThat(read(StateMachine::level)).isEqualTo(Level.FIRST);
+        assertThat(read(StateMachine::level)).isEqualTo(volumes.level());
         long revision = read(StateMachine::revision);
         // The session remembers this request, so it is answered, but not executed again.
         put(new Request(1, 5, 5), "default/old/once");
@@ -110,7 +112,9 @@ final class ReleasedVolumesTest {
 
     private void start(Map<Setting, String> settings) throws StartException {
         nodes.forEach(Node::close);
-        nodes = SampleCluster.start(folder, settings);
+        Map<Setting, String> all = new HashMap<>(ReleasedVolumes.settings(folder));
+        all.putAll(settings);
+        nodes = SampleCluster.start(folder, all);
     }
 
     private void awaitAll(Predicate<Node> condition) {
@@ -122,7 +126,7 @@ final class ReleasedVolumesTest {
     }
 
     private void put(Request request, String key) {
-        Bytes value = Bytes.of("again".getBytes(StandardCharsets.UTF_8));
+        Bytes value = Bytes.of("1".getBytes(StandardCharsets.UTF_8));
         reply(new Command.Commit(request, List.of(), List.of(new Operation.Put(key, value)), List.of(),
                 List.of()));
     }

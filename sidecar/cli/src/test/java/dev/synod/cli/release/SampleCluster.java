@@ -1,6 +1,9 @@
 package dev.synod.cli.release;
 
+import dev.synod.admin.v1.AdminServiceGrpc;
+import dev.synod.admin.v1.RaiseLevelRequest;
 import dev.synod.member.Answer;
+import dev.synod.member.Consistency;
 import dev.synod.node.Node;
 import dev.synod.node.Resolver;
 import dev.synod.node.Setting;
@@ -26,6 +29,9 @@ import dev.synod.state.Request;
 import dev.synod.state.Session;
 import dev.synod.state.StateMachine;
 import dev.synod.state.Waiter;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -44,13 +50,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A cluster of three voters and an observer in this process, with every kind of object in its state. It uses
- * only methods that every release has, because {@link WriteVolumes} and {@link WriteOffer} run it with
- * released classes.
+ * A cluster of three voters and an observer in this process, with every kind of object in its state.
  */
 final class SampleCluster {
     static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -58,14 +65,39 @@ final class SampleCluster {
     private static final int MEMBERS = 4;
 
     final List<Node> nodes;
-    private final Path folder;
 
-    /** Starts the cluster in an empty folder, and fills its state. */
-    SampleCluster(Path folder) throws StartException {
-        this.folder = folder;
-        nodes = start(folder, Map.of());
-        begin();
-        fill();
+    private SampleCluster(List<Node> nodes) {
+        this.nodes = nodes;
+    }
+
+    /** Starts a new cluster in an empty folder, and fills its state. */
+    static SampleCluster created(Path folder, Map<Setting, String> settings) throws StartException {
+        SampleCluster cluster = new SampleCluster(start(folder, settings));
+        cluster.begin();
+        cluster.fill(folder);
+        return cluster;
+    }
+
+    /** Starts the cluster of an earlier release on its volumes, raises its level, and adds to its state. */
+    static SampleCluster raised(Path folder, int level) throws StartException {
+        SampleCluster cluster = new SampleCluster(start(folder, Map.of()));
+        Predicate<Node> able = node -> node.status().role() == Role.LEADER && node.status().established()
+                && node.status().levelSupported() >= level;
+        await("a leader that can raise the level", () -> cluster.nodes.stream().anyMatch(able));
+        raise(cluster.nodes.stream().filter(able).findFirst().orElseThrow(), level);
+        cluster.fill(folder);
+        return cluster;
+    }
+
+    private static void raise(Node leader, int level) {
+        ManagedChannel channel = Grpc.newChannelBuilderForAddress("127.0.0.1", leader.ports().ofAdmin(),
+                InsecureChannelCredentials.create()).build();
+        try {
+            var _ = AdminServiceGrpc.newBlockingStub(channel)
+                    .raiseLevel(RaiseLevelRequest.newBuilder().setLevel(level).build());
+        } finally {
+            channel.shutdownNow();
+        }
     }
 
     /**
@@ -129,23 +161,17 @@ final class SampleCluster {
     }
 
     /** Creates every kind of object, before the snapshot and after it. */
-    private void fill() {
-        long first = openSession("first");
-        use(first, "old/");
+    private void fill(Path folder) {
+        use("first", "old");
+        long before = read(StateMachine::appliedIndex);
         List<CompletableFuture<Answer>> many = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
             many.add(submit(commit(Request.NONE, new Operation.Put("default/counter", bytes("" + i)))));
         }
         many.forEach(CompletableFuture::join);
-        await("a snapshot on every member", () -> {
-            try (Stream<Path> files = Files.walk(folder)) {
-                return files.filter(file -> file.toString().endsWith(".snapshot")).count() >= MEMBERS;
-            } catch (IOException | UncheckedIOException e) {
-                return false; // a file was deleted while the folder was listed
-            }
-        });
-        long second = openSession("second");
-        use(second, "new/");
+        await("a snapshot on every member", () -> IntStream.range(0, MEMBERS)
+                .allMatch(member -> hasSnapshotAfter(folder.resolve(name(member)), before)));
+        long second = use("second", "new");
         reply(acquire(second, "old/lock", LockMode.EXCLUSIVE, 1));
         reply(acquire(second, "old/shared", LockMode.SHARED, 0));
         reply(acquire(second, "old/permits", LockMode.PERMIT, 2));
@@ -155,7 +181,21 @@ final class SampleCluster {
         reply(commit(Request.NONE, new Operation.Delete(KeyRange.of("default/old/deleted"))));
     }
 
-    private void use(long session, String prefix) {
+    private static boolean hasSnapshotAfter(Path volume, long index) {
+        try (Stream<Path> files = Files.list(volume)) {
+            return files.map(file -> file.getFileName().toString()).anyMatch(
+                    name -> name.endsWith(".snapshot") && Long.parseLong(name.split("-", -1)[0]) > index);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Opens a session that creates every kind of object, and returns its number. */
+    private long use(String identity, String name) {
+        var attached = (Reply.Attached) reply(new Command.OpenSession(3_600_000, identity,
+                List.of(new Label("zone", "a")), Bytes.of(new byte[32])));
+        long session = attached.session();
+        String prefix = name + "/";
         reply(acquire(session, prefix + "lock", LockMode.EXCLUSIVE, 1));
         reply(acquire(session, prefix + "shared", LockMode.SHARED, 0));
         reply(acquire(session, prefix + "permits", LockMode.PERMIT, 2));
@@ -166,12 +206,8 @@ final class SampleCluster {
         put(Request.NONE, "default/" + prefix + "changed", "1");
         put(Request.NONE, "default/" + prefix + "deleted", "1");
         put(new Request(session, 5, 5), "default/" + prefix + "once", "1");
-    }
-
-    private long openSession(String identity) {
-        Reply reply = reply(new Command.OpenSession(3_600_000, identity, List.of(new Label("zone", "a")),
-                Bytes.of(new byte[32])));
-        return ((Reply.Attached) reply).session();
+        new SampleTree(this, attached, name).fill();
+        return session;
     }
 
     private static Command acquire(long session, String name, LockMode mode, int holders) {
@@ -187,7 +223,7 @@ final class SampleCluster {
         reply(commit(request, new Operation.Put(key, bytes(value))));
     }
 
-    private static Bytes bytes(String text) {
+    static Bytes bytes(String text) {
         return Bytes.of(text.getBytes(StandardCharsets.UTF_8));
     }
 
@@ -195,7 +231,11 @@ final class SampleCluster {
         return nodes.get(2).coordinator().submit(command, PATIENCE);
     }
 
-    private Reply reply(Command command) {
+    <T> T read(Function<StateMachine, T> query) {
+        return nodes.getFirst().coordinator().read(Consistency.linearizable(), PATIENCE, query).join();
+    }
+
+    Reply reply(Command command) {
         Answer answer = submit(command).join();
         if (answer instanceof Answer.Replied replied && !(replied.reply() instanceof Reply.Refused)) {
             return replied.reply();
@@ -213,7 +253,7 @@ final class SampleCluster {
         }
     }
 
-    /** The objects below {@code default/}: a line for each session, lock, election and value. */
+    /** The objects below {@code default/}: a line for each session, lock, election, value and node. */
     static String contents(StateMachine state) {
         StringBuilder text = new StringBuilder();
         for (Session s : state.sessions()) {
@@ -239,6 +279,7 @@ final class SampleCluster {
             text.append("value %s: '%s', version %d, created %d, changed %d, session %d%n".formatted(v.key(),
                     text(v.value()), v.version(), v.createRevision(), v.modRevision(), v.session()));
         }
+        text.append(SampleTree.contents(state));
         var changes = (Replay.Changes) state.replay(range, state.compactedRevision() + 1, 1_000);
         return text.append("history: %d changes%n".formatted(changes.events().size())).toString();
     }

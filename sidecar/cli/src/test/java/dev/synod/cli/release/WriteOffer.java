@@ -2,6 +2,7 @@ package dev.synod.cli.release;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 
 /**
  * Writes the interfaces of the release on the class path; {@code docs/internals/storage.md} has the command.
@@ -28,7 +29,7 @@ final class WriteOffer {
     /** The interfaces of running members, whose volumes go to an empty folder. */
     static Offer answers(Path folder) throws Exception {
         Offer offer = new Offer();
-        try (ServedOffer served = new ServedOffer(offer, new SampleCluster(folder))) {
+        try (ServedOffer served = new ServedOffer(offer, SampleCluster.created(folder, Map.of()))) {
             served.read();
         }
         return offer;

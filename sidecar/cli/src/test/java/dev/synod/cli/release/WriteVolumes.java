@@ -1,10 +1,10 @@
 package dev.synod.cli.release;
 
-import dev.synod.member.Consistency;
 import dev.synod.node.Node;
 import dev.synod.node.loop.NodeStatus;
 import dev.synod.paxos.Role;
 import dev.synod.state.Request;
+import dev.synod.state.StateMachine;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -19,25 +19,28 @@ import java.util.zip.GZIPOutputStream;
 
 /**
  * Runs a cluster of the release on the class path, and prints its volumes and a backup as text for
- * {@link ReleasedVolumes}. {@code docs/internals/storage.md} has the command. It uses only methods that every
- * release has.
+ * {@link ReleasedVolumes}. {@code docs/internals/storage.md} has the command.
  *
  * <p>The cluster has three voters and an observer. One voter is shut down; the other members are killed with
  * SIGKILL while a client writes.
  */
 final class WriteVolumes {
     private static final String ENOUGH = "now kill me";
+    private static final String TEST_KEY = "a key for tests, and not secret!";
 
     private WriteVolumes() {}
 
-    /** Without arguments, it starts a process that writes, kills it, and prints its volumes. */
+    /**
+     * Starts a process that writes, kills it, and prints its volumes. The argument is {@code new} or
+     * {@code encrypted} for a new cluster, or the level to which the cluster of the first release is raised.
+     */
     public static void main(String... arguments) throws Exception {
-        if (arguments.length > 0) {
-            write(Path.of(arguments[0]));
+        if (arguments.length > 1) {
+            write(arguments[0], Path.of(arguments[1]));
             return;
         }
         Path folder = Files.createTempDirectory("volumes");
-        Process writer = java(WriteVolumes.class.getName(), folder.toString());
+        Process writer = java(WriteVolumes.class.getName(), arguments[0], folder.toString());
         try (BufferedReader lines = writer.inputReader(StandardCharsets.UTF_8)) {
             for (String line = lines.readLine(); !ENOUGH.equals(line); line = lines.readLine()) {
                 if (line == null) {
@@ -77,8 +80,21 @@ final class WriteVolumes {
         return Base64.getEncoder().encodeToString(out.toByteArray());
     }
 
-    private static void write(Path folder) throws Exception {
-        SampleCluster cluster = new SampleCluster(folder);
+    private static SampleCluster start(String kind, Path folder) throws Exception {
+        if (kind.equals("encrypted")) {
+            Files.writeString(folder.resolve(ReleasedVolumes.KEY),
+                    Base64.getEncoder().encodeToString(TEST_KEY.getBytes(StandardCharsets.UTF_8)));
+        } else if (!kind.equals("new")) {
+            ReleasedVolumes.of("a1d1031/volumes", folder);
+            Files.delete(folder.resolve("backup"));
+            return SampleCluster.raised(folder, Integer.parseInt(kind));
+        }
+        return SampleCluster.created(folder, ReleasedVolumes.settings(folder));
+    }
+
+    private static void write(String kind, Path folder) throws Exception {
+        SampleCluster cluster = start(kind, folder);
+        System.out.println("level " + cluster.read(StateMachine::level));
         List<Node> nodes = cluster.nodes;
         backUp(nodes.getFirst(), folder.resolve("backup"));
         int follower = nodes.getFirst().status().role() == Role.LEADER ? 1 : 0;
@@ -89,9 +105,7 @@ final class WriteVolumes {
             System.out.println("applied " + SampleCluster.name(i) + " " + status.applied() + " "
                     + status.revision() + " " + Long.toHexString(status.digest()));
         }
-        nodes.getFirst().coordinator()
-                .read(Consistency.linearizable(), SampleCluster.PATIENCE, SampleCluster::contents)
-                .join().lines().forEach(line -> System.out.println("holds " + line));
+        cluster.read(SampleCluster::contents).lines().forEach(line -> System.out.println("holds " + line));
         nodes.get(follower).drain();
         for (int i = 0;; i++) {
             cluster.put(Request.NONE, "other/late", String.valueOf(i));
