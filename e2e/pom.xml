@@ -57,6 +57,23 @@
             <groupId>dev.synod</groupId>
             <artifactId>synod-cli</artifactId>
         </dependency>
+        <!-- The certificates and the distribution for e2e/faults. -->
+        <dependency>
+            <groupId>dev.synod</groupId>
+            <artifactId>synod-image</artifactId>
+            <version>${project.version}</version>
+        </dependency>
+        <!-- ZooKeeper's own client, for the applications of e2e/faults. Without Netty, which it needs for TLS only. -->
+        <dependency>
+            <groupId>org.apache.zookeeper</groupId>
+            <artifactId>zookeeper</artifactId>
+            <exclusions>
+                <exclusion>
+                    <groupId>io.netty</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
+        </dependency>
         <!-- The client of the API server, which uses the HTTP client of the JDK. -->
         <dependency>
             <groupId>io.fabric8</groupId>

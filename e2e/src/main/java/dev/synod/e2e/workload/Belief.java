@@ -1,7 +1,5 @@
 package dev.synod.e2e.workload;
 
-import java.util.function.BooleanSupplier;
-
 /**
  * A granted claim, and the last recorded time at which its holder believed that it held the claim. Not
  * thread-safe.
@@ -13,26 +11,27 @@ final class Belief {
     private final long operation;
     private final String name;
     private final long token;
-    private final BooleanSupplier isHeld;
+    private final Guarantee guarantee;
     private final long fromNanos;
     private long untilNanos;
     private long reportedNanos;
 
-    Belief(Journal journal, long operation, String name, long token, BooleanSupplier isHeld) {
+    Belief(Journal journal, long operation, String name, long token, Guarantee guarantee) {
         this.journal = journal;
         this.operation = operation;
         this.name = name;
         this.token = token;
-        this.isHeld = isHeld;
+        this.guarantee = guarantee;
         fromNanos = System.nanoTime();
         untilNanos = fromNanos;
+        guarantee.look();
         report(false);
     }
 
     /** Checks whether the claim is still held, according to the clock of this process. */
     boolean look() {
         long now = System.nanoTime(); // taken before the check, because the claim is held at least until then
-        if (!isHeld.getAsBoolean()) {
+        if (!guarantee.look()) {
             return false;
         }
         untilNanos = now;
@@ -46,6 +45,7 @@ final class Belief {
     void end() {
         look();
         report(true);
+        journal.write(new Entry.Guaranteed(name, token, fromNanos, guarantee.end()));
     }
 
     private void report(boolean over) {

@@ -74,10 +74,26 @@ public sealed interface Entry {
     record Held(long operation, String name, long token, long fromNanos, long untilNanos, boolean over)
             implements Entry {}
 
+    /**
+     * The time for which a claim was guaranteed to its holder. It ends early if the holder releases the
+     * claim.
+     */
+    record Guaranteed(String name, long token, long fromNanos, long untilNanos) implements Entry {}
+
+    /**
+     * The time until which a session was guaranteed to its client, or at which the client closed it.
+     *
+     * @param untilNanos {@link Long#MIN_VALUE} if it was never guaranteed
+     */
+    record SessionGuaranteed(long session, long untilNanos) implements Entry {}
+
+    /** A new value, as reported to a watch. */
+    record Changed(String key, String value) implements Entry {}
+
     /** The leader of an election, as reported to an observer. */
     record LedBy(String election, String leader, long session, long token) implements Entry {}
 
-    /** The state of a session. */
+    /** The state of a session; {@code GONE} if it is missing in a list after it was in an earlier one. */
     record Session(long session, String state) implements Entry {}
 
     /** The process was shut down cleanly, so that no line is missing. */

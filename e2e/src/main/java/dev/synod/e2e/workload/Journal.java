@@ -1,18 +1,19 @@
 package dev.synod.e2e.workload;
 
-import java.io.PrintStream;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
 /** Writes the history of this run. Thread-safe. */
 final class Journal {
-    private final PrintStream out;
+    private final Consumer<String> out;
     private final String run = UUID.randomUUID().toString().substring(0, 8);
     private final String pod;
     private long lines;
     private long operations;
+    private long acknowledged;
 
-    Journal(PrintStream out, String pod) {
+    Journal(Consumer<String> out, String pod) {
         this.out = out;
         this.pod = pod;
     }
@@ -35,7 +36,13 @@ final class Journal {
     /** Writes a line at once, so that it is not lost if the process is killed afterwards. */
     synchronized void write(Entry entry) {
         Line line = new Line(run, pod, lines++, System.nanoTime(), System.currentTimeMillis(), entry);
-        out.println(line.encode());
-        out.flush();
+        out.accept(line.encode());
+        if (entry instanceof Entry.Return answer && answer.done()) {
+            acknowledged++;
+        }
+    }
+
+    synchronized long acknowledged() {
+        return acknowledged;
     }
 }

@@ -71,7 +71,8 @@ final class LeaderWork implements Work {
             throws InterruptedException {
         long token = leadership.fencingToken().value();
         journal.write(new Entry.Return(operation, Outcome.OK, true, 0, "", token, ""));
-        Belief belief = new Belief(journal, operation, ELECTION, token, leadership::isHeld);
+        Belief belief = new Belief(journal, operation, ELECTION, token,
+                Guarantee.in(coordination.session(), leadership::guaranteedFor));
         try {
             int millis = TERM_MILLIS_MIN + random.nextInt(TERM_MILLIS_SPREAD);
             for (long led = 0; led < millis && belief.look() && !stopping.isAsked(); led += LOOK.toMillis()) {

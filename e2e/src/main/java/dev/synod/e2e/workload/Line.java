@@ -23,7 +23,8 @@ public record Line(String run, String pod, long sequence, long nanos, long wallM
     private static final Map<String, Class<? extends Entry>> ENTRIES = Map.of(
             "begin", Entry.Begin.class, "call", Entry.Call.class, "return", Entry.Return.class,
             "held", Entry.Held.class, "led-by", Entry.LedBy.class, "session", Entry.Session.class,
-            "end", Entry.End.class);
+            "guaranteed", Entry.Guaranteed.class, "session-guaranteed", Entry.SessionGuaranteed.class,
+            "changed", Entry.Changed.class, "end", Entry.End.class);
 
     /** Formats the line, without a line break. */
     public String encode() {

@@ -1,7 +1,6 @@
 package dev.synod.e2e.workload;
 
 import dev.synod.client.Coordination;
-import dev.synod.client.KeyValue;
 import java.util.Random;
 
 /**
@@ -17,12 +16,14 @@ final class ValueWork implements Work {
     private static final long BUCKETS = 360;
 
     private final Journalled journalled;
+    private final String prefix;
     private final String pod;
     private final long everyMillis;
     private final Random random = new Random();
     private int written;
 
-    ValueWork(Journal journal, String pod, long everyMillis) {
+    ValueWork(Journal journal, String prefix, String pod, long everyMillis) {
+        this.prefix = prefix;
         journalled = new Journalled(journal);
         this.pod = pod;
         this.everyMillis = everyMillis;
@@ -30,21 +31,25 @@ final class ValueWork implements Work {
 
     @Override
     public long once(Coordination coordination) {
+        return once(ValueApi.of(coordination));
+    }
+
+    long once(ValueApi values) {
         switch (random.nextInt(10)) {
-            case 0, 1 -> journalled.put(coordination, shared());
+            case 0, 1 -> journalled.put(values, shared());
             case 2 -> {
                 String key = shared();
-                long found = journalled.read(coordination, key).map(KeyValue::modRevision).orElse(0L);
-                journalled.swap(coordination, key, found);
+                long found = journalled.read(values, key);
+                journalled.swap(values, key, found);
             }
-            case 3, 4 -> journalled.read(coordination, shared());
-            default -> journalled.put(coordination, "own/" + pod + "/" + written++ % OWN_PLACES);
+            case 3, 4 -> journalled.read(values, shared());
+            default -> journalled.put(values, prefix + "own/" + pod + "/" + written++ % OWN_PLACES);
         }
         return everyMillis;
     }
 
     private String shared() {
         long bucket = System.currentTimeMillis() / BUCKET_MILLIS % BUCKETS;
-        return "shared/" + bucket + "/" + random.nextInt(SHARED_KEYS);
+        return prefix + "shared/" + bucket + "/" + random.nextInt(SHARED_KEYS);
     }
 }

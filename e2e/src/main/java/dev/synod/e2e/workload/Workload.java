@@ -1,12 +1,12 @@
 package dev.synod.e2e.workload;
 
+import dev.synod.client.Coordination;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +25,7 @@ public final class Workload {
 
     private static final int USAGE = 64;
     private static final int SOFTWARE = 70;
-    private static final long END_MILLIS = 20_000;
+    private static final Duration END = Duration.ofSeconds(20);
 
     private Workload() {}
 
@@ -47,70 +47,38 @@ public final class Workload {
             thrown.printStackTrace();
             Runtime.getRuntime().halt(SOFTWARE);
         });
-        Journal journal = new Journal(
-                new PrintStream(new FileOutputStream(FileDescriptor.out), false, StandardCharsets.UTF_8),
-                pod(environment));
-        Stopping stopping = new Stopping();
-        List<Thread> threads = new ArrayList<>();
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
-            stopping.ask();
-            end(threads, journal);
-        }, "workload-end"));
-        begin(threads, journal, stopping, pod(environment), rate);
-        stopping.pauseMillis(seconds * 1000L);
+        PrintStream out =
+                new PrintStream(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8);
+        List<Application> begun = new ArrayList<>();
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> end(begun), "workload-end"));
+        synchronized (begun) {
+            Application application = new Application(pod(environment), rate, out::println);
+            application.useJavaClient(Coordination::builder);
+            begun.add(application);
+        }
+        Thread.sleep(Duration.ofSeconds(seconds));
         System.exit(0);
     }
 
-    /** Starts the work, unless the workload must already end. */
-    private static void begin(List<Thread> threads, Journal journal, Stopping stopping, String pod, int rate)
-            throws IOException {
-        synchronized (threads) {
-            if (stopping.isAsked()) {
-                return;
+    private static void end(List<Application> begun) {
+        synchronized (begun) {
+            if (begun.isEmpty()) {
+                Runtime.getRuntime().halt(NEVER_BEGUN);
             }
-            journal.write(new Entry.Begin(boot()));
-            for (Worker worker : List.of(
-                    new Worker("values", journal, stopping, new ValueWork(journal, pod, 1_000 / rate)),
-                    new Worker("locks", journal, stopping, new LockWork(journal, stopping)),
-                    new Worker("election", journal, stopping, new LeaderWork(journal, stopping, pod)))) {
-                threads.add(worker.start());
+            try {
+                begun.getFirst().stop();
+                begun.getFirst().awaitEnd(END);
+            } catch (InterruptedException | IllegalStateException e) {
+                System.err.println("workload: " + e.getMessage());
+                Runtime.getRuntime().halt(SOFTWARE);
             }
+            Runtime.getRuntime().halt(0); // and not with 143, the status after a signal
         }
-    }
-
-    private static void end(List<Thread> threads, Journal journal) {
-        List<Thread> begun;
-        synchronized (threads) {
-            begun = List.copyOf(threads);
-        }
-        if (begun.isEmpty()) {
-            Runtime.getRuntime().halt(NEVER_BEGUN);
-        }
-        try {
-            for (Thread thread : begun) {
-                thread.join(END_MILLIS);
-                if (thread.isAlive()) {
-                    System.err.println("workload: " + thread.getName() + " did not end in "
-                            + END_MILLIS + " ms; the history has no last line");
-                    Runtime.getRuntime().halt(SOFTWARE);
-                }
-            }
-        } catch (InterruptedException never) {
-            Runtime.getRuntime().halt(SOFTWARE);
-        }
-        journal.write(new Entry.End());
-        Runtime.getRuntime().halt(0); // and not with 143, the status after a signal
     }
 
     private static String pod(Map<String, String> environment) {
         String name = environment.getOrDefault("POD_NAME", environment.getOrDefault("HOSTNAME", ""));
         return name.isEmpty() ? "pid-" + ProcessHandle.current().pid() : name;
-    }
-
-    /** The boot id of this machine; on other systems than Linux, a random id for this process. */
-    private static String boot() throws IOException {
-        Path id = Path.of("/proc/sys/kernel/random/boot_id");
-        return Files.isReadable(id) ? Files.readString(id).strip() : "pid-" + ProcessHandle.current().pid();
     }
 
     private static int number(Map<String, String> environment, String name, int otherwise, int most) {

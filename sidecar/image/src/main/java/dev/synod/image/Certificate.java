@@ -22,6 +22,9 @@ import java.util.random.RandomGenerator;
  * @param key PEM, PKCS#8
  */
 public record Certificate(Path certificate, Path key) implements Credentials {
+    /** A name in the certificate that a test can resolve as it needs. */
+    public static final String HOST = "member.test";
+
     private static final String ALIAS = "loopback";
 
     /** Creates a certificate and its files in {@code folder}. */
@@ -34,7 +37,7 @@ public record Certificate(Path certificate, Path key) implements Credentials {
         ProcessBuilder keytool = new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString(), "-genkeypair",
                 "-alias", ALIAS, "-keyalg", "EC", "-groupname", "secp256r1", "-dname", "CN=loopback",
-                "-ext", "san=" + String.join(",", "ip:127.0.0.1", "dns:localhost",
+                "-ext", "san=" + String.join(",", "ip:127.0.0.1", "dns:localhost", "dns:" + HOST,
                         "uri:urn:synod:role:member", "uri:urn:synod:role:agent",
                         "uri:urn:synod:role:operator"),
                 "-validity", "2", "-keystore", store.toString(), "-storetype", "PKCS12",
