@@ -48,16 +48,7 @@ public final class Candidacy implements AutoCloseable {
 
     Candidacy started() {
         client.link().track(ended);
-        client.loop().execute(() -> {
-            if (session.own(key, made -> claim) != claim) {
-                claim.over(new IllegalStateException("""
-                        this session already has a candidate %s in election %s; close that one first, or \
-                        use another name"""
-                        .formatted(key.owner(), key.name())));
-                return;
-            }
-            stream.open();
-        });
+        client.loop().execute(claim::enter);
         return this;
     }
 
@@ -175,6 +166,8 @@ public final class Candidacy implements AutoCloseable {
          * again, and must not affect the new leadership.
          */
         private @Nullable Leadership handingOver;
+        /** Whether this is the candidate of its name in the session. */
+        private boolean entered;
         private boolean resigning;
         /**
          * Whether the cluster may have this candidate: the campaign was answered, or broke with an unknown
@@ -187,6 +180,33 @@ public final class Candidacy implements AutoCloseable {
         private long requestId;
         private boolean asked;
         private @Nullable Runnable whenAnswered;
+
+        /** Waits for a closed candidate of the same name, whose withdrawal lasts as long as an outage. */
+        private void enter() {
+            if (ended.isDone()) {
+                return;
+            }
+            if (session.state() == SessionState.EXPIRED) {
+                over(session.expired(false));
+                return;
+            }
+            Owned owner = session.own(key, made -> this);
+            if (owner == this) {
+                entered = true;
+                stream.open();
+            } else if (owner instanceof Claim previous && previous.resigning) {
+                previous.afterEnd(this::enter);
+            } else {
+                over(new IllegalStateException("""
+                        this session already has a candidate %s in election %s; close that one first, or \
+                        use another name"""
+                        .formatted(key.owner(), key.name())));
+            }
+        }
+
+        private void afterEnd(Runnable task) {
+            Futures.whenDone(ended, (nothing, failure) -> client.loop().execute(task));
+        }
 
         void next(Consumer<CampaignRequest> open) {
             if (requestId != 0 && session.window().isOpen(requestId)) {
@@ -399,6 +419,10 @@ public final class Candidacy implements AutoCloseable {
 
         private void resign() {
             if (resigning || ended.isDone()) {
+                return;
+            }
+            if (!entered) {
+                over(null);
                 return;
             }
             resigning = true;

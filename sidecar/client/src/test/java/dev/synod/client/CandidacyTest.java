@@ -9,6 +9,7 @@ import dev.synod.coordination.v1.CampaignRequest;
 import dev.synod.coordination.v1.CampaignResponse;
 import dev.synod.coordination.v1.Cause;
 import dev.synod.coordination.v1.ClaimKind;
+import dev.synod.coordination.v1.ResignResponse;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
@@ -431,6 +432,28 @@ class CandidacyTest {
 
         assertThatThrownBy(() -> again.await(LONG)).isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("another name");
+    }
+
+    @Test
+    void aCandidateWaitsUntilAClosedOneOfItsNameHasLeft() throws Exception {
+        BlockingQueue<StreamObserver<ResignResponse>> resignations = new LinkedBlockingQueue<>();
+        sidecar.resign.next((request, out) -> resignations.add(out));
+        Candidacy first = started();
+        campaign().onNext(elected(41));
+        first.await(LONG);
+        var _ = first.resign();
+        StreamObserver<ResignResponse> resignation = resignations.take();
+
+        started().resign().get(20, TimeUnit.SECONDS); // it sends nothing
+        Candidacy third = started();
+        started().resign().get(20, TimeUnit.SECONDS); // the loop has seen the third one by then
+        assertThat(sidecar.campaign.requests()).hasSize(1);
+        resignation.onNext(ResignResponse.getDefaultInstance());
+        resignation.onCompleted();
+
+        campaign().onNext(elected(42));
+        assertThat(third.await(LONG).orElseThrow().fencingToken().value()).isEqualTo(42);
+        assertThat(sidecar.resign.requests()).hasSize(1);
     }
 
     @Test

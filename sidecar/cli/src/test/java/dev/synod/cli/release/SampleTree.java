@@ -52,7 +52,8 @@ final class SampleTree {
         change(new TreeOperation.Check(top, 0), new TreeOperation.SetData(top, SampleCluster.bytes("2"), 0),
                 new TreeOperation.SetAcl(top + "/guarded", GUARDED, 0),
                 new TreeOperation.Delete(top + "/pruned/child", 0));
-        expectDone(new TreeCommand.PruneTree(top + "/pruned", cluster.read(StateMachine::revision)).asCommand());
+        expectDone(
+                new TreeCommand.PruneTree(top + "/pruned", cluster.read(StateMachine::revision)).asCommand());
         if (level >= TreeLevel.IMPORTS) {
             var node = new TreeElement.OfNode(top, "imported", SampleCluster.bytes("from elsewhere"), GUARDED,
                     0, 0, 1_000, 2_000, 7, 3, Lifetime.PERSISTENT, 0);
