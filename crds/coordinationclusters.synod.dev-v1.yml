@@ -159,6 +159,30 @@ spec:
                     maxItems: 64
                     type: "array"
                 type: "object"
+              bootstrap:
+                description: "How a new cluster starts. A change has no effect on\
+                  \ a cluster that runs."
+                properties:
+                  firstRevision:
+                    description: "Revision at which a new or recovered cluster starts;\
+                      \ its fencing tokens are greater. Time, or a number from 1 to\
+                      \ 8999999999999999. Time is the clock in microseconds, so tokens\
+                      \ are greater than those of earlier clusters. If not set, Time\
+                      \ is used, but a cluster with an image before release 0.3.0\
+                      \ starts at 1. If set, no cluster is created with such an image."
+                    pattern: "^(Time|[1-9][0-9]{0,14}|[1-8][0-9]{15})$"
+                    x-kubernetes-int-or-string: true
+                type: "object"
+                x-kubernetes-validations:
+                - fieldPath: ".firstRevision"
+                  message: "spec.bootstrap.firstRevision must be Time or a number\
+                    \ from 1 to 8999999999999999"
+                  messageExpression: "\"spec.bootstrap.firstRevision must be Time\
+                    \ or a number from 1 to 8999999999999999 (\" + 'given: a number\
+                    \ outside this range' + \")\""
+                  reason: "FieldValueInvalid"
+                  rule: "!has(self.firstRevision) || type(self.firstRevision) == string\
+                    \ || self.firstRevision >= 1 && self.firstRevision <= 8999999999999999"
               image:
                 description: "Image of the sidecar. If not set, the cluster uses the\
                   \ image of the operator's release at the time when the cluster is\

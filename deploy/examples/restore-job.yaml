@@ -48,9 +48,8 @@ spec:
             - /backups
             - --into=/var/lib/synod
             - --address=minimal-0.minimal-peers.$(NAMESPACE).svc:7401
-            # After an earlier restore or recovery, raise the era until the new revision, which the Job prints
-            # also without --yes, is at least 10^9 above that of every earlier cluster (docs/operate/recovery.md).
-            - --era=1
+            # Fencing tokens start from the clock, above those of all earlier clusters.
+            - --first-revision=Time
             - --yes
           env:
             - name: NAMESPACE

@@ -60,6 +60,9 @@ spec:
         - "--yes"
         command:
         - "/usr/bin/synodctl"
+        env:
+        - name: "SYNOD_FIRST_REVISION"
+          value: "Time"
         image: "synod/sidecar:0.1.0"
         imagePullPolicy: "IfNotPresent"
         name: "recover"

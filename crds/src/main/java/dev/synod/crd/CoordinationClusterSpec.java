@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param upgrade when the members start to use new data formats. The definition has no default for it,
  *     because the operator of the first release refuses a cluster with a field that it does not know
  * @param access access rules for clients; without a default for the same reason
+ * @param bootstrap how a new cluster starts; without a default for the same reason
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @ValidationRule(
@@ -72,10 +73,13 @@ public record CoordinationClusterSpec(
                 When the members start to use the data formats of a new release. After that, the cluster \
                 cannot go back to the previous release.""") Upgrade upgrade,
         @JsonPropertyDescription("""
-                Access rules for clients. If not set, every client may do everything.""") Access access) {
+                Access rules for clients. If not set, every client may do everything.""") Access access,
+        @JsonPropertyDescription("""
+                How a new cluster starts. A change has no effect on a cluster that \
+                runs.""") Bootstrap bootstrap) {
     /** The defaults for an empty spec. */
     public static final CoordinationClusterSpec DEFAULT =
-            new CoordinationClusterSpec(null, null, null, null, null, null, null, null, null, null, null);
+            new CoordinationClusterSpec(null, null, null, null, null, null, null, null, null, null, null, null);
 
     /** Replaces null, which Jackson passes for missing fields, by the defaults. */
     @SuppressWarnings("NullAway") // Jackson passes null
@@ -83,7 +87,7 @@ public record CoordinationClusterSpec(
             @Nullable String image,
             @Nullable Storage storage, @Nullable PodTemplate template, @Nullable Sidecar sidecar,
             @Nullable Tls tls, @Nullable Tuning tuning, @Nullable Scheduling scheduling,
-            @Nullable Upgrade upgrade, @Nullable Access access) {
+            @Nullable Upgrade upgrade, @Nullable Access access, @Nullable Bootstrap bootstrap) {
         this.voters = voters == null ? new Voters(null) : voters;
         this.observers = observers == null ? new Observers(null) : observers;
         this.image = image;
@@ -95,5 +99,6 @@ public record CoordinationClusterSpec(
         this.scheduling = scheduling == null ? Scheduling.DEFAULT : scheduling;
         this.upgrade = upgrade == null ? Upgrade.DEFAULT : upgrade;
         this.access = access == null ? Access.DEFAULT : access;
+        this.bootstrap = bootstrap == null ? Bootstrap.DEFAULT : bootstrap;
     }
 }

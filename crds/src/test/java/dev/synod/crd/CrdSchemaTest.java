@@ -83,7 +83,8 @@ final class CrdSchemaTest {
                         "spec.scheduling.affinity", "spec.scheduling.topologySpreadConstraints",
                         "spec.scheduling.priorityClassName", "spec.upgrade", "spec.upgrade.level",
                         "spec.access", "spec.access.rules[].clients", "spec.access.rules[].verbs",
-                        "spec.tls.issuerRef", "spec.tls.issuerRef.name");
+                        "spec.tls.issuerRef", "spec.tls.issuerRef.name", "spec.bootstrap",
+                        "spec.bootstrap.firstRevision");
             }
         });
     }

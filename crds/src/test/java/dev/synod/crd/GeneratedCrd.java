@@ -153,6 +153,11 @@ final class GeneratedCrd {
             property(resources, amounts).getAdditionalProperties().setSchema(new JSONSchemaPropsBuilder()
                     .withXKubernetesIntOrString(true).withPattern(QUANTITY).build());
         }
+        JSONSchemaProps firstRevision = property(property(spec, "bootstrap"), "firstRevision");
+        firstRevision.setType(null);
+        firstRevision.setXKubernetesIntOrString(true);
+        firstRevision.setPattern("^(Time|[1-9][0-9]{0,14}|[1-8][0-9]{15})$");
+
         JSONSchemaProps rule = property(property(spec, "access"), "rules").getItems().getSchema();
         TEXTS_OF_ACCESS.forEach((list, text) -> property(rule, list).getItems().setSchema(text.schema()));
         SchemaFields.of(root).values().forEach(GeneratedCrd::completeRules);

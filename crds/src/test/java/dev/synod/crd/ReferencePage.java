@@ -88,6 +88,9 @@ final class ReferencePage {
         if (schema.getEnum() != null && !schema.getEnum().isEmpty()) {
             return String.join(", ", schema.getEnum().stream().map(JsonNode::asText).toList());
         }
+        if (Boolean.TRUE.equals(schema.getXKubernetesIntOrString())) {
+            return "integer or string";
+        }
         if ("array".equals(schema.getType())) {
             return "list of " + schema.getItems().getSchema().getType() + "s";
         }
@@ -115,7 +118,7 @@ final class ReferencePage {
             bounds.add("at most " + schema.getMaxProperties());
         }
         if (schema.getPattern() != null) {
-            bounds.add("matches `" + schema.getPattern() + "`");
+            bounds.add("matches `" + schema.getPattern().replace("|", "\\|") + "`");
         }
         return bounds.isEmpty() ? "" : " (" + String.join("; ", bounds) + ")";
     }

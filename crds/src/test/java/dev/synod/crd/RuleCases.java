@@ -62,12 +62,16 @@ public final class RuleCases {
     /** Examples for the validation rules. */
     public static Stream<Case> all() {
         return Stream.of(members(), names(), templates(), volumes(), fixedAtCreation(), ports(), timeouts(),
-                resources(), stateSizes(), upgrades(), access()).flatMap(cases -> cases);
+                resources(), stateSizes(), upgrades(), firstRevisions(), access()).flatMap(cases -> cases);
     }
 
     /** Examples that the schema refuses without a validation rule. */
     public static Stream<Case> ofTheSchema() {
         return Stream.of(
+                refused("the first revision is Time or a number", "bootstrap: {firstRevision: now}",
+                        "spec.bootstrap.firstRevision", "now", "Time"),
+                refused("JSON numbers hold the first revision exactly",
+                        "bootstrap: {firstRevision: 9000000000000000}", "spec.bootstrap.firstRevision", "Time"),
                 refused("a namespace must be valid as a prefix of names", "sidecar: {namespace: 'a b'}",
                         "spec.sidecar.namespace", "a b", "A-Za-z0-9._-"),
                 refused("a privileged port is refused", "sidecar: {ports: {api: 80}}", "spec.sidecar.ports",
@@ -251,6 +255,11 @@ public final class RuleCases {
                         after -> refused("the level is raised after at most a week",
                                 "upgrade: {after: '" + after + "'}", "spec.upgrade.after", after,
                                 "0s to 10080m")));
+    }
+
+    private static Stream<Case> firstRevisions() {
+        return Stream.of("Time", "1", "'5000'", "8999999999999999").map(value -> allowed(
+                "the first revision is Time or a number", "bootstrap: {firstRevision: " + value + "}"));
     }
 
     private static Stream<Case> access() {

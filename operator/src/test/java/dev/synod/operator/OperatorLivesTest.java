@@ -85,6 +85,8 @@ final class OperatorLivesTest {
         create("");
         killUntil(() -> isReady(3));
         assertThat(writes).as("the initial voters are no change").allMatch(write -> write.change() == null);
+        assertThat(pods.revisions()).containsOnly(Long.valueOf(client.configMaps().inNamespace(namespace)
+                .withName("orders-bootstrap").require().getData().get("firstRevision")));
         pods.put("kept", "yes");
 
         patch("{voters: {replicas: 5}}");

@@ -363,7 +363,7 @@ final class OperatorOnApiServerTest {
         cluster.setMetadata(new ObjectMetaBuilder().withName(name).withNamespace(NAMESPACE)
                 .withAnnotations(annotations).build());
         cluster.setSpec(new CoordinationClusterSpec(new Voters(voters), null, null, null, null, null, null,
-                null, null, null, null));
+                null, null, null, null, null));
         client.resource(cluster).create();
     }
 

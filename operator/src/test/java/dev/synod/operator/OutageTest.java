@@ -150,7 +150,7 @@ final class OutageTest {
         cluster.setMetadata(new ObjectMetaBuilder().withName(name).withNamespace("shop").withUid(name)
                 .withResourceVersion("1").withGeneration(1L).build());
         cluster.setSpec(new CoordinationClusterSpec(new Voters(1), null, null, null, null, null, null, null,
-                null, null, null));
+                null, null, null, null));
         api.has("/apis/synod.dev/v1alpha1/namespaces/shop/coordinationclusters/" + name, cluster);
     }
 }

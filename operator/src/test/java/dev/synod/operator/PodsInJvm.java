@@ -417,6 +417,11 @@ final class PodsInJvm implements AutoCloseable {
                 .map(found -> new String(found.value().array(), StandardCharsets.UTF_8)).orElse("")).join();
     }
 
+    /** The revision of each member. */
+    List<Long> revisions() {
+        return members.values().stream().map(node -> node.status().revision()).toList();
+    }
+
     private Coordinator member() {
         return members.values().iterator().next().coordinator();
     }

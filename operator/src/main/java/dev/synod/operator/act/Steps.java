@@ -67,15 +67,16 @@ public final class Steps {
                     new Latch(identities.get(), identities(it.voters()), false));
             case Action.AdoptLatch it -> createRecord(now,
                     new Latch(it.cluster(), votersOf(now.observed()), true));
+            case Action.NoteStart it -> changeLatch(now, old -> old.starting(it.start()));
             case Action.SetLatch() -> changeRecord(now,
                     old -> old.initialisedWith(now.desired().settings().sidecarImage()));
             case Action.CreateSet it -> applier.apply(null, now.desired().set(it.set(), it.replicas(),
                     now.desired().spec().storage().size()), false);
             case Action.Scale it -> scale(now, it);
             case Action.Format it -> members.format(target, it.slot(), latch(now).cluster(), it.member(),
-                    latch(now).initial());
+                    latch(now).initial(), latch(now).start());
             case Action.FormatNewcomer it -> members.format(target, it.slot(), latch(now).cluster(),
-                    identities.get(), List.of());
+                    identities.get(), List.of(), null);
             case Action.Activate it -> members.activate(target, it.slot(), latch(now).cluster());
             case Action.AddObserver it -> members.addObserver(target, it.member(), it.slot());
             case Action.RemoveObserver it -> members.removeObserver(target, it.member());

@@ -12,6 +12,7 @@ import dev.synod.admin.v1.RequestCertificateRequest;
 import dev.synod.admin.v1.TransferLeadershipRequest;
 import dev.synod.operator.model.Names;
 import dev.synod.operator.plan.Confirmed;
+import dev.synod.operator.plan.Latch;
 import dev.synod.operator.plan.ObservedMember;
 import dev.synod.operator.plan.Slot;
 import dev.synod.operator.tls.KeyMaterial;
@@ -122,13 +123,18 @@ public final class MemberAdmin implements AutoCloseable {
      * Formats an empty volume for an initial voter or a new member. Returns when this is durable.
      *
      * @param initialVoters the initial voters in the order of their pods; empty for a new member
+     * @param start the state that all initial voters get; null for none, and for a new member
      */
-    public void format(Target target, Slot slot, UUID cluster, UUID member, List<UUID> initialVoters) {
+    public void format(Target target, Slot slot, UUID cluster, UUID member, List<UUID> initialVoters,
+            Latch.@Nullable Start start) {
         FormatRequest.Builder request = FormatRequest.newBuilder()
                 .setClusterId(cluster.toString()).setMemberId(member.toString());
         for (int ordinal = 0; ordinal < initialVoters.size(); ordinal++) {
             request.addVoters(InitialMember.newBuilder().setMemberId(initialVoters.get(ordinal).toString())
                     .setAddress(target.names().address(Slot.voter(ordinal), target.peerPort())));
+        }
+        if (start != null) {
+            request.getInitialStateBuilder().setLevel(start.level()).setRevision(start.revision());
         }
         FormatRequest built = request.build();
         new MemberCommand(channels, target, "format the volume").at(slot, stub -> stub.format(built));

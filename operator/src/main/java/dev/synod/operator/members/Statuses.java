@@ -41,7 +41,8 @@ final class Statuses {
         };
         return new ObservedMember(phase, uuid(status.getMemberId()), uuid(status.getClusterId()),
                 status.getActivated(), status.getReady(), status.getAppliedIndex(), log(status),
-                electorate(status), status.getDiskFull(), status.getVersion(), status.getFault());
+                electorate(status), status.getDiskFull(), status.getVersion(), status.getFault(),
+                status.getSupportsInitialState() ? status.getLevelSupported() : 0);
     }
 
     private static ObservedMember.Log log(MemberStatus status) {

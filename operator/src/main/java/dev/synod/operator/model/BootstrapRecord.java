@@ -31,6 +31,13 @@ public record BootstrapRecord(
     private static final String CLUSTER = "clusterId";
     private static final String INITIAL = "initialVoters";
     private static final String INITIALISED = "initialised";
+    /**
+     * Replaces "false" once there is an initial state. Operators before release 0.3.0 refuse this value. They
+     * would format the remaining volumes without that state, and the states of the members would differ.
+     */
+    private static final String FORMATTING = "formatting";
+    private static final String FIRST_LEVEL = "firstLevel";
+    private static final String FIRST_REVISION = "firstRevision";
     private static final String IMAGE = "image";
     private static final String PROVISIONED = "provisionedStateBytes";
     private static final String LEVEL = "level";
@@ -61,9 +68,7 @@ public record BootstrapRecord(
      * @param defaultImage the operator's default image, which may have changed since the first pass
      */
     public BootstrapRecord initialisedWith(String defaultImage) {
-        return new BootstrapRecord(
-                new Latch(latch.cluster(), latch.initial(), true, latch.recovery(), latch.notes()),
-                defaultImage, provisionedBytes, levels);
+        return new BootstrapRecord(latch.set(), defaultImage, provisionedBytes, levels);
     }
 
     /** Returns the same with memory for a state of another size. */
@@ -109,6 +114,12 @@ public record BootstrapRecord(
                 LEVEL, String.valueOf(levels.inUse()),
                 LEVELS_OF_IMAGES, String.join("\n", levels.byImage().entrySet().stream()
                         .map(entry -> entry.getValue() + " " + entry.getKey()).toList())));
+        Latch.Start start = latch.start();
+        if (start != null) {
+            data.put(FIRST_LEVEL, String.valueOf(start.level()));
+            data.put(FIRST_REVISION, String.valueOf(start.revision()));
+            data.replace(INITIALISED, "false", FORMATTING);
+        }
         if (provisionedBytes != SidecarMemory.STATE_BYTES_MIN) {
             data.put(PROVISIONED, String.valueOf(provisionedBytes));
         }
@@ -144,15 +155,27 @@ public record BootstrapRecord(
      */
     public static BootstrapRecord of(ConfigMap stored) {
         String initialised = field(stored, INITIALISED);
-        if (!initialised.equals("true") && !initialised.equals("false")) {
+        if (!List.of("true", "false", FORMATTING).contains(initialised)) {
             throw wrong(stored, INITIALISED, initialised, "true or false");
         }
         List<UUID> initial = Stream.of(field(stored, INITIAL).split("\n")).filter(line -> !line.isBlank())
                 .map(line -> uuid(stored, INITIAL, line)).toList();
-        Latch latch = new Latch(uuid(stored, CLUSTER, field(stored, CLUSTER)), initial,
+        Latch latch = new Latch(uuid(stored, CLUSTER, field(stored, CLUSTER)), initial, start(stored),
                 initialised.equals("true"), recovery(stored), notes(stored));
         return new BootstrapRecord(latch, field(stored, IMAGE), provisioned(stored),
                 levels(stored));
+    }
+
+    private static Latch.@Nullable Start start(ConfigMap stored) {
+        String revision = stored.getData().get(FIRST_REVISION);
+        if (revision == null) {
+            return null;
+        }
+        if (!revision.matches("[1-9][0-9]{0,15}")) {
+            throw wrong(stored, FIRST_REVISION, revision, "a positive number of at most 16 digits");
+        }
+        return new Latch.Start(level(stored, FIRST_LEVEL, field(stored, FIRST_LEVEL)),
+                Long.parseLong(revision));
     }
 
     private static NotedLevels levels(ConfigMap stored) {

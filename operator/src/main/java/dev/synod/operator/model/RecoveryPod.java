@@ -1,9 +1,11 @@
 package dev.synod.operator.model;
 
+import dev.synod.crd.Bootstrap;
 import dev.synod.crd.PodTemplate;
 import dev.synod.operator.plan.Latch.Recovery;
 import dev.synod.operator.plan.PodSet;
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodSpecBuilder;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
@@ -11,6 +13,7 @@ import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -86,11 +89,15 @@ public final class RecoveryPod {
 
     private static Container container(DesiredObjects desired, Recovery recovery) {
         int peers = desired.spec().sidecar().ports().peers();
-        return SidecarContainer.tool(desired, "recover", List.of("volume", "recover",
+        Container tool = SidecarContainer.tool(desired, "recover", List.of("volume", "recover",
                 SidecarContainer.DATA_FOLDER, "--in-place",
                 "--cluster-id=" + recovery.cluster(),
                 "--member-id=" + recovery.member(),
                 "--address=" + desired.names().address(recovery.slot(), peers),
                 "--yes"));
+        // An older image ignores an unknown variable, but refuses an unknown option.
+        return new ContainerBuilder(tool).addToEnv(SidecarContainer.variable("SYNOD_FIRST_REVISION",
+                Objects.requireNonNullElse(desired.spec().bootstrap().firstRevision(), Bootstrap.TIME)))
+                .build();
     }
 }

@@ -1,12 +1,14 @@
 package dev.synod.operator.observe;
 
 import dev.synod.crd.Annotations;
+import dev.synod.crd.Bootstrap;
 import dev.synod.crd.CoordinationCluster;
 import dev.synod.crd.CoordinationClusterSpec;
 import dev.synod.crd.CoordinationClusterStatus;
 import dev.synod.crd.Storage;
 import dev.synod.operator.model.DesiredObjects;
 import dev.synod.operator.plan.Desired;
+import dev.synod.operator.plan.FirstRevision;
 import dev.synod.operator.plan.PodSet;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.math.RoundingMode;
@@ -37,7 +39,16 @@ public final class DesiredReader {
                 desiredObjects.podHash(PodSet.OBSERVERS), desiredObjects.appImages(), desiredObjects.image(),
                 paused(annotations),
                 member(annotations, Annotations.REPLACE_MEMBER),
-                member(annotations, Annotations.RECOVER_FROM));
+                member(annotations, Annotations.RECOVER_FROM), firstRevision(spec.bootstrap().firstRevision()));
+    }
+
+    private static FirstRevision firstRevision(@Nullable String asked) {
+        if (asked == null) {
+            return FirstRevision.DEFAULT;
+        }
+        return asked.equals(Bootstrap.TIME)
+                ? new FirstRevision(OptionalLong.empty(), true)
+                : new FirstRevision(OptionalLong.of(Long.parseLong(asked)), !asked.equals("1"));
     }
 
     /** Whether the cluster is paused; empty if the annotation is neither true nor false. */

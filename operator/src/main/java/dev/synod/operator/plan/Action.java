@@ -18,6 +18,9 @@ public sealed interface Action {
     /** Creates a set of pods. */
     record CreateSet(PodSet set, int replicas) implements Action {}
 
+    /** Records the state that all initial voters get. It is never changed. */
+    record NoteStart(Latch.Start start) implements Action {}
+
     /** Formats an empty volume for an initial voter. */
     record Format(Slot slot, UUID member) implements Action {}
 

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>If there is no bootstrap record and no volume, the operator writes the record. It contains the
  *   identities of the cluster and of its initial voters, and says that the cluster is not initialised.
  *   <li>The operator creates the sets of pods.
- *   <li>It formats the empty volume of each initial voter with the same first configuration. No voter may
- *   vote yet.
+ *   <li>It formats the empty volume of each initial voter with the same first configuration and state
+ *   ({@link Formatting}). No voter may vote yet.
  *   <li>The record now says that the cluster is initialised.
  *   <li>The operator allows each initial voter to vote.
  * </ol>
@@ -42,7 +42,7 @@ final class Bootstrap {
         if (sets != null) {
             return sets;
         }
-        return latch.initialised() ? activation(observed, latch) : formatting(desired, observed, latch);
+        return latch.initialised() ? activation(observed, latch) : new Formatting(desired, observed, latch).next();
     }
 
     private static Decision withoutLatch(Desired desired, Observed observed) {
@@ -212,47 +212,6 @@ final class Bootstrap {
         return claims > 0 && latch.initialised()
                 ? claims
                 : Math.max(claims, Math.max(latch.initial().size(), 1));
-    }
-
-    private static Decision formatting(Desired desired, Observed observed, Latch latch) {
-        Slot missing = null;
-        for (int ordinal = 0; ordinal < latch.initial().size(); ordinal++) {
-            Slot slot = Slot.voter(ordinal);
-            ObservedMember member = observed.members().get(slot);
-            UUID planned = latch.initial().get(ordinal);
-            if (member == null || member.phase() == Phase.BUSY) {
-                missing = missing == null ? slot : missing;
-                continue;
-            }
-            if (member.phase() == Phase.EMPTY) {
-                return act(new Action.Format(slot, planned),
-                        "the volume of " + slot + " is formatted for an initial voter");
-            }
-            if (!planned.equals(member.id()) || !latch.cluster().equals(member.cluster())) {
-                return new Decision.Blocked(Reason.VolumeTaken, """
-                        the volume of %s belongs to member %s of cluster %s, not to member %s of cluster %s: \
-                        delete its claim and its pod if you do not need its data"""
-                        .formatted(slot, member.id(), member.cluster(), planned, latch.cluster()));
-            }
-            if (member.activated()) {
-                return new Decision.Blocked(Reason.LatchLost, """
-                        the member of %s already votes, but the ConfigMap says that the cluster is not \
-                        initialised, so the ConfigMap was restored to an earlier state. If nothing else was \
-                        restored, set initialised to true in it""".formatted(slot));
-            }
-        }
-        if (missing != null) {
-            int first = latch.initial().size();
-            String fewer = desired.voters() >= first
-                    ? ""
-                    : """
-                            . The cluster is created with %d voters, and is then scaled down to %d. To \
-                            create it with %2$d, delete it and its volume claims, and create it again"""
-                            .formatted(first, desired.voters());
-            return new Decision.Await(Reason.Bootstrapping,
-                    "the pod of " + missing + " does not respond yet" + fewer);
-        }
-        return act(new Action.SetLatch(), "all initial voters are formatted");
     }
 
     private static @Nullable Decision activation(Observed observed, Latch latch) {

@@ -19,11 +19,12 @@ import org.jspecify.annotations.Nullable;
  * @param replace a member to replace by one with an empty volume and a new identity; done when the
  *     configuration no longer contains it
  * @param recoverFrom a member from whose volume to create a new cluster after the quorum was permanently lost
+ * @param firstRevision the revision at which a new cluster starts
  */
 public record Desired(
         int voters, int observers, long volumeBytes, long stateBytes, boolean adopt, String voterHash,
         String observerHash, String appImages, String image, boolean paused, @Nullable UUID replace,
-        @Nullable UUID recoverFrom) {
+        @Nullable UUID recoverFrom, FirstRevision firstRevision) {
     /**
      * Space for the log, for its preallocated files and for the file system itself, independent of the state.
      */
@@ -43,13 +44,13 @@ public record Desired(
     /** Returns the same with volumes that keep their size. */
     public Desired withoutGrowth() {
         return new Desired(voters, observers, 0, stateBytes, adopt, voterHash, observerHash, appImages, image,
-                paused, replace, recoverFrom);
+                paused, replace, recoverFrom, firstRevision);
     }
 
     /** Returns the same without the pause. */
     public Desired resumed() {
         return new Desired(voters, observers, volumeBytes, stateBytes, adopt, voterHash, observerHash,
-                appImages, image, false, replace, recoverFrom);
+                appImages, image, false, replace, recoverFrom, firstRevision);
     }
 
     /** Hash of the desired pods of a set. */

@@ -13,53 +13,79 @@ import org.jspecify.annotations.Nullable;
  *
  * @param cluster its identity
  * @param initial the initial voters by ordinal
+ * @param start the state with which the initial voters are formatted; null until it is chosen, and if they
+ *     get none
  * @param initialised whether they may vote
  * @param recovery the recovery in progress; null if there is none
  * @param notes what has to be remembered about a requested recovery
  */
 public record Latch(
-        UUID cluster, List<UUID> initial, boolean initialised, @Nullable Recovery recovery, Notes notes) {
+        UUID cluster, List<UUID> initial, @Nullable Start start, boolean initialised,
+        @Nullable Recovery recovery, Notes notes) {
     public Latch {
         initial = List.copyOf(initial);
     }
 
-    /** Without a recovery. */
+    /** Without an initial state and without a recovery. */
     public Latch(UUID cluster, List<UUID> initial, boolean initialised) {
-        this(cluster, initial, initialised, null, Notes.NONE);
+        this(cluster, initial, null, initialised, null, Notes.NONE);
+    }
+
+    /** Returns the same with an initial state. */
+    public Latch starting(Start chosen) {
+        return new Latch(cluster, initial, chosen, initialised, recovery, notes);
+    }
+
+    /** Returns the record of the created cluster, whose initial voters may vote. */
+    public Latch set() {
+        return new Latch(cluster, initial, start, true, recovery, notes);
+    }
+
+    /** The index that an initial voter has applied before the first election. */
+    long firstIndex() {
+        return start == null ? 0 : 1;
     }
 
     /** Returns the same with other notes. */
     public Latch with(Notes other) {
-        return new Latch(cluster, initial, initialised, recovery, other);
+        return new Latch(cluster, initial, start, initialised, recovery, other);
     }
 
     /** Returns the same with a recovery in progress, and without notes. */
     public Latch noting(Recovery begun) {
-        return new Latch(cluster, initial, initialised, begun, Notes.NONE);
+        return new Latch(cluster, initial, start, initialised, begun, Notes.NONE);
     }
 
     /** Returns the same, with a recovery that may write the volume from now on. */
     public Latch writing() {
-        return new Latch(cluster, initial, initialised, recovery == null ? null : recovery.nowWriting(),
+        return new Latch(cluster, initial, start, initialised, recovery == null ? null : recovery.nowWriting(),
                 notes);
     }
 
     /** Returns the record of the cluster that the recovery has created. The recovery stays in it. */
     public Latch switched(UUID to) {
-        return new Latch(to, List.of(), true, recovery, notes);
+        return new Latch(to, List.of(), null, true, recovery, notes);
     }
 
     /** Returns the same without its recovery, whose request was cancelled. */
     public Latch calledOff() {
-        return new Latch(cluster, initial, initialised, null,
+        return new Latch(cluster, initial, start, initialised, null,
                 new Notes(recovery == null ? null : recovery.survivor(), null, null));
     }
 
     /** Returns the same without its recovery, which is completed. */
     public Latch finished() {
-        return new Latch(cluster, initial, initialised, null,
+        return new Latch(cluster, initial, start, initialised, null,
                 new Notes(null, recovery == null ? null : recovery.survivor(), null));
     }
+
+    /**
+     * The state of a new cluster before its first election.
+     *
+     * @param level the level of the data formats
+     * @param revision all fencing tokens of the cluster are greater
+     */
+    public record Start(int level, long revision) {}
 
     /**
      * A recovery: a new cluster from the volume of a member that survived.

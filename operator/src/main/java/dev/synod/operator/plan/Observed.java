@@ -136,16 +136,17 @@ public record Observed(
 
     /**
      * Whether the initial voters may vote, but have not elected a leader yet: a majority of them responds,
-     * and none has ever applied an entry.
+     * and none has applied an entry after its initial state.
      */
     public boolean isBeginning() {
         if (latch == null || confirmed != null) {
             return false;
         }
+        long firstIndex = latch.firstIndex();
         List<ObservedMember> first = members.values().stream()
                 .filter(member -> member.id() != null && latch.initial().contains(member.id())).toList();
         return first.size() >= MemberHealth.majority(latch.initial().size())
-                && first.stream().allMatch(member -> member.applied() == 0);
+                && first.stream().allMatch(member -> member.applied() <= firstIndex);
     }
 
     /** The voters of the newest configuration that any responding member of the cluster knows. */

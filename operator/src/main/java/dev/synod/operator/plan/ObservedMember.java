@@ -19,10 +19,13 @@ import org.jspecify.annotations.Nullable;
  * @param diskFull whether it accepts no commands because its volume is full
  * @param version the version of its program; empty if unknown
  * @param fault why it is FAULTY; empty if it is not
+ * @param startLevelMax the highest level of an initial state that it accepts while its volume is empty; 0 if
+ *     its release ignores an initial state
  */
 public record ObservedMember(
         Phase phase, @Nullable UUID id, @Nullable UUID cluster, boolean activated, boolean ready,
-        long applied, Log log, Electorate electorate, boolean diskFull, String version, String fault) {
+        long applied, Log log, Electorate electorate, boolean diskFull, String version, String fault,
+        int startLevelMax) {
     /** Whether it takes part in that cluster and may vote there. */
     boolean votesIn(UUID other) {
         return phase == Phase.RUNNING && activated && other.equals(cluster);

@@ -61,6 +61,7 @@ final class FailedStepsTest {
 
     static Stream<Arguments> failures() {
         return Stream.of(new Action.WriteLatch(3), new Action.AdoptLatch(id(1)), new Action.SetLatch(),
+                new Action.NoteStart(new Latch.Start(4, 1_000)),
                 new Action.CreateSet(PodSet.OBSERVERS, 2), new Action.Scale(PodSet.VOTERS, 5),
                 new Action.RecreateSet(PodSet.VOTERS), new Action.DeletePod(Slot.voter(1), "pod-1"),
                 new Action.DeleteClaim(Slot.voter(1), "claim-1"),

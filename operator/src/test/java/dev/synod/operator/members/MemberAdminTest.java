@@ -77,7 +77,7 @@ final class MemberAdminTest {
     private static UUID newcomer(RealMembers members, Slot slot) throws Exception {
         UUID id = UUID.randomUUID();
         members.start(slot);
-        members.admin.format(members.target(), slot, members.cluster, id, List.of());
+        members.admin.format(members.target(), slot, members.cluster, id, List.of(), null);
         members.admin.addObserver(members.target(), id, slot);
         await().atMost(RealMembers.PATIENCE).until(() -> {
             ObservedMembers observation = members.admin.look(members.target());
@@ -95,6 +95,8 @@ final class MemberAdminTest {
             ObservedMembers empty = members.admin.look(members.target());
             assertThat(empty.members()).containsOnlyKeys(FIRST, SECOND, THIRD);
             assertThat(empty.members().values()).extracting(ObservedMember::phase).containsOnly(Phase.EMPTY);
+            assertThat(empty.members().values()).extracting(ObservedMember::startLevelMax)
+                    .containsOnly(RealMembers.START.level());
             assertThat(empty.confirmed()).isNull();
             members.begin();
             Confirmed confirmed = confirmed(members);

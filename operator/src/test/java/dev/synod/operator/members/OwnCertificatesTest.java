@@ -99,7 +99,7 @@ final class OwnCertificatesTest {
         try (RealMembers members = RealMembers.running(folder, 1)) {
             UUID observer = UUID.randomUUID();
             members.start(OBSERVER);
-            members.admin.format(members.target(), OBSERVER, members.cluster, observer, List.of());
+            members.admin.format(members.target(), OBSERVER, members.cluster, observer, List.of(), null);
             members.admin.addObserver(members.target(), observer, OBSERVER);
             members.issueAll();
             members.crash(OBSERVER);
@@ -130,7 +130,7 @@ final class OwnCertificatesTest {
             members.issueAll();
             UUID newcomer = UUID.randomUUID();
             members.start(OBSERVER);
-            members.admin.format(members.target(), OBSERVER, members.cluster, newcomer, List.of());
+            members.admin.format(members.target(), OBSERVER, members.cluster, newcomer, List.of(), null);
             members.admin.addObserver(members.target(), newcomer, OBSERVER);
             var waiting = Objects.requireNonNull(
                     members.admin.look(members.target()).members().get(OBSERVER));

@@ -13,6 +13,7 @@ import dev.synod.operator.act.MemberIssuer;
 import dev.synod.operator.members.MemberAdmin.Target;
 import dev.synod.operator.model.Clusters;
 import dev.synod.operator.model.Names;
+import dev.synod.operator.plan.Latch;
 import dev.synod.operator.plan.Slot;
 import dev.synod.operator.tls.Authorities;
 import dev.synod.operator.tls.CertificateAuthority;
@@ -21,6 +22,7 @@ import dev.synod.operator.tls.KeyMaterial;
 import dev.synod.operator.tls.MemberCertificates;
 import dev.synod.operator.tls.MemberCertificates.Applicant;
 import dev.synod.operator.tls.Subject;
+import dev.synod.state.Level;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -51,6 +53,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class RealMembers implements AutoCloseable {
     static final Duration PATIENCE = Duration.ofSeconds(60);
+    static final Latch.Start START = new Latch.Start(Level.KNOWN, 1_795_000_000_000_000L);
     private static final int MEMBERS_MAX = 8;
     private static final int OBSERVERS_FROM = 100;
     private static final AtomicInteger CLUSTERS = new AtomicInteger();
@@ -125,7 +128,7 @@ final class RealMembers implements AutoCloseable {
     /** Creates a cluster from them, like the operator. */
     void begin() {
         for (int ordinal = 0; ordinal < initial.size(); ordinal++) {
-            admin.format(target(), Slot.voter(ordinal), cluster, initial.get(ordinal), initial);
+            admin.format(target(), Slot.voter(ordinal), cluster, initial.get(ordinal), initial, START);
         }
         for (int ordinal = 0; ordinal < initial.size(); ordinal++) {
             admin.activate(target(), Slot.voter(ordinal), cluster);

@@ -30,6 +30,17 @@ final class BootstrapRecordTest {
         assertThat(BootstrapRecord.of(stored(BEGUN)).levels()).isEqualTo(NotedLevels.NONE);
     }
 
+    /** Older operators refuse any value but true and false, and so format no volume without the state. */
+    @Test
+    void anInitialStateIsReadAsItWasWrittenAndStopsOlderOperatorsUntilTheLatchIsSet() {
+        BootstrapRecord chosen = BEGUN.with(new Latch(new UUID(1, 2), List.of(new UUID(1, 3)), false)
+                .starting(new Latch.Start(4, 1_795_000_000_000_000L)));
+        assertThat(BootstrapRecord.of(stored(chosen))).isEqualTo(chosen);
+        assertThat(stored(chosen).getData()).containsEntry("initialised", "formatting");
+        assertThat(stored(chosen.initialisedWith("image")).getData()).containsEntry("initialised", "true")
+                .containsEntry("firstRevision", "1795000000000000");
+    }
+
     @Test
     void aRecordOfTheFirstReleaseKnowsItsImageAtLevelOne() {
         ConfigMap old = stored(BEGUN);

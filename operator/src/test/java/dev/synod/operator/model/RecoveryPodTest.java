@@ -66,7 +66,7 @@ final class RecoveryPodTest {
     void itHasTheMemoryThatMembersHave() {
         var tool = job("sidecar: {stateSize: 64Mi}").getSpec().getTemplate().getSpec().getContainers()
                 .getFirst();
-        assertThat(tool.getEnv()).singleElement().matches(heap -> heap.getName().equals("_JAVA_OPTIONS")
+        assertThat(tool.getEnv()).anyMatch(heap -> heap.getName().equals("_JAVA_OPTIONS")
                 && heap.getValue().equals("-Xmx276m"));
         assertThat(tool.getResources().getLimits()).containsEntry("memory", new Quantity("412Mi"));
     }

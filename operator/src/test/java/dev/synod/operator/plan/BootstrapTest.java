@@ -8,7 +8,10 @@ import dev.synod.operator.plan.Observed.Claim;
 import dev.synod.operator.plan.Observed.Replicas;
 import dev.synod.operator.plan.ObservedMember.Phase;
 import java.util.List;
+import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** How a cluster is created, or continues with existing volumes. */
@@ -26,6 +29,17 @@ final class BootstrapTest {
             scene.runs(Slot.voter(i), members[i]);
         }
         return scene;
+    }
+
+    /** The initial state is recorded. */
+    private static Scene started(ObservedMember... members) {
+        Scene scene = beginning(members);
+        scene.latch = Objects.requireNonNull(scene.latch).starting(new Latch.Start(4, 1_000));
+        return scene;
+    }
+
+    private static ObservedMember withState(UUID id) {
+        return Scene.member(Phase.RUNNING, id, Scene.CLUSTER, false, false, 1);
     }
 
     private static ObservedMember formatted(UUID id) {
@@ -120,7 +134,7 @@ final class BootstrapTest {
 
     @Test
     void firstVolumesAreFormattedThenLatchedThenActivated() {
-        assertThat(beginning(Scene.empty(), Scene.empty(), Scene.empty()).action())
+        assertThat(started(Scene.empty(), Scene.empty(), Scene.empty()).action())
                 .isEqualTo(new Action.Format(Slot.voter(0), V0));
         assertThat(beginning(formatted(V0), Scene.empty(), formatted(V2)).action())
                 .isEqualTo(new Action.Format(Slot.voter(1), V1));
@@ -130,6 +144,45 @@ final class BootstrapTest {
         scene.latch = new Latch(Scene.CLUSTER, List.of(V0, V1, V2), true);
         scene.observers = new Replicas(0, Scene.SIZE);
         assertThat(scene.action()).isEqualTo(new Action.Activate(Slot.voter(0)));
+    }
+
+    @Test
+    void noVolumeIsFormattedBeforeTheStateThatAllSupportIsRecorded() {
+        assertWaits(beginning(Scene.empty(), Scene.empty()), Reason.Bootstrapping);
+        Scene scene = beginning(Scene.empty(5), Scene.empty(4), Scene.empty(5));
+        assertThat(scene.action())
+                .isEqualTo(new Action.NoteStart(new Latch.Start(4, Scene.NOON.toEpochMilli() * 1_000)));
+        scene.firstRevision = new FirstRevision(OptionalLong.of(77), true);
+        assertThat(scene.action()).isEqualTo(new Action.NoteStart(new Latch.Start(4, 77)));
+    }
+
+    @Test
+    void anOlderImageStartsWithoutAStateUnlessTheSpecSetsTheFirstRevision() {
+        Scene scene = beginning(Scene.empty(), Scene.empty(0), Scene.empty());
+        assertThat(scene.action()).isEqualTo(new Action.Format(Slot.voter(0), V0));
+        assertThat(scene.decision().message()).contains("Fencing tokens start at 1");
+        scene.firstRevision = new FirstRevision(OptionalLong.empty(), true);
+        assertBlocked(scene, Reason.ImageTooOld, "remove spec.bootstrap.firstRevision");
+        assertThat(scene.wantsHash("newer").action()).isEqualTo(Scene.delete(Slot.voter(1)));
+    }
+
+    @Test
+    void theLatchIsSetOnlyIfAllVotersHaveTheSameState() {
+        assertBlocked(started(withState(V0), Scene.empty(0), Scene.empty(0)), Reason.ImageTooOld, "voter 1");
+        assertBlocked(started(withState(V0), formatted(V1), withState(V2)), Reason.VolumeTaken, "voter 1");
+        assertBlocked(beginning(formatted(V0), formatted(V1), withState(V2)), Reason.VolumeTaken, "voter 2");
+        assertThat(started(withState(V0), withState(V1), withState(V2)).action())
+                .isEqualTo(new Action.SetLatch());
+    }
+
+    @Test
+    void votersWithOnlyTheirInitialStateHaveNotLostTheirQuorum() {
+        Scene scene = started(Stream.of(V0, V1, V2)
+                .map(id -> Scene.member(Phase.RUNNING, id, Scene.CLUSTER, true, false, 1))
+                .toArray(ObservedMember[]::new));
+        scene.latch = Objects.requireNonNull(scene.latch).set();
+        scene.observers = new Replicas(0, Scene.SIZE);
+        assertWaits(scene, Reason.Bootstrapping);
     }
 
     /** For example because there is no room for the third pod. */

@@ -26,7 +26,7 @@ final class PlannerWalkTest {
         return new Desired(1 + 2 * world.random.nextInt(4), world.random.nextInt(3), Scene.SIZE, Scene.STATE,
                 false, "v0",
                 "o0", "a0", "v0",
-                false, null, null);
+                false, null, null, FirstRevision.DEFAULT);
     }
 
     /** Changes that leave a quorum; another test covers the others. */
@@ -87,7 +87,7 @@ final class PlannerWalkTest {
             @Nullable UUID replace) {
         return new Desired(voters, observers, bytes, before.stateBytes(), false, hash, hash, images, hash,
                 false, replace,
-                null);
+                null, FirstRevision.DEFAULT);
     }
 
     /** A claim that is being deleted ends with its pod. By then, the others must have a quorum. */
@@ -101,7 +101,7 @@ final class PlannerWalkTest {
     private static void walk(long seed, Set<String> seen) {
         World world = new World(seed,
                 new Desired(3, 0, Scene.SIZE, Scene.STATE, false, "v0", "o0", "a0", "v0", false, null,
-                        null));
+                        null, FirstRevision.DEFAULT));
         world.desired = first(world);
         int events = world.random.nextInt(EVENTS_MAX);
         for (int i = 0; i < events; i++) {

@@ -26,16 +26,16 @@ final class RecoveryWalkTest {
     private static Desired desired(int voters, int observers, @Nullable UUID recoverFrom) {
         return new Desired(voters, observers, 1 << 20, Scene.STATE, false, "v0", "o0", "a0", "v0", false,
                 null,
-                recoverFrom);
+                recoverFrom, FirstRevision.DEFAULT);
     }
 
     private static World lost(long seed) {
         World world = new World(seed,
                 new Desired(3, 0, 1 << 20, Scene.STATE, false, "v0", "o0", "a0", "v0", false, null,
-                        null));
+                        null, FirstRevision.DEFAULT));
         world.desired = new Desired(3 + 2 * world.random.nextInt(3), world.random.nextInt(3), 1 << 20,
                 Scene.STATE, false,
-                "v0", "o0", "a0", "v0", false, null, null);
+                "v0", "o0", "a0", "v0", false, null, null, FirstRevision.DEFAULT);
         world.settle(600);
         List<Configured> voters = new ArrayList<>(world.voters());
         Collections.shuffle(voters, world.random);
@@ -154,12 +154,13 @@ final class RecoveryWalkTest {
             assertThat(Objects.requireNonNull(world.latch.recovery()).writing()).isFalse();
             Set<Slot> claims = Set.copyOf(world.claims.keySet());
             world.desired =
-                    new Desired(3, 0, 1 << 20, Scene.STATE, false, "v0", "o0", "a0", "v0", false, null, null);
+                    new Desired(3, 0, 1 << 20, Scene.STATE, false, "v0", "o0", "a0", "v0", false, null, null, FirstRevision.DEFAULT);
             for (int i = 0; i < 30; i++) {
                 world.pass();
                 world.tick();
             }
-            assertThat(world.latch).isEqualTo(new Latch(old, world.latch.initial(), true));
+            assertThat(world.latch).isEqualTo(new Latch(old, world.latch.initial(), true)
+                    .starting(Objects.requireNonNull(world.latch.start())));
             assertThat(world.claims.keySet()).isEqualTo(claims);
             assertThat(world.pass().reason()).isEqualTo(Reason.QuorumLost);
         }
@@ -181,7 +182,7 @@ final class RecoveryWalkTest {
                 world.pass();
                 world.tick();
             }
-            World.RunningPod pod = world.pods.get(slot);
+            RunningPod pod = world.pods.get(slot);
             boolean kept = pod != null && !pod.terminating && world.latch().recovery() != null;
             Objects.requireNonNull(world.claims.get(slot)).terminating = true;
             for (int i = 0; i < 20; i++) {

@@ -40,6 +40,7 @@ final class Scene {
     List<Observed.Attempt> attempts = List.of();
     boolean established = true;
     boolean quorum = true;
+    FirstRevision firstRevision = FirstRevision.DEFAULT;
     @Nullable UUID leader = id(Slot.voter(0));
 
     private int wantedVoters;
@@ -101,14 +102,20 @@ final class Scene {
     }
 
     static ObservedMember empty() {
-        return member(Phase.EMPTY, null, null, false, false, 0);
+        return empty(4);
+    }
+
+    /** A member with an empty volume that supports initial states up to this level. */
+    static ObservedMember empty(int startLevelMax) {
+        return new ObservedMember(Phase.EMPTY, null, null, false, false, 0, new ObservedMember.Log(0, 0, 0, 0),
+                ObservedMember.Electorate.NONE, false, "", "", startLevelMax);
     }
 
     /** A member whose log ends with the last applied entry. */
     static ObservedMember member(Phase phase, @Nullable UUID id, @Nullable UUID cluster, boolean activated,
             boolean ready, long applied) {
         return new ObservedMember(phase, id, cluster, activated, ready, applied,
-                new ObservedMember.Log(0, 0, 0, applied), ObservedMember.Electorate.NONE, false, "", "");
+                new ObservedMember.Log(0, 0, 0, applied), ObservedMember.Electorate.NONE, false, "", "", 4);
     }
 
     static ObservedMember newcomer(UUID id, long applied) {
@@ -231,7 +238,7 @@ final class Scene {
         ObservedMember old = Objects.requireNonNull(members.get(slot));
         return says(slot,
                 new ObservedMember(old.phase(), old.id(), old.cluster(), old.activated(), old.ready(),
-                        old.applied(), old.log(), old.electorate(), true, "", ""));
+                        old.applied(), old.log(), old.electorate(), true, "", "", 4));
     }
 
     Scene log(Slot slot, ObservedMember.Log log, long applied) {
@@ -239,7 +246,7 @@ final class Scene {
         return says(slot,
                 new ObservedMember(old.phase(), old.id(), old.cluster(), old.activated(), old.ready(),
                         applied,
-                        log, old.electorate(), false, "", ""));
+                        log, old.electorate(), false, "", "", 4));
     }
 
     /** According to the latch, there has been no quorum for this time. */
@@ -255,7 +262,7 @@ final class Scene {
         knowing.replaceAll((slot, it) -> new ObservedMember(it.phase(), it.id(), it.cluster(), it.activated(),
                 it.ready(),
                 it.applied(), it.log(), new ObservedMember.Electorate(4, known), it.diskFull(), it.version(),
-                it.fault()));
+                it.fault(), it.startLevelMax()));
         return new Observed(latch, latch == null ? null : PINNED, provisioned, voters, observers, pods,
                 claims, knowing,
                 quorum
@@ -272,7 +279,7 @@ final class Scene {
     Desired desired() {
         return new Desired(wantedVoters, wantedObservers, size, stateBytes, adopt, hash, hash, images, image,
                 paused,
-                replace, recoverFrom);
+                replace, recoverFrom, firstRevision);
     }
 
     Action action() {
@@ -285,7 +292,7 @@ final class Scene {
     /** Returns the same with another size of the state, or another template. */
     static Desired with(Desired old, long stateBytes, String hash) {
         return new Desired(old.voters(), old.observers(), old.volumeBytes(), stateBytes, old.adopt(), hash,
-                hash, old.appImages(), old.image(), old.paused(), old.replace(), old.recoverFrom());
+                hash, old.appImages(), old.image(), old.paused(), old.replace(), old.recoverFrom(), FirstRevision.DEFAULT);
     }
 
     static void assertWaits(Scene scene, Reason reason) {

@@ -29,24 +29,6 @@ import org.jspecify.annotations.Nullable;
  * steps of the plan, and fails if one is forbidden.
  */
 final class World {
-    static final class RunningPod {
-        final String uid;
-        final String hash;
-        String images;
-        int ticksToRun = 1;
-        boolean terminating;
-
-        RunningPod(String uid, String hash, String images) {
-            this.uid = uid;
-            this.hash = hash;
-            this.images = images;
-        }
-
-        boolean running() {
-            return ticksToRun <= 0;
-        }
-    }
-
     static final class StoredClaim {
         final String uid;
         long bytes;
@@ -146,7 +128,7 @@ final class World {
                         && volume.applied + MemberHealth.LAG_ENTRIES_MAX >= decided,
                 volume.applied, new ObservedMember.Log(1, 1, 1, volume.last),
                 new ObservedMember.Electorate(epoch, voters().stream().map(Configured::id).toList()),
-                volume.full, "", "");
+                volume.full, "", "", 4);
     }
 
     private boolean isConfigured(@Nullable UUID id) {
@@ -298,12 +280,19 @@ final class World {
                 assertThat(latch != null || desired.adopt()).isTrue();
                 sets.put(set, new Replicas(replicas, desired.volumeBytes()));
             }
+            case Action.NoteStart(Latch.Start start) -> {
+                assertThat(latch().start()).as("a second initial state").isNull();
+                assertThat(claims.values()).allMatch(claim -> claim.volume.id == null);
+                latch = latch().starting(start);
+            }
             case Action.Format(Slot slot, UUID id) -> {
                 assertThat(latch().initialised()).as("a first volume is formatted after the latch").isFalse();
+                assertThat(latch().start()).as("the initial state").isNotNull();
                 format(slot, id);
+                volume(slot).learn(1);
             }
             case Action.SetLatch() -> {
-                latch = new Latch(latch().cluster(), latch().initial(), true);
+                latch = latch().set();
                 members = new ArrayList<>();
                 for (int i = 0; i < latch().initial().size(); i++) {
                     members.add(new Configured(latch().initial().get(i), true, Slot.voter(i)));
@@ -533,7 +522,7 @@ final class World {
         }
         StoredClaim claim = claims.get(slot);
         if (claim != null) {
-            claim.volume.applied /= 2; // until it has read its log
+            claim.volume.applied = (claim.volume.applied + 1) / 2; // until it has read its log
         }
     }
 

@@ -114,7 +114,7 @@ final class CoordinationClusterReconcilerTest {
         assertThat(api.requests).noneMatch(sent -> sent.body().contains("TooLittleMemory"));
         Sidecar.Resources resources = new Sidecar.Resources(Map.of(), Map.of("memory", "200Mi"));
         cluster.setSpec(new CoordinationClusterSpec(new Voters(3), null, null, null, null,
-                new Sidecar(null, resources, null, null), null, null, null, null, null));
+                new Sidecar(null, resources, null, null), null, null, null, null, null, null));
         api.has(PATH, cluster);
         reconciler.reconcile(cluster, context(0));
         assertThat(api.requests).anyMatch(sent -> sent.path().endsWith("/events")
@@ -190,7 +190,7 @@ final class CoordinationClusterReconcilerTest {
         cluster.setMetadata(new ObjectMetaBuilder().withName("orders").withNamespace("shop").withUid(uid)
                 .withResourceVersion(uid + "-17").withGeneration(1L).build());
         cluster.setSpec(new CoordinationClusterSpec(new Voters(3), null, null, null, null, null, null, null,
-                null, null, null));
+                null, null, null, null));
         return cluster;
     }
 

@@ -545,7 +545,7 @@ final class PassTest {
         cluster.setMetadata(new ObjectMetaBuilder().withName("orders").withNamespace("shop")
                 .withUid("cluster-1").withGeneration(1L).build());
         cluster.setSpec(new CoordinationClusterSpec(new Voters(voters), null, null, null, null, null, null,
-                null, null, null, null));
+                null, null, null, null, null));
         return cluster;
     }
 }

@@ -202,7 +202,7 @@ final class RecheckTest {
         cluster.setMetadata(new ObjectMetaBuilder().withName("orders").withNamespace("shop")
                 .withUid("cluster-1").withGeneration((long) voters).withAnnotations(annotations).build());
         cluster.setSpec(new CoordinationClusterSpec(new Voters(voters), null, null, null, null, null, null,
-                null, null, null, null));
+                null, null, null, null, null));
         return cluster;
     }
 

@@ -59,7 +59,7 @@ final class StatusBuilderTest {
     private static ObservedMember member(UUID id, boolean full) {
         return new ObservedMember(Phase.RUNNING, id, CLUSTER, true, true, 50,
                 new ObservedMember.Log(1, 1, 1, 50),
-                ObservedMember.Electorate.NONE, full, "0.1.0", "");
+                ObservedMember.Electorate.NONE, full, "0.1.0", "", 4);
     }
 
     private Observed observed() {

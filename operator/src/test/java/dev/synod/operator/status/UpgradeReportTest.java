@@ -17,7 +17,7 @@ final class UpgradeReportTest {
 
     private static CoordinationClusterSpec asking(dev.synod.crd.Upgrade upgrade) {
         return new CoordinationClusterSpec(null, null, null, null, null, null, null, null, null, upgrade,
-                null);
+                null, null);
     }
 
     @Test

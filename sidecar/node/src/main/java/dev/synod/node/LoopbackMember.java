@@ -3,12 +3,14 @@ package dev.synod.node;
 import dev.synod.node.loop.MemberHost.Formatted;
 import dev.synod.node.tls.CertificateFiles;
 import dev.synod.paxos.Configuration;
+import dev.synod.state.InitialState;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A member in the JVM of a test, which can be started again on its volume and ports. The test kit offers such
@@ -81,17 +83,24 @@ public final class LoopbackMember implements AutoCloseable {
         return member;
     }
 
+    /** Creates a cluster without an initial state, as earlier releases do. */
+    public static void createCluster(UUID cluster, Configuration initial, List<LoopbackMember> members,
+            Duration within) {
+        createCluster(cluster, initial, null, members, within);
+    }
+
     /**
      * Creates a cluster of started members with empty volumes.
      *
      * @param initial the voters of the cluster, of which some may never start
+     * @param state the state with which the cluster starts; null for none
      * @param within the time for each member
      * @throws IllegalStateException if a volume cannot be formatted
      */
-    public static void createCluster(UUID cluster, Configuration initial, List<LoopbackMember> members,
-            Duration within) {
+    public static void createCluster(UUID cluster, Configuration initial, @Nullable InitialState state,
+            List<LoopbackMember> members, Duration within) {
         for (LoopbackMember member : members) {
-            Formatted outcome = member.node.format(cluster, member.id, initial);
+            Formatted outcome = member.node.format(cluster, member.id, initial, state);
             if (!(outcome instanceof Formatted.Done)) {
                 throw new IllegalStateException(
                         "the volume " + member.settings.volume() + " cannot be formatted: " + outcome);

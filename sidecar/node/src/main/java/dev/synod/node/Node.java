@@ -17,6 +17,7 @@ import dev.synod.node.transport.Dialer;
 import dev.synod.node.transport.PeerLinks;
 import dev.synod.node.zookeeper.ZooKeeperDoor;
 import dev.synod.paxos.Configuration;
+import dev.synod.state.InitialState;
 import dev.synod.storage.VolumeKeys;
 import dev.synod.storage.VolumeLimits;
 import io.netty.channel.EventLoop;
@@ -194,8 +195,14 @@ public final class Node implements Running {
      * @param initial the initial voters; {@link Configuration#NONE} for a new member of an existing cluster
      */
     public MemberHost.Formatted format(UUID cluster, UUID member, Configuration initial) {
+        return format(cluster, member, initial, null);
+    }
+
+    /** Like the other method, with the state that all initial voters get; null for none. */
+    public MemberHost.Formatted format(UUID cluster, UUID member, Configuration initial,
+            @Nullable InitialState state) {
         CompletableFuture<MemberHost.Formatted> outcome = new CompletableFuture<>();
-        runtime.loop().execute(() -> host.format(cluster, member, initial).thenAccept(outcome::complete));
+        runtime.loop().execute(() -> host.format(cluster, member, initial, state).thenAccept(outcome::complete));
         return outcome.join();
     }
 

@@ -2,6 +2,7 @@ package dev.synod.state;
 
 import dev.synod.paxos.ByteWriter;
 import dev.synod.paxos.Bytes;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -39,6 +40,10 @@ public final class StateSnapshot {
         this.elements = elements;
         this.elementBytes = elementBytes;
         this.digest = digest;
+    }
+
+    Element.Header header() {
+        return header;
     }
 
     /** The index of the last entry that the state contains. */
@@ -85,6 +90,21 @@ public final class StateSnapshot {
         while (hasNext()) {
             sink.accept(next());
         }
+    }
+
+    /** The remaining chunks, each created when it is needed. They can be iterated once. */
+    public Iterable<Bytes> chunks() {
+        return () -> new Iterator<>() {
+            @Override
+            public boolean hasNext() {
+                return StateSnapshot.this.hasNext();
+            }
+
+            @Override
+            public Bytes next() {
+                return StateSnapshot.this.next();
+            }
+        };
     }
 
     private void writeFrame(ByteWriter writer) {

@@ -1,6 +1,5 @@
 package dev.synod.storage;
 
-import dev.synod.paxos.Bytes;
 import dev.synod.storage.LostCluster.Damage;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -158,13 +157,13 @@ public final class FileDiskRenewal implements AutoCloseable {
      *
      * @throws NotRecoverableException as of {@link LostCluster#begin}
      */
-    public void write(LostCluster lost, UUID member, String address, List<Bytes> commands)
+    public void write(LostCluster lost, UUID member, String address, InitialContent content)
             throws IOException, NotRecoverableException {
         step.run();
         remove(next);
         try (FileDisk beside = FileDisk.open(next)) {
             lost.begin(EncryptedDisk.of(beside, keys), VolumeLimits.DEFAULT, cluster, member, address,
-                    commands);
+                    content);
         }
         step.run();
         Files.createFile(whole);

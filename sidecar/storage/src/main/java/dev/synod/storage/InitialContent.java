@@ -11,27 +11,31 @@ import java.util.List;
  * The initial content of a new volume that does not start empty: a state, and the entries after it.
  *
  * @param index the last entry whose effect {@code state} holds; 0 when there is none
- * @param state the bytes of the state machine, in pieces; none when {@code index} is 0
+ * @param state the bytes of the state machine, in pieces that are read once; none when {@code index} is 0
+ * @param stateBytes the length of all pieces
  * @param entries the entries from {@code index + 1} on, without a gap, all at {@link #BALLOT}
  */
-record InitialContent(long index, List<Bytes> state, List<Entry> entries) {
+public record InitialContent(long index, Iterable<Bytes> state, long stateBytes, List<Entry> entries) {
     /**
-     * The ballot of the entries and of their log. It belongs to the only member of the new cluster, whose
-     * first campaign uses a higher round.
+     * The ballot of the entries and of their log. Every initial voter has promised it, so the first campaign
+     * uses a higher round.
      */
     static final Ballot BALLOT = new Ballot(0, 1, 1);
 
     /** Bytes of entries in one batch; a single entry may be larger. */
     private static final int BATCH_BYTES = 1 << 20;
 
-    InitialContent {
-        state = List.copyOf(state);
+    public InitialContent {
         entries = List.copyOf(entries);
-        if ((index == 0) != state.isEmpty()) {
+        if ((index == 0) != (stateBytes == 0)) {
             throw new IllegalArgumentException(
-                    "a state at %s with %s pieces; only a state at 0 has none"
-                            .formatted(index, state.size()));
+                    "a state at %s with %s bytes; only a state at 0 has none".formatted(index, stateBytes));
         }
+    }
+
+    /** A state without entries after it. */
+    public static InitialContent ofState(long index, Iterable<Bytes> state, long stateBytes) {
+        return new InitialContent(index, state, stateBytes, List.of());
     }
 
     /**

@@ -179,6 +179,18 @@ public final class LostCluster {
         return losses;
     }
 
+    /** The recovered state and entries, followed by these commands. */
+    public InitialContent followedBy(List<Bytes> commands) {
+        List<Entry> all = new ArrayList<>();
+        for (Entry entry : entries) {
+            all.add(InitialContent.rewritten(entry));
+        }
+        for (Bytes command : commands) {
+            all.add(InitialContent.command(index + all.size() + 1, command));
+        }
+        return new InitialContent(index, state, state.stream().mapToLong(Bytes::length).sum(), all);
+    }
+
     /**
      * Turns an empty volume into the volume of the only, activated member of a new cluster; durable when this
      * returns. A crash within it leaves the volume {@link VolumeState#EMPTY}: it can be done again.
@@ -187,7 +199,7 @@ public final class LostCluster {
      * @param newCluster its identity, never used before
      * @param member its identity, never used before
      * @param address where peers will reach the member
-     * @param commands appended after the recovered entries, in order, and decided like them
+     * @param content from {@link #followedBy}, or the state after applying that
      * @throws NotRecoverableException when the volume is not empty, or {@code newCluster} is the old one
      * @throws DiskFullException when there is no room; the volume stays empty
      */
@@ -197,20 +209,13 @@ public final class LostCluster {
             UUID newCluster,
             UUID member,
             String address,
-            List<Bytes> commands)
+            InitialContent content)
             throws NotRecoverableException, DiskFullException {
         if (newCluster.equals(cluster)) {
             throw new NotRecoverableException("""
                     the new cluster cannot have the old one's id, %s: members of the old cluster may start \
                     again"""
                     .formatted(cluster));
-        }
-        List<Entry> all = new ArrayList<>();
-        for (Entry entry : entries) {
-            all.add(InitialContent.rewritten(entry));
-        }
-        for (Bytes command : commands) {
-            all.add(InitialContent.command(index + all.size() + 1, command));
         }
         try (Volume volume = Volume.open(disk, limits)) {
             if (volume.state() != VolumeState.EMPTY) {
@@ -221,7 +226,7 @@ public final class LostCluster {
                         + "): name an empty folder, or one that does not exist yet");
             }
             volume.format(newCluster, member, Configuration.initial(List.of(member), List.of(address)), true,
-                    new InitialContent(index, state, all));
+                    content);
         }
     }
 

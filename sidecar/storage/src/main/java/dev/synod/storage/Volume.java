@@ -136,9 +136,10 @@ public final class Volume implements AutoCloseable {
     }
 
     /**
-     * Like the other method, with an initial state and entries, all of them decided; see {@link LostCluster}.
+     * Like the other method, with an initial state and entries, all of them decided. All initial voters of a
+     * cluster must get the same content.
      */
-    void format(UUID cluster, UUID member, Configuration initial, boolean activated,
+    public void format(UUID cluster, UUID member, Configuration initial, boolean activated,
             @Nullable InitialContent inherited) throws DiskFullException {
         require(state == VolumeState.EMPTY, "only an empty volume can be formatted; this one is " + state);
         clear();
@@ -165,11 +166,10 @@ public final class Volume implements AutoCloseable {
     private void inherit(Identity identity, Spares prepared, PromiseFile promise, InitialContent inherited)
             throws DiskFullException {
         Snapshot snapshot = null;
-        if (!inherited.state().isEmpty()) {
-            long stateBytes = inherited.state().stream().mapToLong(Bytes::length).sum();
+        if (inherited.index() > 0) {
             try (SnapshotStore store = new SnapshotStore(disk, limits, identity.cluster())) {
                 SnapshotWriter writer =
-                        store.begin(inherited.index(), identity.initial(), Seal.NONE, stateBytes);
+                        store.begin(inherited.index(), identity.initial(), Seal.NONE, inherited.stateBytes());
                 for (Bytes piece : inherited.state()) {
                     writer.append(piece);
                 }

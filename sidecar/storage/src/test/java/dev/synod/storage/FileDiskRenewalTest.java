@@ -49,8 +49,8 @@ final class FileDiskRenewalTest {
     private static void renew(Path volume, Runnable step) throws IOException, NotRecoverableException {
         try (FileDiskRenewal renewal = FileDiskRenewal.open(volume, VolumeKeys.NONE, NEW_CLUSTER, step)) {
             if (!renewal.isDone() && !renewal.isWritten()) {
-                renewal.write(renewal.lostCluster(Damage.REFUSED), NEW_MEMBER, "here:1",
-                        List.of(Bytes.of(new byte[] {7})));
+                LostCluster lost = renewal.lostCluster(Damage.REFUSED);
+                renewal.write(lost, NEW_MEMBER, "here:1", lost.followedBy(List.of(Bytes.of(new byte[] {7}))));
             }
             if (!renewal.isDone()) {
                 renewal.finish();

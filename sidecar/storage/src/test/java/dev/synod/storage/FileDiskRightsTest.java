@@ -84,8 +84,8 @@ final class FileDiskRightsTest {
         live(folder);
         UUID cluster = new UUID(9, 1);
         try (FileDiskRenewal renewal = FileDiskRenewal.open(folder, VolumeKeys.NONE, cluster)) {
-            renewal.write(renewal.lostCluster(Damage.REFUSED), new UUID(9, 2), "here:1",
-                    List.of(Bytes.of(new byte[1])));
+            LostCluster lost = renewal.lostCluster(Damage.REFUSED);
+            renewal.write(lost, new UUID(9, 2), "here:1", lost.followedBy(List.of(Bytes.of(new byte[1]))));
             renewal.finish();
         }
         Path before = folder.resolve(".before-" + cluster);

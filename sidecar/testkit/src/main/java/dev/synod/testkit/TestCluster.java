@@ -11,6 +11,7 @@ import dev.synod.node.access.ClientFolder;
 import dev.synod.node.loop.NodeStatus;
 import dev.synod.paxos.Configuration;
 import dev.synod.paxos.Role;
+import dev.synod.state.InitialState;
 import dev.synod.testkit.TestMember.State;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -139,7 +140,8 @@ public final class TestCluster implements AutoCloseable {
                 Configuration.initial(uuids, names.stream().map(Links::address).toList());
         List<LoopbackMember> processes = members.stream().map(TestMember::process).toList();
         awaitReturn("the cluster to be created",
-                () -> LoopbackMember.createCluster(UUID.randomUUID(), initial, processes, PATIENCE));
+                () -> LoopbackMember.createCluster(UUID.randomUUID(), initial, InitialState.LOCAL, processes,
+                        PATIENCE));
         awaitReady();
     }
 

@@ -23,6 +23,7 @@ import dev.synod.cli.sidecar.Unanswered;
 import dev.synod.node.StartException;
 import dev.synod.node.tls.CertificateFiles;
 import dev.synod.paxos.ByteWriter;
+import dev.synod.state.InitialState;
 import dev.synod.state.tree.TreeForms;
 import dev.synod.state.tree.TreeImport;
 import io.grpc.Channel;
@@ -162,11 +163,19 @@ public final class AdminPort implements AutoCloseable {
      * @param voters the voters of the first configuration; empty for a member that joins later
      */
     public void format(UUID cluster, UUID member, List<InitialMember> voters) {
-        stub(PATIENT).format(FormatRequest.newBuilder()
-                .setClusterId(cluster.toString())
-                .setMemberId(member.toString())
-                .addAllVoters(voters)
-                .build());
+        stub(PATIENT).format(formatRequest(cluster, member, voters).build());
+    }
+
+    /** Formats the volume of an initial voter, with the state that all of them get. */
+    public void format(UUID cluster, UUID member, List<InitialMember> voters, InitialState state) {
+        FormatRequest.Builder request = formatRequest(cluster, member, voters);
+        request.getInitialStateBuilder().setLevel(state.level()).setRevision(state.revision());
+        stub(PATIENT).format(request.build());
+    }
+
+    private static FormatRequest.Builder formatRequest(UUID cluster, UUID member, List<InitialMember> voters) {
+        return FormatRequest.newBuilder().setClusterId(cluster.toString()).setMemberId(member.toString())
+                .addAllVoters(voters);
     }
 
     /** Allows the member to vote. */

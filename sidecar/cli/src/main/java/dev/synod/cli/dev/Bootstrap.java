@@ -6,6 +6,7 @@ import dev.synod.admin.v1.Phase;
 import dev.synod.cli.CommandException;
 import dev.synod.cli.ExitStatus;
 import dev.synod.cli.admin.AdminPort;
+import dev.synod.state.InitialState;
 import dev.synod.storage.ReadOnlyFileDisk;
 import dev.synod.storage.VolumeInspection;
 import dev.synod.storage.VolumeReport;
@@ -23,7 +24,8 @@ import java.util.Map;
  *   <li>Before any process starts ({@link #check}): if the latch is set, the cluster exists. If not, no
  *   volume may have been used by a voter that voted, because then the latch was lost, and perhaps other data
  *   too.
- *   <li>The empty volume of every voter is formatted with the same initial configuration. No voter votes yet.
+ *   <li>The empty volume of every voter is formatted with the same initial configuration and state. No voter
+ *   votes yet.
  *   <li>The latch, a durable file, is written.
  *   <li>Every voter is activated and starts to vote. After a crash this step is repeated.
  * </ol>
@@ -81,7 +83,14 @@ final class Bootstrap {
                         .setMemberId(voter.id().toString()).setAddress(voter.address()).build())
                 .toList();
         for (MemberPlan voter : plan.voters()) {
-            port(ports, voter).format(plan.cluster(), voter.id(), voters);
+            port(ports, voter).format(plan.cluster(), voter.id(), voters, InitialState.LOCAL);
+        }
+        // Another release may have formatted some volumes before it was interrupted.
+        if (plan.voters().stream().map(voter -> port(ports, voter).digest()).distinct().count() > 1) {
+            throw new CommandException(ExitStatus.DATA, """
+                    another release began to create the cluster in %s, and the volumes have different \
+                    initial states. They contain no data: delete the folder, or use another one"""
+                    .formatted(state.path()));
         }
         state.initialise(plan.cluster());
         activate(ports);

@@ -6,20 +6,23 @@ import dev.synod.paxos.Bytes;
 import dev.synod.paxos.MalformedException;
 import dev.synod.state.Command;
 import dev.synod.state.CommandCodec;
+import dev.synod.state.InitialState;
 import dev.synod.state.KeyRange;
 import dev.synod.state.Restore;
 import dev.synod.state.StateMachine;
+import dev.synod.state.StateSnapshot;
 import dev.synod.state.registry.StoreRegistry;
+import dev.synod.storage.InitialContent;
 import dev.synod.storage.LostCluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
 /**
- * The commands that turn the state of the old cluster into that of the new one. They are tried in memory
- * before anything is written.
+ * The content of the new cluster's volume. It is calculated in memory before anything is written.
  *
- * @param commands the commands to append to the old log
+ * @param content the old log with commands that begin the era; or the state after them, if the new cluster
+ *     starts at another revision than they lead to
  * @param revisionBefore the revision of the old state
  * @param revisionAfter the first revision of the new cluster; all its fencing tokens are greater
  * @param sessions the number of open sessions in the old state
@@ -27,7 +30,7 @@ import java.util.UUID;
  * @param elections the number of elections with candidates
  */
 record NewEra(
-        List<Bytes> commands,
+        InitialContent content,
         long revisionBefore,
         long revisionAfter,
         int sessions,
@@ -35,13 +38,8 @@ record NewEra(
         int elections) {
     private static final int NAMES_MAX = 1_000_000;
 
-    /**
-     * Calculates the commands.
-     *
-     * @param eras how many clusters descend from the same source, including this one; the revision leaps
-     *     further than for any smaller number
-     */
-    static NewEra of(LostCluster lost, UUID cluster, int eras) {
+    static NewEra of(LostCluster lost, UUID cluster, RevisionOptions options) {
+        int eras = options.eras();
         try {
             StateMachine state = replay(lost, cluster);
             if (state.appliedIndex() != lost.last()) {
@@ -72,13 +70,22 @@ record NewEra(
                         "the new era did not take effect: revision %s became %s of cluster %s"
                                 .formatted(before, state.revision(), state.clusterId()));
             }
-            return new NewEra(List.copyOf(commands), before, state.revision(), sessions, locks, elections);
+            long after = options.revision(before, state.revision());
+            InitialContent content = after == state.revision()
+                    ? lost.followedBy(commands)
+                    : content(InitialState.snapshotAt(state, after));
+            return new NewEra(content, before, after, sessions, locks, elections);
         } catch (MalformedException | IllegalArgumentException e) {
             throw new CommandException(ExitStatus.DATA,
                     "the state in the %s cannot be read: %s; use the volume of another member, or a backup"
                             .formatted(lost.source(), e.getMessage()),
                     e);
         }
+    }
+
+    /** The chunks are created while they are written, because the heap has no space for another copy. */
+    private static InitialContent content(StateSnapshot snapshot) {
+        return InitialContent.ofState(snapshot.index(), snapshot.chunks(), snapshot.lengthBytes());
     }
 
     private static StateMachine replay(LostCluster lost, UUID cluster) {

@@ -38,6 +38,8 @@ final class Target {
 
     @Mixin private KeyOption key = new KeyOption();
 
+    @Mixin private RevisionOptions revision = new RevisionOptions();
+
     // spotless:off
     @Option(names = "--cluster-id", paramLabel = "UUID",
             description = "The id of the new cluster. It must not have been used before; default is random.")
@@ -52,14 +54,6 @@ final class Target {
                     Address where peers reach the new member; default is the address of the old one, if it \
                     is known.""")
     private @Nullable String address;
-
-    @Option(names = "--era", paramLabel = "N", defaultValue = "1",
-            description = """
-                    The number of this recovery: 1, the default, for the first cluster that is created from \
-                    the old one, 2 for the second, and so on. Clusters that are created from those count \
-                    too. Raise N until the printed new revision is at least 1,000,000,000 above that of \
-                    every earlier cluster. Otherwise fencing tokens can repeat.""")
-    private int era = 1;
 
     @Option(names = "--yes",
             description = "Write the new volume. Without this option, only the plan is printed.")
@@ -78,7 +72,7 @@ final class Target {
 
     /** Replaces the surviving volume by the new one, or continues an interrupted replacement. */
     int renew(Path survivor, LostCluster.Damage damage) throws IOException, NotRecoverableException {
-        checkEra();
+        revision.check();
         if (clusterId == null) {
             throw new CommandException(ExitStatus.USAGE, """
                     --in-place needs --cluster-id: an interrupted run continues when it is repeated with \
@@ -91,9 +85,9 @@ final class Target {
                 LostCluster lost = renewal.lostCluster(damage);
                 String reached = address(lost);
                 UUID member = memberId == null ? UUID.randomUUID() : memberId;
-                NewEra newEra = NewEra.of(lost, clusterId, era);
+                NewEra newEra = NewEra.of(lost, clusterId, revision);
                 if (confirmed) {
-                    renewal.write(lost, member, reached, newEra.commands());
+                    renewal.write(lost, member, reached, newEra.content());
                 }
                 show(lost, newEra, clusterId, member, reached);
             }
@@ -119,19 +113,13 @@ final class Target {
                         .formatted(volume, cluster));
     }
 
-    private void checkEra() {
-        if (era < 1 || era > 1_000) {
-            throw new CommandException(ExitStatus.USAGE, "--era is " + era + "; allowed: 1 to 1000");
-        }
-    }
-
     /**
      * Prints the plan, and with {@code --yes} also writes the new volume.
      *
      * @param into the folder for the new volume; null if the user gave {@code --in-place} instead
      */
     int begin(LostCluster lost, @Nullable Path into) throws IOException, NotRecoverableException {
-        checkEra();
+        revision.check();
         if (into == null) {
             throw new CommandException(ExitStatus.USAGE,
                     "--in-place cannot be used with a backup; use --into DIR");
@@ -141,11 +129,11 @@ final class Target {
         String reached = address(lost);
         UUID cluster = clusterId == null ? UUID.randomUUID() : clusterId;
         UUID member = memberId == null ? UUID.randomUUID() : memberId;
-        NewEra newEra = NewEra.of(lost, cluster, era);
+        NewEra newEra = NewEra.of(lost, cluster, revision);
         if (confirmed) {
             try (FileDisk disk = FileDisk.open(folder)) {
                 lost.begin(key.decrypted(disk), VolumeLimits.DEFAULT, cluster, member, reached,
-                        newEra.commands());
+                        newEra.content());
             }
         }
         show(lost, newEra, cluster, member, reached);

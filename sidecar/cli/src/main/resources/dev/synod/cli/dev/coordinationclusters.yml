@@ -90,6 +90,22 @@ spec:
                     maxItems: 64
                     type: "array"
                 type: "object"
+              bootstrap:
+                properties:
+                  firstRevision:
+                    pattern: "^(Time|[1-9][0-9]{0,14}|[1-8][0-9]{15})$"
+                    x-kubernetes-int-or-string: true
+                type: "object"
+                x-kubernetes-validations:
+                - fieldPath: ".firstRevision"
+                  message: "spec.bootstrap.firstRevision must be Time or a number\
+                    \ from 1 to 8999999999999999"
+                  messageExpression: "\"spec.bootstrap.firstRevision must be Time\
+                    \ or a number from 1 to 8999999999999999 (\" + 'given: a number\
+                    \ outside this range' + \")\""
+                  reason: "FieldValueInvalid"
+                  rule: "!has(self.firstRevision) || type(self.firstRevision) == string\
+                    \ || self.firstRevision >= 1 && self.firstRevision <= 8999999999999999"
               image:
                 maxLength: 512
                 minLength: 1

@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -200,7 +201,7 @@ final class VolumeCommandTest {
         UUID id = new UUID(9, 1);
         try (FileDiskRenewal renewal = FileDiskRenewal.open(old(), VolumeKeys.NONE, id)) {
             LostCluster lost = renewal.lostCluster(LostCluster.Damage.REFUSED);
-            renewal.write(lost, new UUID(9, 2), "here:9", NewEra.of(lost, id, 1).commands());
+            renewal.write(lost, new UUID(9, 2), "here:9", NewEra.of(lost, id, new RevisionOptions()).content());
         }
         Run unconfirmed = Run.of("volume", "recover", old(), "--in-place", "--cluster-id", id);
         assertThat(unconfirmed.status()).isEqualTo(64);
@@ -310,6 +311,63 @@ final class VolumeCommandTest {
         assertThat(run.status()).as(run.err()).isZero();
         assertThat(OldCluster.nextToken(OldCluster.start(second), cluster.session()))
                 .isGreaterThan(OldCluster.nextToken(first, cluster.session()) + 900_000_000);
+    }
+
+    /** Each cluster comes from the first one, or from the one before it, within much less than one leap. */
+    @Test
+    void clustersThatStartFromTheClockHaveGreaterTokensThanAllEarlierOnes() throws Exception {
+        OldCluster cluster = new OldCluster().grant(20);
+        cluster.writeTo(old(), 0);
+        Path backup = folder.resolve("backup");
+        cluster.backUpTo(backup);
+        long last = cluster.tokens().getLast();
+        int step = 0;
+        for (List<Object> command : List.<List<Object>>of(
+                List.of("restore", backup, "--first-revision=Time"),
+                List.of("recover", folder.resolve("new-0")),
+                List.of("recover", old(), "--first-revision=Time"))) {
+            Path into = folder.resolve("new-" + step++);
+            Run run = Run.of(Stream.of(List.of("volume"), command,
+                    List.of("--into", into, "--yes", "--address", "here:1", "-o", "json"))
+                    .flatMap(List::stream).toArray());
+            assertThat(run.status()).as(run.err()).isZero();
+            StateMachine state = OldCluster.start(into);
+            assertThat(state.clusterId()).hasToString(json(run).get("cluster").getAsString());
+            assertThat(state.revision()).isEqualTo(json(run).get("revisionAfter").getAsLong());
+            assertThat(state.lock("lock-19")).isEqualTo(cluster.state().lock("lock-19"));
+            long token = OldCluster.nextToken(state, cluster.session());
+            assertThat(token).as("%s", command).isGreaterThan(Math.max(last, 1_000_000_000_000_000L));
+            last = token;
+        }
+    }
+
+    @Test
+    void neitherALowNumberNorAClockThatIsBehindLowersTheRevision() throws Exception {
+        OldCluster cluster = new OldCluster().grant(20);
+        cluster.writeTo(old(), 10);
+        long future = 8_000_000_000_000_000L;
+        assertThat(recovered(old(), "low", "5")).isEqualTo(cluster.state().revision() + Command.NewEra.LEAP);
+        assertThat(recovered(old(), "future", String.valueOf(future))).isEqualTo(future);
+        assertThat(recovered(folder.resolve("future"), "behind", "Time"))
+                .isEqualTo(future + Command.NewEra.LEAP);
+    }
+
+    private long recovered(Path from, String name, String firstRevision) throws Exception {
+        Path into = folder.resolve(name);
+        Run run = Run.of("volume", "recover", from, "--into", into, "--yes", "--first-revision", firstRevision);
+        assertThat(run.status()).as(run.err()).isZero();
+        return OldCluster.start(into).revision();
+    }
+
+    @Test
+    void anInvalidFirstRevisionIsRejectedBeforeAnythingIsWritten() throws Exception {
+        new OldCluster().grant(3).writeTo(old(), 0);
+        for (String first : List.of("now", "0", "9000000000000000", "99999999999999999999")) {
+            Run run = Run.of("volume", "recover", old(), "--into", fresh(), "--yes", "--first-revision", first);
+            assertThat(run.status()).as(first).isEqualTo(64);
+            assertThat(run.err()).contains("--first-revision is '" + first + "'; allowed: Time, or a number");
+            assertThat(fresh()).doesNotExist();
+        }
     }
 
     @Test

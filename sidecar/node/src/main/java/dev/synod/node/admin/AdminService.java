@@ -46,6 +46,7 @@ import dev.synod.paxos.Configuration;
 import dev.synod.paxos.MalformedException;
 import dev.synod.paxos.Role;
 import dev.synod.state.Command;
+import dev.synod.state.InitialState;
 import dev.synod.state.Reply;
 import dev.synod.state.tree.TreeCommand;
 import dev.synod.state.tree.TreeForms;
@@ -177,7 +178,7 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
             UUID cluster = uuid("cluster_id", request.getClusterId());
             UUID member = uuid("member_id", request.getMemberId());
             Configuration initial = initial(request.getVotersList(), member);
-            host.format(cluster, member, initial).thenAccept(outcome -> {
+            host.format(cluster, member, initial, initialState(request)).thenAccept(outcome -> {
                 switch (outcome) {
                     case MemberHost.Formatted.Done done -> {
                         responses.onNext(FormatResponse.newBuilder().setAlready(done.already()).build());
@@ -193,6 +194,23 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
             });
         } catch (StatusException e) {
             responses.onError(e);
+        }
+    }
+
+    private static @Nullable InitialState initialState(FormatRequest request) throws StatusException {
+        if (!request.hasInitialState()) {
+            return null;
+        }
+        if (request.getVotersCount() == 0) {
+            throw AdminErrors.invalid("""
+                    initial_state is set without voters; a new member of an existing cluster gets the state \
+                    from the other members""");
+        }
+        try {
+            return new InitialState(request.getInitialState().getLevel(),
+                    request.getInitialState().getRevision());
+        } catch (IllegalArgumentException e) {
+            throw AdminErrors.invalid("initial_state." + e.getMessage());
         }
     }
 

@@ -52,6 +52,7 @@ final class StatusMessages {
                 .setStateMemoryBytesMax(status.stateMemoryBytesMax())
                 .setLevel(status.level())
                 .setLevelSupported(status.levelSupported())
+                .setSupportsInitialState(true)
                 .setSessionsAttached(status.sessionsAttached())
                 .setWatches(status.watches())
                 .setRequestsWaiting(status.requestsWaiting())

@@ -14,12 +14,16 @@ import dev.synod.paxos.MemberRef;
 import dev.synod.paxos.Recovered;
 import dev.synod.paxos.Role;
 import dev.synod.paxos.Snapshot;
+import dev.synod.state.InitialState;
 import dev.synod.state.StateMachine;
+import dev.synod.state.StateSnapshot;
+import dev.synod.state.registry.StoreRegistry;
 import dev.synod.storage.DamagedException;
 import dev.synod.storage.DiskFullException;
 import dev.synod.storage.EncryptedDisk;
 import dev.synod.storage.FileDisk;
 import dev.synod.storage.FolderRefusedException;
+import dev.synod.storage.InitialContent;
 import dev.synod.storage.KeyMissingException;
 import dev.synod.storage.Volume;
 import dev.synod.storage.VolumeKeys;
@@ -218,8 +222,10 @@ public final class MemberHost {
      *
      * @param initial the initial voters; {@link Configuration#NONE} for a new member, which is active from
      *     the start
+     * @param state the state that all initial voters get; null for none
      */
-    public CompletableFuture<Formatted> format(UUID cluster, UUID member, Configuration initial) {
+    public CompletableFuture<Formatted> format(UUID cluster, UUID member, Configuration initial,
+            @Nullable InitialState state) {
         CompletableFuture<Formatted> outcome = new CompletableFuture<>();
         if (loop.phase() != Phase.EMPTY) {
             outcome.complete(formatted(cluster, member, true));
@@ -230,7 +236,7 @@ public final class MemberHost {
             boolean already = volume.state() != VolumeState.EMPTY;
             try {
                 if (!already) {
-                    volume.format(cluster, member, initial, newcomer);
+                    volume.format(cluster, member, initial, newcomer, state == null ? null : content(cluster, state));
                     recover(volume);
                 }
                 loop.post(() -> outcome.complete(formatted(cluster, member, already)));
@@ -242,6 +248,11 @@ public final class MemberHost {
             }
         });
         return outcome;
+    }
+
+    private static InitialContent content(UUID cluster, InitialState state) {
+        StateSnapshot snapshot = state.snapshot(new StateMachine(cluster, StoreRegistry.ALL));
+        return InitialContent.ofState(snapshot.index(), snapshot.chunks(), snapshot.lengthBytes());
     }
 
     private Formatted formatted(UUID cluster, UUID member, boolean already) {

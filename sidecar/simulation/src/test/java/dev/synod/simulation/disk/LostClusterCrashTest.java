@@ -45,7 +45,8 @@ final class LostClusterCrashTest {
     }
 
     private static void begin(SimDisk disk) throws IOException, NotRecoverableException {
-        lostCluster().begin(disk, LIMITS, CLUSTER, MEMBER, "here:1", COMMANDS);
+        LostCluster lost = lostCluster();
+        lost.begin(disk, LIMITS, CLUSTER, MEMBER, "here:1", lost.followedBy(COMMANDS));
     }
 
     private static void assertWhole(SimDisk disk, long crashPoint) throws DiskFullException {

@@ -1,0 +1,50 @@
+package dev.synod.state;
+
+import dev.synod.paxos.Ballot;
+import dev.synod.paxos.Entry;
+import dev.synod.paxos.Payload;
+
+/**
+ * The state with which a new cluster starts. Each initial voter gets it as a snapshot at index 1 when its
+ * volume is formatted. So the level and the revision are in force before the first election, whichever
+ * members take part in it. All initial voters must get the same one, or their states would differ.
+ *
+ * @param level 1 to {@link Level#KNOWN}
+ * @param revision 1 to {@link #REVISION_MAX}; all fencing tokens of the cluster are greater
+ */
+public record InitialState(int level, long revision) {
+    /** Below 2^53, so that programs that read JSON numbers as doubles get revisions exactly. */
+    public static final long REVISION_MAX = 8_999_999_999_999_999L;
+    /** The highest level of this build, with small revisions. */
+    public static final InitialState LOCAL = new InitialState(Level.KNOWN, 1);
+
+    /** @throws IllegalArgumentException with the value and what is allowed */
+    public InitialState {
+        if (level < Level.FIRST || level > Level.KNOWN) {
+            throw new IllegalArgumentException("level is " + level + "; allowed: 1 to " + Level.KNOWN);
+        }
+        if (revision < 1 || revision > REVISION_MAX) {
+            throw new IllegalArgumentException("revision is " + revision + "; allowed: 1 to " + REVISION_MAX);
+        }
+    }
+
+    /** Turns a state without entries into this one, and returns its snapshot. */
+    public StateSnapshot snapshot(StateMachine empty) {
+        empty.apply(new Entry(1, Ballot.BOTTOM, new Payload.Agreement(level, Limits.STATE_BYTES_MAX)));
+        return revision == empty.revision() ? empty.capture() : snapshotAt(empty, revision);
+    }
+
+    /**
+     * Moves a state to a revision, and returns its snapshot. No entry of a log has this effect, so the new
+     * cluster must start from the snapshot.
+     *
+     * @param state a state without history that no member runs
+     * @param revision greater than the revisions of its values, nodes and tokens
+     */
+    public static StateSnapshot snapshotAt(StateMachine state, long revision) {
+        Element.Header old = state.capture().header();
+        state.restore(new Element.Header(old.clusterId(), old.index(), revision, revision, old.nextSession(),
+                old.term(), old.level(), old.stateBytesMax(), old.firstWithKey()));
+        return state.capture();
+    }
+}
