@@ -135,9 +135,9 @@ public final class CertificateRequests {
         }
     }
 
-    private static @Nullable String problem(Issued issued, PublicKey key, Subject subject) {
+    private @Nullable String problem(Issued issued, PublicKey key, Subject subject) {
         try {
-            return issued.problem(key, subject);
+            return issued.problem(key, subject, clock.instant());
         } catch (IllegalArgumentException e) {
             return "the certificate in its status cannot be read";
         }
@@ -170,9 +170,15 @@ public final class CertificateRequests {
         }
     }
 
-    /** The certificate for a member came from an authority that the other members do not trust yet. */
-    void meet(Names names, Issued answer) {
+    /**
+     * The certificate for a member came from another signer than the one that all members share. The answer
+     * is kept until the shared certificate follows, but not for long, because it may be the outdated one.
+     */
+    void meet(Names names, String name, Issued answer) {
         strange.put(names, answer);
+        if (!clock.instant().isBefore(answer.begin().plus(ASK_AGAIN))) {
+            discard(names, name);
+        }
     }
 
     /** Returns the certificate that {@link #meet} received last, once; empty if there is none. */

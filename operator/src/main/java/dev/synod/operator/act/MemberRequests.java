@@ -71,8 +71,8 @@ public final class MemberRequests {
             return;
         }
         if (!MemberCertificates.isOf(authorities, answer.get())) {
-            // The issuer has changed its authority. All members have to trust the new one first.
-            requests.meet(names, answer.get());
+            // The issuer has another authority or intermediate. The shared certificates change first.
+            requests.meet(names, name, answer.get());
             return;
         }
         members.installCertificate(target, slot, answer.get().certificate());

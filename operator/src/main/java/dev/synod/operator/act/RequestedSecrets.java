@@ -19,9 +19,11 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -80,7 +82,9 @@ final class RequestedSecrets {
                 new RequestedCertificates(subjects, names.operatorTls(), random, now);
         IssuerRef issuer = Objects.requireNonNull(desired.spec().tls().issuerRef());
         Place place = new Place(desired);
-        State asked = certificates.requesting(place.state(), held, RequestedSecret.issuer(issuer), renewal);
+        Optional<Issued> met = requests.met(names);
+        State asked = certificates.requesting(place.state(), held, RequestedSecret.issuer(issuer), renewal,
+                met.orElse(null));
         // The operator may have ended after it wrote a Secret and before it deleted the request.
         place.state().open().keySet().stream().filter(name -> !asked.open().containsKey(name))
                 .forEach(name -> requests.discard(names, name));
@@ -91,7 +95,7 @@ final class RequestedSecrets {
                 Objects.requireNonNull(subjects.get(name)), open::request)
                 .ifPresent(answer -> answers.put(name, answer)));
         List<Issued> seen = new ArrayList<>(answers.values());
-        requests.met(names).ifPresent(seen::add);
+        met.ifPresent(seen::add);
         place.write(certificates.trusting(place.state(), seen));
         answers.entrySet().removeIf(answer -> {
             boolean isOver = !RequestedCertificates.isCurrent(place.state(), answer.getValue());
@@ -122,9 +126,18 @@ final class RequestedSecrets {
                         : new NotYet("cert-manager has not answered CertificateRequest " + needed + " yet");
             }
         }
+        warnOfExpiry(names, wanted.values(), now);
         place.write(certificates.settled(place.state(), wanted, prober));
         return new Looked(!answers.keySet().containsAll(place.state().open().keySet()),
                 RequestedCertificates.authorities(wanted.get(names.memberTls())));
+    }
+
+    private void warnOfExpiry(Names names, Collection<Credentials> inUse, Instant now) {
+        problems.report(names, "authority", inUse.stream().map(each -> each.own().expiringAuthority(now))
+                .filter(Objects::nonNull).findFirst().map(text -> new Obstacle("AuthorityExpiring", """
+                        %s. After that, no new connection to a member succeeds: renew the certificate of the \
+                        issuer, and set the annotation synod.dev/renew-certificates""".formatted(text)))
+                .orElse(null));
     }
 
     /**

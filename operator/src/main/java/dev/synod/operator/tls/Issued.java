@@ -1,6 +1,7 @@
 package dev.synod.operator.tls;
 
 import java.security.PublicKey;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -23,7 +24,7 @@ public record Issued(String certificate, String authority) {
      * @param key the requested key
      * @param subject the requested subject
      */
-    public @Nullable String problem(PublicKey key, Subject subject) {
+    public @Nullable String problem(PublicKey key, Subject subject, Instant now) {
         KeyMaterial own = new KeyMaterial(certificate, "");
         PublicKey signed;
         try {
@@ -52,9 +53,26 @@ public record Issued(String certificate, String authority) {
                     the issuer does not provide the certificate of its authority (status.ca), which members \
                     need to trust each other: use an issuer that provides it, such as one of the type CA""";
         }
-        return own.isOf(authority)
-                ? null
-                : "the certificate is not from the authority in status.ca";
+        if (!own.isOf(authority)) {
+            return "the certificate is not from the authority in status.ca";
+        }
+        // Such an answer would be requested again at once, and without end.
+        return own.isDueForRenewal(now)
+                ? "the certificate or an intermediate authority is valid only until %s, so it is due for renewal"
+                        .formatted(own.end())
+                : null;
+    }
+
+    /** The start of the certificate's validity. */
+    public Instant begin() {
+        return new KeyMaterial(certificate, "").parsed().getNotBefore().toInstant();
+    }
+
+    /** Whether the issuer signed this answer after the certificate, and with another key. */
+    boolean supersedes(KeyMaterial own) {
+        String signer = signer(new KeyMaterial(certificate, ""), authority);
+        return signer != null && !own.isIssuedBy(new KeyMaterial(signer, "").parsed())
+                && !begin().isBefore(own.parsed().getNotBefore().toInstant());
     }
 
     /** The certificate that signed the first one: the authority itself, or an intermediate one. */

@@ -17,11 +17,14 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A certificate and its private key, as PEM. The key is PKCS#8, which members can read. {@link #toString}
@@ -31,6 +34,7 @@ import java.util.regex.Pattern;
  * @param key PEM, PKCS#8
  */
 public record KeyMaterial(String certificate, String key) {
+    private static final Duration WARNING_MAX = Duration.ofDays(7);
     private static final Pattern CERTIFICATES = Pattern.compile(
             "-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----\\n?");
 
@@ -64,14 +68,35 @@ public record KeyMaterial(String certificate, String key) {
 
     /** The time at which the certificate is due for renewal. */
     Instant renewal() {
-        X509Certificate parsed = parsed();
-        Instant end = parsed.getNotAfter().toInstant();
-        return end.minus(Duration.between(parsed.getNotBefore().toInstant(), end).dividedBy(3));
+        Instant end = end();
+        return end.minus(Duration.between(parsed().getNotBefore().toInstant(), end).dividedBy(3));
     }
 
-    /** When the certificate expires. */
+    /** The earliest end in the chain. Issuers sign certificates that outlive their own. */
     Instant end() {
-        return parsed().getNotAfter().toInstant();
+        return firstToExpire().getNotAfter().toInstant();
+    }
+
+    private X509Certificate firstToExpire() {
+        return Stream.concat(Stream.of(parsed()),
+                split(certificate).stream().skip(1).map(each -> new KeyMaterial(each, "").parsed()))
+                .min(Comparator.comparing(X509Certificate::getNotAfter)).orElseThrow();
+    }
+
+    /**
+     * Says that an intermediate authority of the certificate expires soon; null if none does. By then,
+     * renewals would have brought its successor.
+     */
+    public @Nullable String expiringAuthority(Instant now) {
+        X509Certificate first = firstToExpire();
+        Instant end = first.getNotAfter().toInstant();
+        Duration left = Duration.between(now, end);
+        boolean soon = left.compareTo(WARNING_MAX) < 0
+                && left.multipliedBy(10).compareTo(Duration.between(first.getNotBefore().toInstant(), end)) < 0;
+        return soon && !first.equals(parsed())
+                ? "the intermediate authority %s is valid only until %s"
+                        .formatted(first.getSubjectX500Principal(), end)
+                : null;
     }
 
     /** Whether this authority signed the certificate. */

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>{@link #requesting}: for each holder whose certificate is missing, due, or not from the newest
- *   authority, a key and a request are created. They are stored before they are sent to the issuer.
+ *   authority and signer, a key and a request are created. They are stored before they are sent to the issuer.
  *   <li>{@link #trusting}: the authority in a response is trusted in addition to the earlier ones.
  *   <li>{@link #wanted}: all holders get the authorities to trust, and their new certificates. Certificates
  *   of a new authority wait until every member has proved that it trusts this authority.
@@ -124,8 +124,11 @@ public final class RequestedCertificates {
      * renews all certificates.
      *
      * @param held credentials of the holders, by name
+     * @param met an answer for a member from another signer than that of the shared certificate; null if
+     *     there is none. A new intermediate under the same root shows only in such an answer
      */
-    public State requesting(State state, Map<String, Credentials> held, String issuer, String renewal) {
+    public State requesting(State state, Map<String, Credentials> held, String issuer, String renewal,
+            @Nullable Issued met) {
         boolean all =
                 !issuer.equals(state.issuer()) || !renewal.isEmpty() && !renewal.equals(state.renewal());
         Map<String, Open> open = new TreeMap<>();
@@ -135,7 +138,8 @@ public final class RequestedCertificates {
             if (!all && before != null && (has == null || !has.own().key().equals(before.key()))
                     && isFor(before, subject)) {
                 open.put(name, before);
-            } else if (all || has == null || !isSound(has.own(), subject, state.newest())) {
+            } else if (all || has == null || !isSound(has.own(), subject, state.newest())
+                    || met != null && met.supersedes(has.own())) {
                 open.put(name, SigningRequest.create(subject, random));
             }
         });
@@ -162,8 +166,8 @@ public final class RequestedCertificates {
      * which authority signs now.
      */
     public State trusting(State state, Collection<Issued> answers) {
-        Issued latest = answers.stream().max(Comparator.comparing(RequestedCertificates::begin)).orElse(null);
-        if (latest == null || !begin(latest).isAfter(state.since())) {
+        Issued latest = answers.stream().max(Comparator.comparing(Issued::begin)).orElse(null);
+        if (latest == null || !latest.begin().isAfter(state.since())) {
             return state;
         }
         String authority = new KeyMaterial(latest.authority(), "").normalised();
@@ -174,10 +178,6 @@ public final class RequestedCertificates {
                 KeyMaterial.split(state.trusted()).stream().filter(each -> !each.equals(authority)))
                 .limit(AUTHORITIES_MAX).reduce("", String::concat);
         return new State(trusted, now, state.hurried(), state.issuer(), state.renewal(), state.open());
-    }
-
-    private static Instant begin(Issued issued) {
-        return new KeyMaterial(issued.certificate(), "").parsed().getNotBefore().toInstant();
     }
 
     /** Whether a certificate is from the newest authority. Otherwise it has to be requested again. */

@@ -1,25 +1,38 @@
 package dev.synod.operator.act;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import dev.synod.operator.model.CertificateRequestObject;
 import dev.synod.operator.model.ClusterSecrets;
 import dev.synod.operator.model.Clusters;
 import dev.synod.operator.model.DesiredObjects;
+import dev.synod.operator.tls.Authorities;
+import dev.synod.operator.tls.Issued;
+import dev.synod.operator.tls.MemberCertificates;
 import dev.synod.operator.tls.PlayedIssuer;
+import dev.synod.operator.tls.PlayedIssuer.Form;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.utils.Serialization;
+import java.io.ByteArrayInputStream;
 import java.security.SecureRandom;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Certificates that an issuer of cert-manager signs. */
 final class RequestedSecretsTest {
@@ -32,6 +45,7 @@ final class RequestedSecretsTest {
     private Instant now = Instant.parse("2026-11-23T12:00:00Z");
     private final CertificateProblems problems = new CertificateProblems(() -> now);
     private PlayedIssuer issuer = new PlayedIssuer("first", now);
+    private CertificateRequests asked = new CertificateRequests(api.client, problems, () -> now);
     private SecretKeeper keeper = keeper();
     private List<String> unproven = List.of();
 
@@ -41,8 +55,8 @@ final class RequestedSecretsTest {
 
     /** Like after a restart of the operator. */
     private SecretKeeper keeper() {
-        return new SecretKeeper(api.client, new CertificateRequests(api.client, problems, () -> now),
-                problems, () -> now, new SecureRandom());
+        asked = new CertificateRequests(api.client, problems, () -> now);
+        return new SecretKeeper(api.client, asked, problems, () -> now, new SecureRandom());
     }
 
     @AfterEach
@@ -251,5 +265,79 @@ final class RequestedSecretsTest {
         keeper.keep(desired("other"), "", (shown, trusted) -> List.of());
         assertThat(requests()).hasSize(3).allSatisfy(
                 request -> assertThat(request.<Object>get("spec", "issuerRef", "name")).isEqualTo("other"));
+    }
+
+    private Instant endOfTheSharedChain() throws CertificateException {
+        return CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(
+                ClusterSecrets.material(secret("orders-member-tls")).certificate().getBytes(US_ASCII)))
+                .stream().map(each -> ((X509Certificate) each).getNotAfter().toInstant())
+                .min(Comparator.naturalOrder()).orElseThrow();
+    }
+
+    /** One pass, in which the issuer answers at once. */
+    private void passAfter(Duration time) {
+        now = now.plus(time);
+        keep();
+        answerAll(name -> true);
+        keep();
+    }
+
+    /** cert-manager renews an intermediate of 90 days after 60. This one is 45 days old at the start. */
+    @ParameterizedTest
+    @EnumSource(Form.class)
+    void certificatesAreRenewedBeforeTheirIntermediateExpires(Form form) throws CertificateException {
+        Instant created = now.minus(Duration.ofDays(45));
+        issuer = new PlayedIssuer("first", form, Duration.ofDays(90), created);
+        begin();
+        if (form != Form.ROOT) {
+            issuer.renewIntermediate(Duration.ofDays(90), created.plus(Duration.ofDays(60)));
+        }
+        for (int age : List.of(76, 78, 89)) {
+            passAfter(Duration.between(now, created.plus(Duration.ofDays(age))));
+            assertThat(endOfTheSharedChain()).as("day %s", age).isAfter(now.plus(Duration.ofDays(3)));
+            assertThat(problems.first(DESIRED.names())).as("day %s", age).isEmpty();
+        }
+    }
+
+    @Test
+    void anIntermediateThatNobodyRenewsIsReportedBeforeItExpires() {
+        issuer = new PlayedIssuer("first", Form.INTERMEDIATE, Duration.ofDays(90),
+                now.minus(Duration.ofDays(45)));
+        begin();
+        passAfter(Duration.ofDays(40));
+        assertThat(problems.first(DESIRED.names())).get().extracting(Obstacle::getMessage).asString()
+                .contains("CN=first is valid only until 2027-01-07T12:00:00Z", "renew the certificate");
+        passAfter(Duration.ofDays(6));
+        int writes = api.requests.size();
+        keep();
+        assertThat(api.requests).as("an answer that is due is not requested again at once").hasSize(writes);
+        assertThat(problems.of(DESIRED.names(), "orders-member-tls")).hasMessageContaining("due for renewal");
+    }
+
+    /** The certificate of a member is installed only if it has the signer of the shared one. */
+    @Test
+    void theSharedCertificatesFollowANewIntermediateUnderTheSameRoot() {
+        keepsWaiting();
+        String request = new CertificateRequestObject(requests().getFirst()).request();
+        Issued outdated = new Issued(issuer.sign(request, name -> true, now), issuer.authority());
+        answerAll(name -> true);
+        keep();
+        now = now.plus(Duration.ofDays(1));
+        issuer.renewIntermediate(Duration.ofDays(90), now);
+        Issued ofMember = new Issued(issuer.sign(request, name -> true, now), issuer.authority());
+        assertThat(MemberCertificates.isOf(authorities(), ofMember)).isFalse();
+
+        asked.meet(DESIRED.names(), "orders-member-1", ofMember);
+        passAfter(Duration.ofMinutes(1));
+        assertThat(MemberCertificates.isOf(authorities(), ofMember)).isTrue();
+
+        asked.meet(DESIRED.names(), "orders-member-2", outdated);
+        now = now.plus(Duration.ofMinutes(1));
+        keep();
+        assertThat(requests()).as("after an answer of the previous intermediate").isEmpty();
+    }
+
+    private Authorities authorities() {
+        return Objects.requireNonNull(keeper.authorities(DESIRED.names()));
     }
 }

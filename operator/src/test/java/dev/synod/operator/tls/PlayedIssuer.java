@@ -30,30 +30,57 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.pkcs.PKCS10CertificationRequest;
 
 /**
- * Plays an issuer of cert-manager with the type CA. It signs the names in a request, with an intermediate
- * authority.
+ * Plays an issuer of cert-manager with the type CA. It signs the names in a request, for 90 days, even if
+ * its own certificate expires earlier.
  */
 public final class PlayedIssuer {
     private static final Duration LIFE = Duration.ofDays(90);
 
-    private final String name;
-    private final KeyPair root = keys();
-    private final KeyPair below = keys();
-    private final String rootCertificate;
-    private final String belowCertificate;
+    private static final Duration LONG = Duration.ofDays(3_650);
 
-    /** Creates a new authority that is valid from that time on. */
-    public PlayedIssuer(String name, Instant now) {
-        this.name = name;
-        this.rootCertificate = signed("root " + name, root, "root " + name,
-                SubjectPublicKeyInfo.getInstance(root.getPublic().getEncoded()), true, List.of(), now);
-        this.belowCertificate = signed("root " + name, root, name,
-                SubjectPublicKeyInfo.getInstance(below.getPublic().getEncoded()), true, List.of(), now);
+    private final String name;
+    private final Form form;
+    private final KeyPair root = keys();
+    private final String rootCertificate;
+    private KeyPair below = root;
+    private String belowCertificate = "";
+
+    /** What the issuer's Secret contains, and so what cert-manager puts into the chain and into status.ca. */
+    public enum Form {
+        /** A root. The chain is the certificate alone. */
+        ROOT,
+        /** An intermediate and its root. The chain ends with the intermediate, and status.ca is the root. */
+        INTERMEDIATE,
+        /** Only an intermediate. It is both in the chain and in status.ca. */
+        WITHOUT_ROOT
     }
 
-    /** The authority as PEM. */
+    /** Creates a new authority with an intermediate that is valid for ten years from that time on. */
+    public PlayedIssuer(String name, Instant now) {
+        this(name, Form.INTERMEDIATE, LONG, now);
+    }
+
+    /** Creates a new authority whose intermediate, if it has one, is valid for this long. */
+    public PlayedIssuer(String name, Form form, Duration life, Instant now) {
+        this.name = name;
+        this.form = form;
+        this.rootCertificate = signed("root " + name, root, "root " + name,
+                SubjectPublicKeyInfo.getInstance(root.getPublic().getEncoded()), true, List.of(), now, LONG);
+        if (form != Form.ROOT) {
+            renewIntermediate(life, now);
+        }
+    }
+
+    /** Gives the intermediate a new key under the same root, as cert-manager does by default. */
+    public void renewIntermediate(Duration life, Instant now) {
+        below = keys();
+        belowCertificate = signed("root " + name, root, name,
+                SubjectPublicKeyInfo.getInstance(below.getPublic().getEncoded()), true, List.of(), now, life);
+    }
+
+    /** The authority in status.ca as PEM. */
     public String authority() {
-        return rootCertificate;
+        return form == Form.WITHOUT_ROOT ? belowCertificate : rootCertificate;
     }
 
     /** The certificate and the intermediate ones as PEM. */
@@ -63,7 +90,8 @@ public final class PlayedIssuer {
             List<GeneralName> names = Stream.of(GeneralNames.fromExtensions(read.getRequestedExtensions(),
                     Extension.subjectAlternativeName).getNames())
                     .filter(each -> allowed.test(each.getName().toString())).toList();
-            return signed(name, below, "", read.getSubjectPublicKeyInfo(), false, names, now)
+            return signed(form == Form.ROOT ? "root " + name : name, below, "", read.getSubjectPublicKeyInfo(),
+                    false, names, now, LIFE)
                     + belowCertificate;
         } catch (IOException e) {
             throw new AssertionError(e);
@@ -76,7 +104,7 @@ public final class PlayedIssuer {
         String request = new String(Base64.getDecoder().decode(
                 Objects.requireNonNull(asked.get("spec", "request")).toString()), StandardCharsets.US_ASCII);
         asked.setAdditionalProperty("status", Map.of(
-                "certificate", encoded(sign(request, allowed, now)), "ca", encoded(rootCertificate),
+                "certificate", encoded(sign(request, allowed, now)), "ca", encoded(authority()),
                 "conditions", List.of(condition("Approved", "True", "cert-manager.io", "approved"),
                         condition("Ready", "True", "Issued", "Certificate fetched from issuer"))));
         return asked;
@@ -103,11 +131,11 @@ public final class PlayedIssuer {
     }
 
     private static String signed(String issuer, KeyPair signer, String subject, SubjectPublicKeyInfo key,
-            boolean authority, List<GeneralName> names, Instant now) {
+            boolean authority, List<GeneralName> names, Instant now, Duration life) {
         try {
             X509v3CertificateBuilder builder = new X509v3CertificateBuilder(new X500Name("CN=" + issuer),
                     BigInteger.valueOf(System.nanoTime()), Date.from(now),
-                    Date.from(now.plus(authority ? Duration.ofDays(3_650) : LIFE)),
+                    Date.from(now.plus(life)),
                     new X500Name(subject.isEmpty() ? "" : "CN=" + subject), key);
             builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(authority));
             if (!names.isEmpty()) {

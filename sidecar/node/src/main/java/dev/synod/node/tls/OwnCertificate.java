@@ -118,8 +118,11 @@ final class OwnCertificate {
                     .map(authority -> new TrustAnchor(authority, null)).collect(Collectors.toSet());
             PKIXParameters parameters = new PKIXParameters(anchors);
             parameters.setRevocationEnabled(false);
+            // A path ends below its anchor. Without a root, cert-manager also puts the anchor into the chain.
+            List<X509Certificate> path = Stream.concat(Stream.of(chain[0]),
+                    Stream.of(chain).skip(1).takeWhile(each -> !List.of(authorities).contains(each))).toList();
             CertPathValidator.getInstance("PKIX").validate(
-                    CertificateFactory.getInstance("X.509").generateCertPath(List.of(chain)), parameters);
+                    CertificateFactory.getInstance("X.509").generateCertPath(path), parameters);
             return null;
         } catch (GeneralSecurityException e) {
             return String.valueOf(e.getMessage());
@@ -181,18 +184,14 @@ final class OwnCertificate {
 
     private void write(X509Certificate[] chain, PrivateKey key)
             throws IOException, CertificateEncodingException {
-        StringBuilder text = new StringBuilder();
-        for (X509Certificate certificate : chain) {
-            text.append(Pem.of("CERTIFICATE", certificate.getEncoded()));
-        }
-        text.append(Pem.of("PRIVATE KEY", key.getEncoded()));
+        String text = pem(chain) + Pem.of("PRIVATE KEY", key.getEncoded());
         Path next = folder.resolve(NAME + ".new");
         Files.deleteIfExists(next); // left by a process that ended during the write
         try (FileChannel channel = FileChannel.open(next,
                 Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
             ByteBuffer bytes = ByteBuffer.wrap(
-                    keys.encrypted(text.toString().getBytes(StandardCharsets.US_ASCII)));
+                    keys.encrypted(text.getBytes(StandardCharsets.US_ASCII)));
             while (bytes.hasRemaining()) {
                 channel.write(bytes);
             }
@@ -204,10 +203,18 @@ final class OwnCertificate {
         }
     }
 
-    /** A certificate in PEM; empty if there is none. */
+    private static String pem(X509Certificate[] chain) throws CertificateEncodingException {
+        StringBuilder text = new StringBuilder();
+        for (X509Certificate certificate : chain) {
+            text.append(Pem.of("CERTIFICATE", certificate.getEncoded()));
+        }
+        return text.toString();
+    }
+
+    /** A certificate in PEM, with its intermediates, which may expire before it; empty if there is none. */
     static String pem(@Nullable Held own) {
         try {
-            return own == null ? "" : Pem.of("CERTIFICATE", own.chain()[0].getEncoded());
+            return own == null ? "" : pem(own.chain());
         } catch (CertificateEncodingException e) {
             throw new IllegalStateException("a certificate that was decoded cannot be encoded", e);
         }
