@@ -12,6 +12,8 @@ spec:
   jobTemplate:
     spec:
       backoffLimit: 0
+      # A run that hangs would prevent all later ones.
+      activeDeadlineSeconds: 3600
       template:
         metadata:
           labels:

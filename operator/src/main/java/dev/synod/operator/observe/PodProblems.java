@@ -212,7 +212,8 @@ final class PodProblems {
         if (containers.stream().noneMatch(it -> state(it).getRunning() != null)) {
             return notStarted(pod);
         }
-        return waitedFor(pod).or(() -> runsForLong(containers) ? silent(silence) : Optional.empty());
+        return redirectedProbe(pod).or(() -> waitedFor(pod))
+                .or(() -> runsForLong(containers) ? silent(silence) : Optional.empty());
     }
 
     private boolean runsForLong(List<ContainerStatus> containers) {
@@ -236,6 +237,17 @@ final class PodProblems {
                 .map(event -> (MOUNT.contains(event.getReason())
                         ? PodProblem.VOLUME_NOT_MOUNTED
                         : PodProblem.OTHER).text(shortened(note(event))));
+    }
+
+    /** Istio redirects probes to its proxy. As an ordinary container, the proxy waits for this probe. */
+    private static Optional<String> redirectedProbe(Pod pod) {
+        boolean redirected = pod.getSpec().getInitContainers().stream()
+                .filter(it -> it.getName().equals(ObjectReader.SIDECAR)).map(Container::getStartupProbe)
+                .anyMatch(probe -> probe != null && probe.getHttpGet() != null
+                        && String.valueOf(probe.getHttpGet().getPath()).startsWith("/app-health/"));
+        return pod.getSpec().getContainers().stream().map(Container::getName)
+                .filter(name -> redirected && name.equals("istio-proxy")).map(PodProblem.MESH_PROBE::text)
+                .findAny();
     }
 
     private static Optional<String> waitedFor(Pod pod) {

@@ -6,6 +6,7 @@ import dev.synod.operator.model.Names;
 import dev.synod.operator.plan.Slot;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.events.v1.Event;
 import io.fabric8.kubernetes.client.utils.Serialization;
@@ -272,6 +273,23 @@ final class PodProblemsTest {
         pod("initContainerStatuses: [{name: migrate, state: {running: {}}}], containerStatuses: [{name: app,"
                 + " state: {waiting: {reason: PodInitializing}}}]");
         assertThat(problem()).contains("an init container has not ended", "(migrate)");
+    }
+
+    @Test
+    void aStartupProbeThatWaitsForTheProxyOfIstioIsNamed() {
+        pod("initContainerStatuses: [{name: synod, started: false, state: {running: {}}}]");
+        String sidecar = "{name: synod, restartPolicy: Always, startupProbe: {httpGet: {path: %s}}}";
+        String redirected = sidecar.formatted("/app-health/synod/startupz");
+        String proxy = "{name: istio-proxy, restartPolicy: Always}";
+        assertThat(problemWith(redirected, "{name: istio-proxy}")).contains("sidecar.istio.io/nativeSidecar");
+        assertThat(problemWith(proxy + ", " + redirected, "{name: app}")).as("a native proxy").isEmpty();
+        assertThat(problemWith(sidecar.formatted("/healthz/started"), "{name: istio-proxy}")).isEmpty();
+    }
+
+    private String problemWith(String initContainers, String containers) {
+        pods.getFirst().setSpec(Serialization.unmarshal("nodeName: node-3\ninitContainers: [%s]\ncontainers: [%s]"
+                .formatted(initContainers, containers), PodSpec.class));
+        return problem();
     }
 
     @Test
