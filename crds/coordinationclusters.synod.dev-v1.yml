@@ -281,10 +281,20 @@ spec:
                   namespace: "default"
                 description: "The sidecar's container in each pod."
                 properties:
+                  agentNamespace:
+                    description: "Synod namespace of applications behind agents, and\
+                      \ of synodctl in the sidecar's container. If not set, they keep\
+                      \ the one in status.agentNamespace. A pod gets a change when\
+                      \ it is recreated, so stop these applications first."
+                    maxLength: 63
+                    minLength: 1
+                    pattern: "^[A-Za-z0-9._-]+$"
+                    type: "string"
                   namespace:
                     default: "default"
                     description: "Synod namespace of the application's containers,\
-                      \ a prefix of all their names. They get it as SYNOD_NAMESPACE."
+                      \ a prefix of all their names. They get it as SYNOD_NAMESPACE.\
+                      \ In a new cluster, it is also that of applications behind agents."
                     maxLength: 63
                     minLength: 1
                     pattern: "^[A-Za-z0-9._-]+$"
@@ -1152,6 +1162,10 @@ spec:
           status:
             description: "The observed cluster. Only the operator writes it."
             properties:
+              agentNamespace:
+                description: "Synod namespace that applications behind agents get\
+                  \ when they start."
+                type: "string"
               clusterId:
                 description: "UUID of the cluster. It is stored in its volumes, messages\
                   \ and backups."

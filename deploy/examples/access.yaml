@@ -108,6 +108,9 @@ spec:
             - --tls-cert=/etc/synod/tls/tls.crt
             - --tls-key=/etc/synod/tls/tls.key
             - --tls-ca=/etc/synod/tls/ca.crt
+          envFrom:
+            - configMapRef:
+                name: shop-synod-namespace
           env:
             - name: SYNOD_MEMBER_NAME
               valueFrom:
@@ -152,6 +155,9 @@ spec:
         - name: app
           image: synod/sidecar:0.3.0-SNAPSHOT # replace this by the image of your application
           command: [synodctl, kv, watch, config/, --prefix]
+          envFrom:
+            - configMapRef:
+                name: shop-synod-namespace
           env:
             - name: SYNOD_ENDPOINT
               value: 127.0.0.1:7400

@@ -32,6 +32,9 @@ spec:
                 - --tls-cert=/etc/synod/tls/tls.crt
                 - --tls-key=/etc/synod/tls/tls.key
                 - --tls-ca=/etc/synod/tls/ca.crt
+              envFrom:
+                - configMapRef:
+                    name: minimal-synod-namespace
               env:
                 - name: SYNOD_MEMBER_NAME
                   valueFrom:
@@ -77,6 +80,9 @@ spec:
               image: synod/sidecar:0.3.0-SNAPSHOT # replace this by the image of your application
               command: [synodctl, lock, nightly, --]
               args: [synodctl, kv, put, nightly/done, "yes"]
+              envFrom:
+                - configMapRef:
+                    name: minimal-synod-namespace
               env:
                 - name: SYNOD_ENDPOINT
                   value: 127.0.0.1:7400

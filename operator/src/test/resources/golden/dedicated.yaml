@@ -89,6 +89,10 @@ spec:
           value: "127.0.0.1:7402"
         - name: "SYNOD_UPGRADE_AFTER"
           value: "never"
+        envFrom:
+        - configMapRef:
+            name: "orders-synod-namespace"
+            optional: true
         image: "synod/sidecar:0.1.0"
         imagePullPolicy: "IfNotPresent"
         livenessProbe:

@@ -79,7 +79,8 @@ public record CoordinationClusterSpec(
                 runs.""") Bootstrap bootstrap) {
     /** The defaults for an empty spec. */
     public static final CoordinationClusterSpec DEFAULT =
-            new CoordinationClusterSpec(null, null, null, null, null, null, null, null, null, null, null, null);
+            new CoordinationClusterSpec(null, null, null, null, null, null, null, null, null, null, null,
+                    null);
 
     /** Replaces null, which Jackson passes for missing fields, by the defaults. */
     @SuppressWarnings("NullAway") // Jackson passes null

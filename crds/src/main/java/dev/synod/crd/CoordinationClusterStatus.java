@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  *     known
  * @param conditions one of each type
  * @param members one for each pod
+ * @param agentNamespace the Synod namespace behind agents; null before it is known
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record CoordinationClusterStatus(
@@ -51,12 +52,16 @@ public record CoordinationClusterStatus(
         @JsonPropertyDescription("Ready, Available, Progressing, Degraded and ReconciliationPaused.") @Size(
                 max = 16) List<Condition> conditions,
         @JsonPropertyDescription("The pods of the members, and the state of the member in each pod.") @Size(
-                max = 128) List<Member> members) {
+                max = 128) List<Member> members,
+        @JsonPropertyDescription("""
+                Synod namespace that applications behind agents get when they \
+                start.""") @Nullable String agentNamespace) {
     public CoordinationClusterStatus(@Nullable Long observedGeneration, @Nullable String clusterId,
             @Nullable String image, @Nullable String voters, @Nullable String leader, @Nullable Integer epoch,
             @Nullable Integer observerReplicas, @Nullable String observerSelector, @Nullable State state,
             @Nullable Upgrade upgrade,
-            @Nullable List<Condition> conditions, @Nullable List<Member> members) {
+            @Nullable List<Condition> conditions, @Nullable List<Member> members,
+            @Nullable String agentNamespace) {
         this.observedGeneration = observedGeneration;
         this.clusterId = clusterId;
         this.image = image;
@@ -69,6 +74,7 @@ public record CoordinationClusterStatus(
         this.upgrade = upgrade;
         this.conditions = conditions == null ? List.of() : List.copyOf(conditions);
         this.members = members == null ? List.of() : List.copyOf(members);
+        this.agentNamespace = agentNamespace;
     }
 
     /**

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param resources requests and limits
  * @param ports on which it listens
  * @param namespace the Synod namespace for the application's containers
+ * @param agentNamespace the Synod namespace behind agents; null to keep the one in use
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @ValidationRule(
@@ -44,22 +45,30 @@ public record Sidecar(
                 to each other with them.""") @Default("{}") Ports ports,
         @JsonPropertyDescription("""
                 Synod namespace of the application's containers, a prefix of all their names. They get it as \
-                SYNOD_NAMESPACE.""") @Pattern("^[A-Za-z0-9._-]+$") @Size(min = 1,
-                max = 63) @Default("default") String namespace) {
+                SYNOD_NAMESPACE. In a new cluster, it is also that of applications behind \
+                agents.""") @Pattern("^[A-Za-z0-9._-]+$") @Size(min = 1,
+                max = 63) @Default("default") String namespace,
+        @JsonPropertyDescription("""
+                Synod namespace of applications behind agents, and of synodctl in the sidecar's container. \
+                If not set, they keep the one in status.agentNamespace. A pod gets a change when it is \
+                recreated, so stop these applications first.""") @Pattern("^[A-Za-z0-9._-]+$") @Size(
+                min = 1,
+                max = 63) @Nullable String agentNamespace) {
     /** The smallest size of a state, and the default. */
     public static final String STATE_SIZE_MIN = "16Mi";
     /** The largest size of a state. */
     public static final String STATE_SIZE_MAX = "256Mi";
 
     /** The defaults for a spec without this part. */
-    public static final Sidecar DEFAULT = new Sidecar(null, null, null, null);
+    public static final Sidecar DEFAULT = new Sidecar(null, null, null, null, null);
 
     public Sidecar(@Nullable String stateSize, @Nullable Resources resources, @Nullable Ports ports,
-            @Nullable String namespace) {
+            @Nullable String namespace, @Nullable String agentNamespace) {
         this.stateSize = stateSize == null ? STATE_SIZE_MIN : stateSize;
         this.resources = resources == null ? new Resources(null, null) : resources;
         this.ports = ports == null ? Ports.DEFAULT : ports;
         this.namespace = namespace == null ? "default" : namespace;
+        this.agentNamespace = agentNamespace;
     }
 
     /**

@@ -84,7 +84,7 @@ final class CrdSchemaTest {
                         "spec.scheduling.priorityClassName", "spec.upgrade", "spec.upgrade.level",
                         "spec.access", "spec.access.rules[].clients", "spec.access.rules[].verbs",
                         "spec.tls.issuerRef", "spec.tls.issuerRef.name", "spec.bootstrap",
-                        "spec.bootstrap.firstRevision");
+                        "spec.bootstrap.firstRevision", "spec.sidecar.agentNamespace");
             }
         });
     }

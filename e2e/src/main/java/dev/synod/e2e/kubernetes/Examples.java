@@ -25,6 +25,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -173,6 +174,14 @@ public final class Examples {
                     + " exited with status " + ended.status() + ": " + ended.err());
         }
         return ended.out();
+    }
+
+    /** The revision of the member in a pod. Every later fencing token is greater. */
+    public long revision(String pod) {
+        String status = synodctl(pod, "status", "-o", "json");
+        return Pattern.compile("\"revision\": *\"?(\\d+)").matcher(status).results()
+                .mapToLong(found -> Long.parseLong(found.group(1))).max()
+                .orElseThrow(() -> new AssertionError("no revision in " + status));
     }
 
     /** Runs synodctl in a container. Its image contains synodctl, but no shell. */

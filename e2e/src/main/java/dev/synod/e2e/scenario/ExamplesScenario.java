@@ -54,6 +54,13 @@ final class ExamplesScenario extends Scenario {
                     () -> examples().logOfApp(pod).contains(": refused"), () -> examples().logOfApp(pod));
             assertThat(examples().logOfApp(pod)).doesNotContain("FAULT");
         }
+        long lastToken = examples().revision("stock-0");
+        examples().delete(LOCKS);
+
+        examples().apply(LOCKS);
+        examples().awaitReady("stock");
+        assertThat(examples().revision("stock-0")).as("the revision of an empty cluster of the same name")
+                .isGreaterThan(lastToken + 1_000_000);
         examples().delete(LOCKS);
     }
 
@@ -81,6 +88,13 @@ final class ExamplesScenario extends Scenario {
 
     @Test
     void agentsUseTheMinimalClusterAndItIsRestoredFromItsBackup() {
+        // With a Synod namespace, which the agents and the container synod must both use.
+        stage().client().resource("""
+                apiVersion: synod.dev/v1alpha1
+                kind: CoordinationCluster
+                metadata: {name: minimal}
+                spec: {sidecar: {namespace: shop}}
+                """).inNamespace(stage().namespace()).create();
         examples().apply(MINIMAL);
         examples().awaitReady("minimal");
 
@@ -91,13 +105,15 @@ final class ExamplesScenario extends Scenario {
         examples().apply("agent-cronjob.yaml");
         examples().runNow("nightly", "nightly-now");
         examples().awaitComplete("nightly-now");
-        assertThat(examples().synodctl("minimal-0", "kv", "get", "nightly/done")).isEqualTo("yes");
+        assertThat(examples().synodctl("minimal-0", "kv", "get", "nightly/done")).isEqualTo("yes")
+                .isEqualTo(examples().synodctl("minimal-0", "kv", "get", "-n", "shop", "nightly/done"));
 
         examples().apply("backup-cronjob.yaml");
         examples().runNow("minimal-backup", "backup-now");
         examples().awaitComplete("backup-now");
         assertThat(examples().logOfJob("backup-now")).contains("/backups/", "revision");
         examples().synodctl("minimal-0", "kv", "put", "schema/version", "8");
+        long lastToken = examples().revision("minimal-0");
         examples().delete(MINIMAL);
 
         examples().apply("restore-job.yaml");
@@ -106,11 +122,12 @@ final class ExamplesScenario extends Scenario {
                 apiVersion: synod.dev/v1alpha1
                 kind: CoordinationCluster
                 metadata: {name: minimal}
-                spec: {storage: {existing: Adopt}}
+                spec: {storage: {existing: Adopt}, sidecar: {namespace: shop}}
                 """).inNamespace(stage().namespace()).serverSideApply();
         figure("a restored cluster to ready", examples().awaitReady("minimal"));
         examples().deleteJob("minimal-restore");
         assertThat(examples().synodctl("minimal-2", "kv", "get", "schema/version")).isEqualTo("7");
+        assertThat(examples().revision("minimal-2")).isGreaterThan(lastToken);
         figure("until agents lead in it", Waiting.until("an earlier agent to lead in the new cluster",
                 PATIENCE, () -> examples().synodctl("minimal-0", "elect", "leader", "work").contains("leads"),
                 () -> examples().synodctl("minimal-0", "session", "ls")));

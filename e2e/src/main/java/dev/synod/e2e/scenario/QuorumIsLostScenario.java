@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.synod.crd.Annotations;
 import dev.synod.crd.CoordinationClusterStatus.Truth;
 import dev.synod.e2e.kubernetes.ClusterUnderTest;
+import dev.synod.e2e.kubernetes.Examples;
 import dev.synod.e2e.kubernetes.Scenario;
 import dev.synod.e2e.kubernetes.Waiting;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Base64;
 import java.util.List;
 import java.util.stream.Stream;
@@ -39,6 +42,7 @@ final class QuorumIsLostScenario extends Scenario {
         cluster.awaitReady(3);
         // The leader has all acknowledged writes, and remains the leader after the loss of one other member.
         String survivor = cluster.leader();
+        long lostAt = new Examples(stage()).revision(survivor);
         String id = cluster.memberIds().get(survivor);
         List<String> gone = Stream.of("lost-0", "lost-1", "lost-2")
                 .filter(pod -> !pod.equals(survivor)).toList();
@@ -56,6 +60,8 @@ final class QuorumIsLostScenario extends Scenario {
         gone.forEach(cluster::announceRecovery);
         cluster.annotate(Annotations.RECOVER_FROM, id);
         figure("to ready, recovered", cluster.awaitReady(3));
+        assertThat(new Examples(stage()).revision("lost-0")).as("from the clock, and not ahead of it")
+                .isBetween(lostAt + 60_000_000, ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()));
         measureFromHere();
         judge(cluster);
     }

@@ -1,8 +1,12 @@
 package dev.synod.operator.act;
 
+import dev.synod.operator.model.AgentNamespace;
+import dev.synod.operator.model.AgentNamespace.Age;
 import dev.synod.operator.model.DesiredObjects;
 import dev.synod.operator.observe.ObservedObjects;
 import dev.synod.operator.plan.PodSet;
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
@@ -11,6 +15,7 @@ import io.fabric8.kubernetes.client.dsl.Resource;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the objects that need no step of the plan, because no vote and no volume depends on them. The
@@ -33,6 +38,31 @@ public final class ObjectKeeper {
     /** With the retention Retain, makes sure that no claim is deleted with the cluster. */
     public void retainClaims(DesiredObjects desired, ObservedObjects objects) {
         claims.remove(desired, objects);
+    }
+
+    /**
+     * Writes the Synod namespace for agents, and returns it. Call this before the bootstrap record is
+     * written, after which the cluster no longer counts as new.
+     *
+     * @param reported the namespace in the status; null if there is none
+     */
+    public String keepAgentNamespace(DesiredObjects desired, ObservedObjects objects,
+            @Nullable String reported) {
+        ConfigMap stored = client.configMaps().inNamespace(desired.names().namespace())
+                .withName(desired.names().synodNamespace()).get();
+        Age age = objects.bootstrap() != null || objects.voters() != null
+                ? Age.CREATED
+                : objects.claims().isEmpty() ? Age.NEW : Age.VOLUMES;
+        ConfigMap wanted = AgentNamespace.configMap(desired, age, stored, reported);
+        if (stored == null) {
+            client.resource(wanted).create();
+        } else {
+            Ownership.check(desired, stored);
+            if (!wanted.getData().equals(stored.getData())) {
+                client.resource(new ConfigMapBuilder(stored).withData(wanted.getData()).build()).update();
+            }
+        }
+        return AgentNamespace.of(wanted);
     }
 
     /** Writes the objects that differ from the desired ones. */

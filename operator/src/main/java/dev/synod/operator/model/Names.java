@@ -91,6 +91,11 @@ public record Names(String cluster, String namespace) {
         return cluster + "-access";
     }
 
+    /** The ConfigMap with the Synod namespace for agents, to which synodctl inject refers. */
+    public String synodNamespace() {
+        return cluster + "-synod-namespace";
+    }
+
     /** The Job of a recovery. */
     public String recovery() {
         return cluster + "-recovery";

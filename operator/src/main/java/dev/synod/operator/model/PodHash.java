@@ -30,9 +30,9 @@ public final class PodHash {
     private PodHash() {}
 
     /**
-     * Hash of a template without two parts. The images of the application's containers can be changed in a
+     * Hash of a template without three parts. The images of the application's containers can be changed in a
      * running pod. One variable is unknown to members of the first release, which do not need it and must not
-     * restart for it.
+     * restart for it. No member restarts for the Synod namespace of synodctl in its container either.
      */
     static String of(PodTemplateSpec template) {
         PodTemplateSpec bare = new PodTemplateSpecBuilder(template).build();
@@ -43,8 +43,10 @@ public final class PodHash {
         }
         Stream.concat(bare.getSpec().getInitContainers().stream(), bare.getSpec().getContainers().stream())
                 .filter(container -> container.getName().equals(SidecarContainer.NAME))
-                .forEach(sidecar -> sidecar.getEnv()
-                        .removeIf(variable -> variable.getName().equals(SidecarContainer.UPGRADE_AFTER)));
+                .forEach(sidecar -> {
+                    sidecar.getEnv().removeIf(it -> it.getName().equals(SidecarContainer.UPGRADE_AFTER));
+                    sidecar.getEnvFrom().clear();
+                });
         try {
             byte[] text = CANONICAL.writeValueAsString(bare).getBytes(StandardCharsets.UTF_8);
             byte[] hash = MessageDigest.getInstance("SHA-256").digest(text);

@@ -100,6 +100,8 @@ final class SidecarContainer {
                 .addAllToArgs(key.arguments())
                 .withEnv(environment(desired))
                 .addAllToEnv(key.environment())
+                // Only synodctl in this container reads it, so the member does not wait for it.
+                .addNewEnvFrom().withNewConfigMapRef(desired.names().synodNamespace(), true).endEnvFrom()
                 .withPorts(port("synod-peers", ports.peers()), port("synod-admin", ports.admin()),
                         port("synod-probes", ports.probes()))
                 // It takes time to read a large volume, and no other container of the pod starts before that.

@@ -39,7 +39,8 @@ public final class DesiredReader {
                 desiredObjects.podHash(PodSet.OBSERVERS), desiredObjects.appImages(), desiredObjects.image(),
                 paused(annotations),
                 member(annotations, Annotations.REPLACE_MEMBER),
-                member(annotations, Annotations.RECOVER_FROM), firstRevision(spec.bootstrap().firstRevision()));
+                member(annotations, Annotations.RECOVER_FROM),
+                firstRevision(spec.bootstrap().firstRevision()));
     }
 
     private static FirstRevision firstRevision(@Nullable String asked) {

@@ -42,7 +42,9 @@ final class Bootstrap {
         if (sets != null) {
             return sets;
         }
-        return latch.initialised() ? activation(observed, latch) : new Formatting(desired, observed, latch).next();
+        return latch.initialised()
+                ? activation(observed, latch)
+                : new Formatting(desired, observed, latch).next();
     }
 
     private static Decision withoutLatch(Desired desired, Observed observed) {

@@ -77,10 +77,14 @@ final class Formatting {
         }
         boolean asRecorded = member.applied() == latch.firstIndex()
                 && (latch.start() != null || !desired.firstRevision().required());
-        return asRecorded ? null : new Decision.Blocked(Reason.VolumeTaken, """
-                the volume of %s does not have the initial state of the cluster, probably because an older \
-                image or operator formatted it. It contains no data: delete its claim and its pod"""
-                .formatted(slot));
+        return asRecorded
+                ? null
+                : new Decision.Blocked(Reason.VolumeTaken,
+                        """
+                                the volume of %s does not have the initial state of the cluster, probably \
+                                because an older image or operator formatted it. It contains no data: delete \
+                                its claim and its pod"""
+                                .formatted(slot));
     }
 
     /** The step that leads to an initial state; null if the cluster starts without one. */

@@ -58,7 +58,8 @@ public record Latch(
 
     /** Returns the same, with a recovery that may write the volume from now on. */
     public Latch writing() {
-        return new Latch(cluster, initial, start, initialised, recovery == null ? null : recovery.nowWriting(),
+        return new Latch(cluster, initial, start, initialised,
+                recovery == null ? null : recovery.nowWriting(),
                 notes);
     }
 

@@ -12,6 +12,7 @@ import dev.synod.operator.act.ObjectKeeper;
 import dev.synod.operator.act.SecretKeeper;
 import dev.synod.operator.act.Steps;
 import dev.synod.operator.members.MemberAdmin;
+import dev.synod.operator.model.AgentNamespace;
 import dev.synod.operator.model.DesiredObjects;
 import dev.synod.operator.model.Names;
 import dev.synod.operator.model.OperatorSettings;
@@ -273,7 +274,7 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
         CoordinationClusterStatus status = status(cluster, new Pass.Result(desired, Optional.empty(),
                 new PassResult.Failed(e.getClass().getSimpleName(),
                         "an error in the operator, which tries again: " + e + "; its log has the details"),
-                new TreeMap<>()));
+                new TreeMap<>(), null));
         return status.equals(cluster.getStatus())
                 ? ErrorStatusUpdateControl.noStatusUpdate()
                 : ErrorStatusUpdateControl.patchStatus(withStatus(cluster, status));
@@ -299,7 +300,8 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
         return definition
                 .fitting(new StatusBuilder(result.desiredObjects(), cluster.getMetadata().getGeneration(),
                         before(cluster), DesiredReader.paused(cluster), clock.instant())
-                        .build(result.observed(), result.outcome()), clock.instant());
+                        .build(result.observed(), result.outcome(), result.agentNamespace()),
+                        clock.instant());
     }
 
     /**
@@ -339,6 +341,8 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
         }
         SpecCheck.warnings(cluster)
                 .forEach(warning -> events.warning(cluster, "TooLittleMemory", "Check", warning));
+        AgentNamespace.warning(cluster.getSpec().sidecar(), status.agentNamespace())
+                .ifPresent(warning -> events.warning(cluster, "NamespacesDiffer", "Check", warning));
         CoordinationClusterStatus old = cluster.getStatus();
         String leader = status.leader();
         if (leader != null

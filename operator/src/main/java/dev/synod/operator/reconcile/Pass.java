@@ -82,6 +82,7 @@ final class Pass {
     private Optional<Observed> observed = Optional.empty();
     private SortedMap<Slot, String> silent = new TreeMap<>();
     private @Nullable RuntimeException failure;
+    private @Nullable String agentNamespace;
     private boolean changedMeanwhile;
     private boolean keepsCertificates;
     private Runnable issuing = () -> {};
@@ -113,10 +114,11 @@ final class Pass {
      * @param observed empty if the cluster could not be observed
      * @param outcome the decision, or the failure
      * @param silent why members did not respond
+     * @param agentNamespace the Synod namespace for agents; null if this pass did not get that far
      */
     record Result(
             DesiredObjects desiredObjects, Optional<Observed> observed, PassResult outcome,
-            SortedMap<Slot, String> silent) {}
+            SortedMap<Slot, String> silent, @Nullable String agentNamespace) {}
 
     Pass(Tools tools, CoordinationCluster cluster) {
         this.tools = tools;
@@ -135,7 +137,7 @@ final class Pass {
             outcome = ExpectedFailures.of(e).orElseThrow(() -> e);
         }
         issuing.run(); // last, so that a member that does not respond does not delay the step
-        return new Result(desiredObjects, observed, withProblems(outcome), silent);
+        return new Result(desiredObjects, observed, withProblems(outcome), silent, agentNamespace);
     }
 
     /** Adds a problem with certificates to the decision, because no step waits for a late renewal. */
@@ -174,6 +176,8 @@ final class Pass {
             attempt(() -> {
                 tools.secrets().checkVolumeKey(desiredObjects);
                 tools.objects().keep(desiredObjects, objects);
+                agentNamespace = tools.objects().keepAgentNamespace(desiredObjects, objects,
+                        cluster.getStatus() == null ? null : cluster.getStatus().agentNamespace());
             });
         }
         SecretKeeper.Keys keys = keys(objects, mayChange);

@@ -68,8 +68,10 @@ public final class StatusBuilder {
      * Builds the complete status.
      *
      * @param observed empty if the cluster could not be observed
+     * @param agentNamespace the Synod namespace for agents; null to keep the reported one
      */
-    public CoordinationClusterStatus build(Optional<Observed> observed, PassResult outcome) {
+    public CoordinationClusterStatus build(Optional<Observed> observed, PassResult outcome,
+            @Nullable String agentNamespace) {
         List<MemberReport> reports = observed.map(MemberReport::of).orElse(List.of());
         Confirmed confirmed = observed.map(Observed::confirmed).orElse(null);
         Latch latch = observed.map(Observed::latch).orElse(null);
@@ -106,7 +108,10 @@ public final class StatusBuilder {
                 conditions,
                 observed.isEmpty()
                         ? before.map(CoordinationClusterStatus::members).orElse(List.of())
-                        : members(reports, problems));
+                        : members(reports, problems),
+                agentNamespace == null
+                        ? before.map(CoordinationClusterStatus::agentNamespace).orElse(null)
+                        : agentNamespace);
     }
 
     /** The content of a condition without its time. */

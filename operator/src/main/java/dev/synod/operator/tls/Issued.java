@@ -58,7 +58,7 @@ public record Issued(String certificate, String authority) {
         }
         // Such an answer would be requested again at once, and without end.
         return own.isDueForRenewal(now)
-                ? "the certificate or an intermediate authority is valid only until %s, so it is due for renewal"
+                ? "the certificate or its intermediate is valid only until %s, so it is due for renewal"
                         .formatted(own.end())
                 : null;
     }

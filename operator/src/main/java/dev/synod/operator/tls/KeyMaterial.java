@@ -92,7 +92,8 @@ public record KeyMaterial(String certificate, String key) {
         Instant end = first.getNotAfter().toInstant();
         Duration left = Duration.between(now, end);
         boolean soon = left.compareTo(WARNING_MAX) < 0
-                && left.multipliedBy(10).compareTo(Duration.between(first.getNotBefore().toInstant(), end)) < 0;
+                && left.multipliedBy(10).compareTo(Duration.between(first.getNotBefore().toInstant(), end))
+                        < 0;
         return soon && !first.equals(parsed())
                 ? "the intermediate authority %s is valid only until %s"
                         .formatted(first.getSubjectX500Principal(), end)

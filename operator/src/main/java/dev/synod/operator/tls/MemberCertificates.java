@@ -46,7 +46,8 @@ public final class MemberCertificates {
      * What a member reports about its certificates.
      *
      * @param member its UUID
-     * @param certificate PEM of its own certificate, from release 0.3.0 on with its intermediates; empty if it uses the shared one
+     * @param certificate PEM of its own certificate, from release 0.3.0 on with its intermediates; empty if
+     *     it uses the shared one
      * @param request PEM of its request for the next one
      */
     public record Applicant(UUID member, String certificate, String request) {

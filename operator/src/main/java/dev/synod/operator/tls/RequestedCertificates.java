@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>{@link #requesting}: for each holder whose certificate is missing, due, or not from the newest
- *   authority and signer, a key and a request are created. They are stored before they are sent to the issuer.
+ *   authority and signer, a key and a request are created. They are stored before they are sent to the
+ *   issuer.
  *   <li>{@link #trusting}: the authority in a response is trusted in addition to the earlier ones.
  *   <li>{@link #wanted}: all holders get the authorities to trust, and their new certificates. Certificates
  *   of a new authority wait until every member has proved that it trusts this authority.

@@ -39,7 +39,8 @@ final class IssuedChainsTest {
         try (RealMembers members = RealMembers.running(folder, 1)) {
             String trusted = members.authority.material().certificate()
                     + issuers.stream().map(PlayedIssuer::authority).collect(Collectors.joining());
-            members.show(FIRST, Clusters.issue(Holder.MEMBERS, members.names, members.authority, now), trusted);
+            members.show(FIRST, Clusters.issue(Holder.MEMBERS, members.names, members.authority, now),
+                    trusted);
             MemberAdmin.Target target = members.target().with(members.operator, trusted);
             Subject subject = new Subject("", Set.of(CertificateRole.MEMBER),
                     ClusterSecrets.dnsNames(members.names, FIRST),

@@ -287,8 +287,9 @@ final class PodProblemsTest {
     }
 
     private String problemWith(String initContainers, String containers) {
-        pods.getFirst().setSpec(Serialization.unmarshal("nodeName: node-3\ninitContainers: [%s]\ncontainers: [%s]"
-                .formatted(initContainers, containers), PodSpec.class));
+        pods.getFirst()
+                .setSpec(Serialization.unmarshal("nodeName: node-3\ninitContainers: [%s]\ncontainers: [%s]"
+                        .formatted(initContainers, containers), PodSpec.class));
         return problem();
     }
 

@@ -162,7 +162,8 @@ final class SpecCheckTest {
 
     @Test
     void theTypesAndTheDefinitionHaveTheSameDefaults() {
-        Map<String, Object> nothingSet = Map.of("upgrade", Map.of(), "access", Map.of(), "bootstrap", Map.of());
+        Map<String, Object> nothingSet =
+                Map.of("upgrade", Map.of(), "access", Map.of(), "bootstrap", Map.of());
         assertThat(SpecCheck.object("orders", nothingSet))
                 .isEqualTo(SpecCheck.object("orders", CoordinationClusterSpec.DEFAULT));
     }

@@ -154,7 +154,8 @@ final class RecoveryWalkTest {
             assertThat(Objects.requireNonNull(world.latch.recovery()).writing()).isFalse();
             Set<Slot> claims = Set.copyOf(world.claims.keySet());
             world.desired =
-                    new Desired(3, 0, 1 << 20, Scene.STATE, false, "v0", "o0", "a0", "v0", false, null, null, FirstRevision.DEFAULT);
+                    new Desired(3, 0, 1 << 20, Scene.STATE, false, "v0", "o0", "a0", "v0", false, null, null,
+                            FirstRevision.DEFAULT);
             for (int i = 0; i < 30; i++) {
                 world.pass();
                 world.tick();

@@ -107,7 +107,8 @@ final class Scene {
 
     /** A member with an empty volume that supports initial states up to this level. */
     static ObservedMember empty(int startLevelMax) {
-        return new ObservedMember(Phase.EMPTY, null, null, false, false, 0, new ObservedMember.Log(0, 0, 0, 0),
+        return new ObservedMember(Phase.EMPTY, null, null, false, false, 0,
+                new ObservedMember.Log(0, 0, 0, 0),
                 ObservedMember.Electorate.NONE, false, "", "", startLevelMax);
     }
 
@@ -292,7 +293,8 @@ final class Scene {
     /** Returns the same with another size of the state, or another template. */
     static Desired with(Desired old, long stateBytes, String hash) {
         return new Desired(old.voters(), old.observers(), old.volumeBytes(), stateBytes, old.adopt(), hash,
-                hash, old.appImages(), old.image(), old.paused(), old.replace(), old.recoverFrom(), FirstRevision.DEFAULT);
+                hash, old.appImages(), old.image(), old.paused(), old.replace(), old.recoverFrom(),
+                FirstRevision.DEFAULT);
     }
 
     static void assertWaits(Scene scene, Reason reason) {

@@ -114,7 +114,7 @@ final class CoordinationClusterReconcilerTest {
         assertThat(api.requests).noneMatch(sent -> sent.body().contains("TooLittleMemory"));
         Sidecar.Resources resources = new Sidecar.Resources(Map.of(), Map.of("memory", "200Mi"));
         cluster.setSpec(new CoordinationClusterSpec(new Voters(3), null, null, null, null,
-                new Sidecar(null, resources, null, null), null, null, null, null, null, null));
+                new Sidecar(null, resources, null, null, null), null, null, null, null, null, null));
         api.has(PATH, cluster);
         reconciler.reconcile(cluster, context(0));
         assertThat(api.requests).anyMatch(sent -> sent.path().endsWith("/events")
@@ -136,7 +136,7 @@ final class CoordinationClusterReconcilerTest {
         cluster.setStatus(new CoordinationClusterStatus(1L, null, "synod/sidecar:1", null, null, null, 0,
                 null,
                 new State("64Mi", "40Mi", "64Mi"), new Upgrade(1, 1, null, "every release"), List.of(),
-                List.of()));
+                List.of(), null));
         api.has(PATH, cluster);
         assertThat(sent(cluster).state()).isNotNull();
         assertThat(told(new KubernetesClientException("""

@@ -63,6 +63,7 @@ final class PassTest {
             new OperatorSettings("synod/sidecar:2", "synod-system", Map.of("app", "operator"));
     private static final String CLUSTER =
             "/apis/synod.dev/v1alpha1/namespaces/shop/coordinationclusters/orders";
+    private static final String RECORD = "/api/v1/namespaces/shop/configmaps/orders-bootstrap";
     private static final String SETS = "/apis/apps/v1/namespaces/shop/statefulsets/";
 
     private ScriptedApi api;
@@ -85,8 +86,7 @@ final class PassTest {
     @Test
     void theFirstPassRecordsTheIdentity() {
         assertThat(decision(cluster(3))).isInstanceOf(Decision.Act.class);
-        assertThat(api.requests).extracting(ScriptedApi.Request::path)
-                .contains("/api/v1/namespaces/shop/configmaps");
+        assertThat(api.stored()).containsKey(RECORD);
     }
 
     @Test
@@ -95,8 +95,7 @@ final class PassTest {
         Decision decision = decision(cluster(3));
         assertThat(decision).isInstanceOf(Decision.Await.class);
         assertThat(decision.message()).contains("an object has changed meanwhile");
-        assertThat(api.requests).extracting(ScriptedApi.Request::path)
-                .doesNotContain("/api/v1/namespaces/shop/configmaps");
+        assertThat(api.stored()).doesNotContainKey(RECORD);
     }
 
     @Test
@@ -121,8 +120,7 @@ final class PassTest {
         Decision decision = decision(cluster(3));
         assertThat(decision).isInstanceOf(Decision.Await.class);
         assertThat(decision.message()).contains("has not renewed its Lease in time");
-        assertThat(api.requests).extracting(ScriptedApi.Request::path)
-                .doesNotContain("/api/v1/namespaces/shop/configmaps");
+        assertThat(api.stored()).doesNotContainKey(RECORD);
     }
 
     @Test
@@ -158,7 +156,7 @@ final class PassTest {
                                 new Quantity("1Gi"))
                         .endResources().endSpec().build());
         cluster.setStatus(new CoordinationClusterStatus(1L, new UUID(1, 2).toString(), "synod/sidecar:1",
-                null, null, null, 0, null, new State("64Mi", "40Mi", "64Mi"), null, null, null));
+                null, null, null, 0, null, new State("64Mi", "40Mi", "64Mi"), null, null, null, null));
         assertThat(decision(cluster).reason()).isEqualTo(Reason.LatchLost);
         Container sidecar = api.client.apps().statefulSets().inNamespace("shop").withName("orders").get()
                 .getSpec().getTemplate().getSpec().getContainers().getFirst();
@@ -281,7 +279,7 @@ final class PassTest {
         hasClaim();
         api.has(SETS + "orders", desired(cluster).keeping("wrong/sidecar:1").set(PodSet.VOTERS, 1, "1Gi"));
         cluster.setStatus(new CoordinationClusterStatus(1L, null, "wrong/sidecar:1", null, null, null, 0,
-                null, null, null, null, null));
+                null, null, null, null, null, null));
         decision(cluster);
         assertThat(String.valueOf(api.stored().get(SETS + "orders"))).contains("synod/sidecar:2")
                 .doesNotContain("wrong/sidecar:1");

@@ -87,7 +87,7 @@ final class StatusBuilderTest {
     }
 
     private CoordinationClusterStatus status(PassResult outcome) {
-        return builder(Optional.empty(), NOON).build(Optional.of(observed()), outcome);
+        return builder(Optional.empty(), NOON).build(Optional.of(observed()), outcome, null);
     }
 
     private static Condition condition(CoordinationClusterStatus status, String type) {
@@ -108,7 +108,8 @@ final class StatusBuilderTest {
         PassResult raises = new PassResult.Decided(
                 new Decision.Act(new Action.RaiseLevel(2), Reason.RaisingLevel, "level 2 is used"));
         assertCondition(status(raises), "Ready", Truth.False, "RaisingLevel");
-        assertCondition(builder(Optional.of(status(SETTLED)), NOON).build(Optional.of(observed()), raises),
+        assertCondition(
+                builder(Optional.of(status(SETTLED)), NOON).build(Optional.of(observed()), raises, null),
                 "Ready", Truth.True, "AsDesired");
     }
 
@@ -136,15 +137,15 @@ final class StatusBuilderTest {
         assertThat(first.state()).isEqualTo(new State("16Mi", "2Mi", "64Mi"));
         state = new Confirmed.StateSize(16 << 20, 4 << 20);
         CoordinationClusterStatus second =
-                builder(Optional.of(first), NOON).build(Optional.of(observed()), SETTLED);
+                builder(Optional.of(first), NOON).build(Optional.of(observed()), SETTLED, null);
         assertThat(second).isEqualTo(first);
         state = new Confirmed.StateSize(64 << 20, 11 << 20);
-        assertThat(builder(Optional.of(first), NOON).build(Optional.of(observed()), SETTLED).state())
+        assertThat(builder(Optional.of(first), NOON).build(Optional.of(observed()), SETTLED, null).state())
                 .isEqualTo(new State("64Mi", "11Mi", "64Mi"));
         quorum = false;
-        assertThat(builder(Optional.of(first), NOON).build(Optional.of(observed()), WAITS).state())
+        assertThat(builder(Optional.of(first), NOON).build(Optional.of(observed()), WAITS, null).state())
                 .as("a value that no member confirms now").isEqualTo(first.state());
-        assertThat(builder(Optional.of(first), NOON).build(Optional.empty(), WAITS).state())
+        assertThat(builder(Optional.of(first), NOON).build(Optional.empty(), WAITS, null).state())
                 .isEqualTo(first.state());
     }
 
@@ -166,7 +167,8 @@ final class StatusBuilderTest {
         quorum = false;
         members.clear();
         CoordinationClusterStatus unreachable =
-                builder(Optional.of(before), NOON.plusSeconds(60)).build(Optional.of(observed()), WAITS);
+                builder(Optional.of(before), NOON.plusSeconds(60)).build(Optional.of(observed()), WAITS,
+                        null);
         assertCondition(unreachable, "Available", Truth.Unknown, "MembersUnreachable");
         assertCondition(unreachable, "Ready", Truth.Unknown, "MembersUnreachable");
         assertThat(unreachable.leader()).isNull();
@@ -191,7 +193,7 @@ final class StatusBuilderTest {
     void aFailureIsReportedEvenIfNothingWasObserved() {
         CoordinationClusterStatus before = status(SETTLED);
         CoordinationClusterStatus failed = builder(Optional.of(before), NOON).build(Optional.empty(),
-                new PassResult.Failed("KubernetesClientException", "the claims cannot be listed"));
+                new PassResult.Failed("KubernetesClientException", "the claims cannot be listed"), null);
         assertCondition(failed, "Ready", Truth.False, "KubernetesClientException");
         assertCondition(failed, "Available", Truth.Unknown, "NotObserved");
         assertThat(failed.members()).isEqualTo(before.members());
@@ -201,7 +203,7 @@ final class StatusBuilderTest {
     @Test
     void allConditionsExistAfterTheFirstPass() {
         CoordinationClusterStatus first = builder(Optional.empty(), NOON).build(Optional.empty(),
-                new PassResult.Failed("Interrupted", "the operator ends"));
+                new PassResult.Failed("Interrupted", "the operator ends"), null);
         assertThat(first.conditions()).extracting(Condition::type).containsExactly("Ready", "Available",
                 "Progressing",
                 "Degraded", "ReconciliationPaused");
@@ -263,7 +265,8 @@ final class StatusBuilderTest {
     void passesWithTheSameObservationsWriteTheSameStatus() {
         CoordinationClusterStatus before = status(SETTLED);
         assertThat(
-                builder(Optional.of(before), NOON.plusSeconds(3_600)).build(Optional.of(observed()), SETTLED))
+                builder(Optional.of(before), NOON.plusSeconds(3_600)).build(Optional.of(observed()), SETTLED,
+                        null))
                 .isEqualTo(before);
     }
 
@@ -272,7 +275,8 @@ final class StatusBuilderTest {
         CoordinationClusterStatus before = status(SETTLED);
         members.remove(Slot.voter(2));
         CoordinationClusterStatus after =
-                builder(Optional.of(before), NOON.plusSeconds(60)).build(Optional.of(observed()), SETTLED);
+                builder(Optional.of(before), NOON.plusSeconds(60)).build(Optional.of(observed()), SETTLED,
+                        null);
         assertThat(condition(after, "Degraded").lastTransitionTime()).isEqualTo("2026-11-23T12:01:00Z");
         assertThat(condition(after, "Available").lastTransitionTime()).isEqualTo("2026-11-23T12:00:00Z");
     }

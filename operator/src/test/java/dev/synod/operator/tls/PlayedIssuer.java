@@ -30,8 +30,8 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.pkcs.PKCS10CertificationRequest;
 
 /**
- * Plays an issuer of cert-manager with the type CA. It signs the names in a request, for 90 days, even if
- * its own certificate expires earlier.
+ * Plays an issuer of cert-manager with the type CA. It signs the names in a request, for 90 days, even if its
+ * own certificate expires earlier.
  */
 public final class PlayedIssuer {
     private static final Duration LIFE = Duration.ofDays(90);
@@ -90,7 +90,8 @@ public final class PlayedIssuer {
             List<GeneralName> names = Stream.of(GeneralNames.fromExtensions(read.getRequestedExtensions(),
                     Extension.subjectAlternativeName).getNames())
                     .filter(each -> allowed.test(each.getName().toString())).toList();
-            return signed(form == Form.ROOT ? "root " + name : name, below, "", read.getSubjectPublicKeyInfo(),
+            return signed(form == Form.ROOT ? "root " + name : name, below, "",
+                    read.getSubjectPublicKeyInfo(),
                     false, names, now, LIFE)
                     + belowCertificate;
         } catch (IOException e) {

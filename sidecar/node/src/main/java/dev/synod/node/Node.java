@@ -202,7 +202,8 @@ public final class Node implements Running {
     public MemberHost.Formatted format(UUID cluster, UUID member, Configuration initial,
             @Nullable InitialState state) {
         CompletableFuture<MemberHost.Formatted> outcome = new CompletableFuture<>();
-        runtime.loop().execute(() -> host.format(cluster, member, initial, state).thenAccept(outcome::complete));
+        runtime.loop()
+                .execute(() -> host.format(cluster, member, initial, state).thenAccept(outcome::complete));
         return outcome.join();
     }
 

@@ -61,7 +61,8 @@ final class InitialStateTest {
         Node first = members.getFirst().node();
         await().atMost(Cluster.PATIENCE).until(() -> first.status().ready());
         Command put = Command.Commit.of(Request.NONE, new Operation.Put("key", Bytes.of(new byte[1])));
-        assertThat(first.coordinator().submit(put, Cluster.PATIENCE).join()).isInstanceOf(Answer.Replied.class);
+        assertThat(first.coordinator().submit(put, Cluster.PATIENCE).join())
+                .isInstanceOf(Answer.Replied.class);
         NodeStatus written = first.status();
         assertThat(written.revision()).isEqualTo(REVISION + 1);
         assertThat(written.level()).isEqualTo(Level.KNOWN);

@@ -201,7 +201,8 @@ final class LostClusterTest {
         MemoryDisk target = lived(5);
         List<String> names = target.list();
         assertThatThrownBy(
-                () -> lost.begin(target, Life.LIMITS, NEW_CLUSTER, NEW_MEMBER, "here:1", lost.followedBy(List.of(NEW_ERA))))
+                () -> lost.begin(target, Life.LIMITS, NEW_CLUSTER, NEW_MEMBER, "here:1",
+                        lost.followedBy(List.of(NEW_ERA))))
                 .isInstanceOf(NotRecoverableException.class)
                 .hasMessageContaining(Samples.MEMBER.toString());
         assertThat(target.list()).isEqualTo(names);

@@ -173,7 +173,8 @@ public final class AdminPort implements AutoCloseable {
         stub(PATIENT).format(request.build());
     }
 
-    private static FormatRequest.Builder formatRequest(UUID cluster, UUID member, List<InitialMember> voters) {
+    private static FormatRequest.Builder formatRequest(UUID cluster, UUID member,
+            List<InitialMember> voters) {
         return FormatRequest.newBuilder().setClusterId(cluster.toString()).setMemberId(member.toString())
                 .addAllVoters(voters);
     }

@@ -19,7 +19,8 @@ import picocli.CommandLine.Spec;
             "",
             """
                     The agent is a native sidecar: it starts before the application and ends after it, so \
-                    that a Job can finish. The containers get SYNOD_ENDPOINT. Other objects, and workloads \
+                    that a Job can finish. The containers get SYNOD_ENDPOINT, and SYNOD_NAMESPACE from the \
+                    ConfigMap NAME-synod-namespace, which the operator writes. Other objects, and workloads \
                     that already have an agent, are not changed.""",
             "",
             "The result is written to standard output, for kubectl apply -f -.",
@@ -76,6 +77,12 @@ public final class InjectCommand implements Callable<Integer> {
                     The Secret with tls.crt, tls.key and ca.crt of a client. The default is the name of the \
                     cluster followed by -client and, with --agent, by the name given there.""")
     private String secret = "";
+
+    @Option(names = "--synod-namespace", paramLabel = "NAME", defaultValue = "",
+            description = """
+                    The Synod namespace of the containers, in place of the one of the cluster. With an \
+                    operator before release 0.3.0, pods start only with this option.""")
+    private String namespace = "";
     // spotless:on
 
     @Override
@@ -101,14 +108,26 @@ public final class InjectCommand implements Callable<Integer> {
                     "--agent is %s; allowed: 1 to 40 of a-z, 0-9 and '-', with a letter or digit at both ends"
                             .formatted(name));
         }
+        if (!namespace.matches("[A-Za-z0-9._-]{0,63}")) {
+            throw new CommandException(ExitStatus.USAGE,
+                    "--synod-namespace is %s; allowed: 1 to 63 of A-Z, a-z, 0-9, '.', '_' and '-'"
+                            .formatted(namespace));
+        }
         Agent agent = new Agent(cluster, voters, peersPort, image, secret(), zookeeper);
-        Injection injection = new Injection(Input.name(file), agent);
+        Injection injection = new Injection(Input.name(file), agent, new SynodNamespace(cluster, namespace));
         String result = injection.of(Input.text(file));
         if (injection.workloads() == 0) {
             throw new CommandException(ExitStatus.USAGE, """
                     the manifest contains no workload; supported are Deployment, StatefulSet, DaemonSet, \
                     ReplicaSet, Job, CronJob and Pod""");
         }
+        injection.withoutNamespace()
+                .forEach(workload -> Output.note(spec,
+                        """
+                                warning: %s has an agent, but does not set SYNOD_NAMESPACE. It is not \
+                                changed, so its names may be in another Synod namespace than those of the \
+                                cluster: see docs/operate/ways-to-run.md"""
+                                .formatted(workload)));
         Output.text(spec, result);
         return ExitStatus.OK.status();
     }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.ListIterator;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.DumpSettings;
 import org.snakeyaml.engine.v2.api.LoadSettings;
@@ -50,16 +51,24 @@ final class Injection {
 
     private final String file;
     private final Agent agent;
+    private final SynodNamespace namespace;
+    private final List<String> withoutNamespace = new ArrayList<>();
     private int workloads;
 
-    Injection(String file, Agent agent) {
+    Injection(String file, Agent agent, SynodNamespace namespace) {
         this.file = file;
         this.agent = agent;
+        this.namespace = namespace;
     }
 
     /** The number of workloads, including those that already had an agent. */
     int workloads() {
         return workloads;
+    }
+
+    /** The workloads that already had an agent, and have a container without a Synod namespace. */
+    List<String> withoutNamespace() {
+        return withoutNamespace;
     }
 
     /** Returns the manifest with agents. Documents without workloads keep every byte. */
@@ -124,7 +133,13 @@ final class Injection {
             return false;
         }
         workloads++;
-        return addToPod(found);
+        boolean added = addToPod(found);
+        if (!added && !elements(found, "containers").allMatch(this::hasNamespace)) {
+            withoutNamespace.add(field(object, "metadata") instanceof MappingNode metadata
+                    ? kind + " " + text(metadata, "name")
+                    : kind);
+        }
+        return added;
     }
 
     private boolean addToPod(MappingNode pod) {
@@ -139,9 +154,12 @@ final class Injection {
         for (Node container : applications) {
             if (container instanceof MappingNode one) {
                 setEndpoint(one);
+                setNamespace(one);
             }
         }
-        first.addFirst(made(agent.container())); // before other init containers, which may use the agent
+        MappingNode sidecar = (MappingNode) made(agent.container());
+        setNamespace(sidecar); // for synodctl in it
+        first.addFirst(sidecar); // before other init containers, which may use the agent
         ownList(pod, "volumes").add(made(agent.volume()));
         return true;
     }
@@ -157,6 +175,32 @@ final class Injection {
         if (!agent.connectionString().isEmpty()) {
             variables.add(made(agent.connectionString()));
         }
+    }
+
+    private void setNamespace(MappingNode container) {
+        if (hasNamespace(container)) {
+            return;
+        }
+        if (namespace.fixed().isEmpty()) {
+            // First, because later sources win, and one of the container's own may set the variable.
+            list(container, "envFrom").addFirst(made(namespace.source()));
+        } else {
+            list(container, "env").add(made(namespace.variable()));
+        }
+    }
+
+    private boolean hasNamespace(Node container) {
+        return elements(container, "env").anyMatch(it -> text(it, "name").equals(SynodNamespace.VARIABLE))
+                || elements(container, "envFrom")
+                        .anyMatch(it -> field(it, "configMapRef") instanceof MappingNode map
+                                && text(map, "name").equals(namespace.configMap()));
+    }
+
+    /** The objects in a list, which is not created if it is missing. */
+    private static Stream<MappingNode> elements(Node object, String name) {
+        return object instanceof MappingNode parent && field(parent, name) instanceof SequenceNode list
+                ? list.getValue().stream().filter(MappingNode.class::isInstance).map(MappingNode.class::cast)
+                : Stream.empty();
     }
 
     private Node made(String text) {

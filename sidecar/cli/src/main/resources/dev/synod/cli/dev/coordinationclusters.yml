@@ -183,6 +183,11 @@ spec:
                     probes: 7403
                   namespace: "default"
                 properties:
+                  agentNamespace:
+                    maxLength: 63
+                    minLength: 1
+                    pattern: "^[A-Za-z0-9._-]+$"
+                    type: "string"
                   namespace:
                     default: "default"
                     maxLength: 63

@@ -57,7 +57,11 @@ final class ExamplesTest {
 
     private static void assertIsInjected(String manifest, Agent agent) {
         Object example = load(manifest);
-        assertThat(lists(example, "initContainers")).containsExactly(List.of(load(agent.container())));
+        String source = new SynodNamespace(agent.cluster(), "").source();
+        assertThat(lists(example, "initContainers")).containsExactly(List.of(
+                load(agent.container() + "envFrom:\n-\n" + source.indent(2))));
+        assertThat(lists(example, "envFrom")).as("of the agent and the application")
+                .containsExactly(List.of(load(source)), List.of(load(source)));
         assertThat(lists(example, "volumes")).containsExactly(List.of(load(agent.volume())));
         assertThat(lists(example, "containers").toString()).contains(load(Agent.ENDPOINT).toString());
     }

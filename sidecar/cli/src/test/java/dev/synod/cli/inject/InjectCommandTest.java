@@ -99,6 +99,44 @@ final class InjectCommandTest {
     }
 
     @Test
+    void containersGetTheNamespaceOfTheClusterUnlessTheyHaveTheirOwn() throws IOException {
+        Object pod = load(inject("""
+                kind: Pod
+                spec:
+                  containers:
+                  - {name: plain}
+                  - {name: sources, envFrom: &sources [{secretRef: {name: mine}}]}
+                  - {name: alias, envFrom: *sources}
+                  - {name: own, env: [{name: SYNOD_NAMESPACE, value: mine}]}
+                """).out());
+        Object source = load("configMapRef: {name: orders-synod-namespace}");
+        assertThat(map(pod, "spec", "initContainers", 0).get("envFrom")).isEqualTo(List.of(source));
+        assertThat(map(pod, "spec", "containers", 0).get("envFrom")).isEqualTo(List.of(source));
+        for (int container : List.of(1, 2)) {
+            assertThat(map(pod, "spec", "containers", container).get("envFrom")).as("later sources win")
+                    .isEqualTo(List.of(source, load("secretRef: {name: mine}")));
+        }
+        assertThat(map(pod, "spec", "containers", 3).get("envFrom")).isNull();
+    }
+
+    @Test
+    void aChosenNamespaceNeedsNoConfigMap() throws IOException {
+        String out = inject(POD, "--synod-namespace", "no").out();
+        assertThat(out).doesNotContain("envFrom").containsPattern("name: SYNOD_NAMESPACE\n +value: \"no\"\n");
+        assertThat(inject(POD, "--synod-namespace", "a/b").err()).contains("is a/b; allowed: 1 to 63");
+    }
+
+    @Test
+    void aWorkloadWithAnAgentOfAnEarlierReleaseKeepsItsNamesAndGetsAWarning() throws IOException {
+        String earlier = POD.replace("name: first", "name: synod");
+        Run run = inject(earlier);
+        assertThat(run.status()).isZero();
+        assertThat(run.out()).isEqualTo(earlier);
+        assertThat(run.err()).contains("warning: Pod p has an agent, but does not set SYNOD_NAMESPACE");
+        assertThat(inject(inject(POD).out()).err()).isEmpty();
+    }
+
+    @Test
     void aSecondInjectionChangesNothing() throws IOException {
         String once = inject(POD).out();
         assertThat(inject(once).out()).isEqualTo(once);

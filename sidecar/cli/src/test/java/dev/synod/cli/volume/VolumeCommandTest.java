@@ -201,7 +201,8 @@ final class VolumeCommandTest {
         UUID id = new UUID(9, 1);
         try (FileDiskRenewal renewal = FileDiskRenewal.open(old(), VolumeKeys.NONE, id)) {
             LostCluster lost = renewal.lostCluster(LostCluster.Damage.REFUSED);
-            renewal.write(lost, new UUID(9, 2), "here:9", NewEra.of(lost, id, new RevisionOptions()).content());
+            renewal.write(lost, new UUID(9, 2), "here:9",
+                    NewEra.of(lost, id, new RevisionOptions()).content());
         }
         Run unconfirmed = Run.of("volume", "recover", old(), "--in-place", "--cluster-id", id);
         assertThat(unconfirmed.status()).isEqualTo(64);
@@ -354,7 +355,8 @@ final class VolumeCommandTest {
 
     private long recovered(Path from, String name, String firstRevision) throws Exception {
         Path into = folder.resolve(name);
-        Run run = Run.of("volume", "recover", from, "--into", into, "--yes", "--first-revision", firstRevision);
+        Run run =
+                Run.of("volume", "recover", from, "--into", into, "--yes", "--first-revision", firstRevision);
         assertThat(run.status()).as(run.err()).isZero();
         return OldCluster.start(into).revision();
     }
@@ -363,7 +365,8 @@ final class VolumeCommandTest {
     void anInvalidFirstRevisionIsRejectedBeforeAnythingIsWritten() throws Exception {
         new OldCluster().grant(3).writeTo(old(), 0);
         for (String first : List.of("now", "0", "9000000000000000", "99999999999999999999")) {
-            Run run = Run.of("volume", "recover", old(), "--into", fresh(), "--yes", "--first-revision", first);
+            Run run =
+                    Run.of("volume", "recover", old(), "--into", fresh(), "--yes", "--first-revision", first);
             assertThat(run.status()).as(first).isEqualTo(64);
             assertThat(run.err()).contains("--first-revision is '" + first + "'; allowed: Time, or a number");
             assertThat(fresh()).doesNotExist();

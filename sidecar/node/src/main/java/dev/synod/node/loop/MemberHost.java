@@ -236,7 +236,8 @@ public final class MemberHost {
             boolean already = volume.state() != VolumeState.EMPTY;
             try {
                 if (!already) {
-                    volume.format(cluster, member, initial, newcomer, state == null ? null : content(cluster, state));
+                    volume.format(cluster, member, initial, newcomer,
+                            state == null ? null : content(cluster, state));
                     recover(volume);
                 }
                 loop.post(() -> outcome.complete(formatted(cluster, member, already)));

@@ -120,7 +120,8 @@ final class OwnCertificate {
             parameters.setRevocationEnabled(false);
             // A path ends below its anchor. Without a root, cert-manager also puts the anchor into the chain.
             List<X509Certificate> path = Stream.concat(Stream.of(chain[0]),
-                    Stream.of(chain).skip(1).takeWhile(each -> !List.of(authorities).contains(each))).toList();
+                    Stream.of(chain).skip(1).takeWhile(each -> !List.of(authorities).contains(each)))
+                    .toList();
             CertPathValidator.getInstance("PKIX").validate(
                     CertificateFactory.getInstance("X.509").generateCertPath(path), parameters);
             return null;

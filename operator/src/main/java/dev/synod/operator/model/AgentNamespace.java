@@ -1,0 +1,91 @@
+package dev.synod.operator.model;
+
+import dev.synod.crd.Sidecar;
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds the ConfigMap from which applications behind agents, and the container of the sidecar, get their
+ * Synod namespace. If it changed while they run, old and new pods would both lead. {@code synodctl inject}
+ * cannot know whether a workload runs already, so the value is decided here:
+ *
+ * <ol>
+ *   <li>{@code spec.sidecar.agentNamespace}, if a user has set it.
+ *   <li>For a new cluster, {@code spec.sidecar.namespace}.
+ *   <li>The value that is in use: that of the ConfigMap or, if it was deleted, of the status.
+ *   <li>For a cluster that an earlier operator created, no variable, so that its workloads keep their names.
+ * </ol>
+ */
+public final class AgentNamespace {
+    private static final String VARIABLE = "SYNOD_NAMESPACE";
+    /** The namespace of clients without the variable. */
+    private static final String DEFAULT = "default";
+
+    /** How much of a cluster exists. */
+    public enum Age {
+        /** Nothing, so no application has data in it. */
+        NEW,
+        /** Only volumes, which it may adopt. */
+        VOLUMES,
+        /** Its record or its members. */
+        CREATED
+    }
+
+    private AgentNamespace() {}
+
+    /**
+     * The desired ConfigMap.
+     *
+     * @param stored the existing one; null if there is none
+     * @param reported the namespace in the status; null if there is none
+     */
+    public static ConfigMap configMap(DesiredObjects desired, Age age, @Nullable ConfigMap stored,
+            @Nullable String reported) {
+        Sidecar sidecar = desired.spec().sidecar();
+        ConfigMap wanted = new ConfigMapBuilder().withMetadata(desired.meta(desired.names().synodNamespace()))
+                .withData(data(sidecar, age, stored, reported)).build();
+        if (warning(sidecar, of(wanted)).isPresent()) {
+            // The spec does not contain this value, so it must outlive the deletion before a restore.
+            wanted.getMetadata().setOwnerReferences(List.of());
+        }
+        return wanted;
+    }
+
+    private static Map<String, String> data(Sidecar sidecar, Age age, @Nullable ConfigMap stored,
+            @Nullable String reported) {
+        if (sidecar.agentNamespace() != null) {
+            return Map.of(VARIABLE, sidecar.agentNamespace());
+        }
+        if (stored != null && age != Age.NEW) {
+            return Objects.requireNonNullElse(stored.getData(), Map.of());
+        }
+        if (age != Age.CREATED) {
+            return Map.of(VARIABLE, sidecar.namespace());
+        }
+        return reported == null || reported.equals(DEFAULT) ? Map.of() : Map.of(VARIABLE, reported);
+    }
+
+    /** The namespace that containers use with this ConfigMap. */
+    public static String of(ConfigMap settings) {
+        return settings.getData() == null ? DEFAULT : settings.getData().getOrDefault(VARIABLE, DEFAULT);
+    }
+
+    /** Says that agents use another namespace than the cluster, unless the spec asks for that. */
+    public static Optional<String> warning(Sidecar sidecar, @Nullable String inUse) {
+        return inUse == null || sidecar.agentNamespace() != null || inUse.equals(sidecar.namespace())
+                ? Optional.empty()
+                : Optional
+                        .of("""
+                                applications behind agents use the Synod namespace %s, but \
+                                spec.sidecar.namespace is %s, so they share no locks, elections or values \
+                                with the containers of spec.template. To keep that, set \
+                                spec.sidecar.agentNamespace to %1$s. To move them, see \
+                                docs/operate/ways-to-run.md"""
+                                .formatted(inUse, sidecar.namespace()));
+    }
+}
