@@ -1,6 +1,7 @@
 package dev.synod.node.api;
 
 import com.google.protobuf.MessageLite;
+import dev.synod.node.core.ByteBudget;
 import dev.synod.state.StateEvent;
 import java.lang.ref.WeakReference;
 import java.util.IdentityHashMap;
@@ -48,16 +49,20 @@ public final class Backlog {
         }
     }
 
+    /** Small messages, such as those about sessions, have a reserve that watches cannot use up. */
     private static final int SMALL_BYTES_MAX = 4_096;
 
     private final CallLimits limits;
     private final IdentityHashMap<Object, Kept> kept = new IdentityHashMap<>();
-    private long bytes;
+    private final ByteBudget budget;
+    private final ByteBudget.Share all = new ByteBudget.Share();
     private @Nullable Worded last;
 
     /** An empty backlog. */
     public Backlog(CallLimits limits) {
         this.limits = limits;
+        long bytesMax = limits.backlogSumBytesMax();
+        this.budget = ByteBudget.of(bytesMax + bytesMax / 4).withReserve(bytesMax / 4, SMALL_BYTES_MAX);
     }
 
     CallLimits limits() {
@@ -66,32 +71,23 @@ public final class Backlog {
 
     /** Waiting bytes; a message for many streams counts once. */
     public long bytes() {
-        return bytes;
+        return budget.bytes();
     }
 
-    /** Keeps a message for one more stream; returns false if there is no room for it. */
+    /** Keeps a message for one more stream; returns false if there is no memory for it. */
     boolean keep(Object message) {
         Kept present = kept.get(message);
         if (present == null) {
             int size = Messages.bytes(message);
-            if (!kept.isEmpty() && bytes + size > max(size)) {
+            if (!budget.has(all, size)) {
                 return false;
             }
             present = new Kept(size);
             kept.put(message, present);
-            bytes += size;
+            budget.take(all, size);
         }
         present.streams++;
         return true;
-    }
-
-    /**
-     * The limit for a message of that size. Small messages, such as those about sessions, have room even when
-     * watches have used theirs.
-     */
-    private long max(int size) {
-        long max = limits.backlogSumBytesMax();
-        return size <= SMALL_BYTES_MAX ? max + max / 4 : max;
     }
 
     /** Releases a message that a stream no longer needs. */
@@ -102,7 +98,7 @@ public final class Backlog {
         }
         if (--present.streams == 0) {
             kept.remove(message);
-            bytes -= present.bytes;
+            budget.giveBack(all, present.bytes);
         }
     }
 

@@ -82,8 +82,8 @@ enum CallKind {
         return this == SESSION || this == CALLS || this == ACQUIRE || isWatch();
     }
 
-    /** Whether its answers need room in {@link AnswerRoom}. */
-    boolean usesRoom() {
+    /** Whether its answers count against the budget for answers. */
+    boolean usesBudget() {
         return this != SESSION && this != CALLS && this != CAMPAIGN;
     }
 }

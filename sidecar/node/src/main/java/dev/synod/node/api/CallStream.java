@@ -56,10 +56,10 @@ final class CallStream extends ServerCall.Listener<ExchangeCallsRequest> {
 
     /**
      * Requests the next message, unless the connection has too many open calls, or the client does not read
-     * its responses. Errors take no room in {@link AnswerRoom}, so without this, they would fill the memory.
+     * its responses. Errors do not count against the budget for answers, so without this, they would fill the memory.
      */
     private void readOn() {
-        if (!reading && !closed && stream.isReady() && calls.hasRoom(readOn)) {
+        if (!reading && !closed && stream.isReady() && calls.mayRead(readOn)) {
             reading = true;
             stream.request(1);
         }

@@ -113,7 +113,7 @@ public final class CommonApi {
     }
 
     long unsentBytes() {
-        return gate.room().bytes();
+        return gate.answers().bytes();
     }
 
     /** Whether the process can serve clients and is not stopping. */

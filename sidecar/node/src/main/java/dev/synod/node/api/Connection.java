@@ -1,6 +1,7 @@
 package dev.synod.node.api;
 
 import dev.synod.node.access.Caller;
+import dev.synod.node.core.ByteBudget;
 import io.grpc.Attributes;
 import io.grpc.ServerTransportFilter;
 import io.grpc.StatusRuntimeException;
@@ -37,7 +38,7 @@ final class Connection {
     private final Caller peer;
     private final boolean isOfAgent;
     private final @Nullable ApplicationSocket socket;
-    private final AnswerRoom.Share share = new AnswerRoom.Share();
+    private final ByteBudget.Share share = new ByteBudget.Share();
     private final Set<Attachment> sessions = new HashSet<>();
     /** Sessions that were attached over it recently: a watch still has to report the end of their claims. */
     private final ArrayDeque<Former> former = new ArrayDeque<>();
@@ -153,8 +154,8 @@ final class Connection {
         return streamed;
     }
 
-    /** The room that its unsent answers take. */
-    AnswerRoom.Share share() {
+    /** The memory that its unsent answers take. */
+    ByteBudget.Share share() {
         return share;
     }
 

@@ -4,6 +4,7 @@ import dev.synod.node.access.Access;
 import dev.synod.node.access.AuditLog;
 import dev.synod.node.access.CallCheck;
 import dev.synod.node.access.Caller;
+import dev.synod.node.core.ByteBudget;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -37,7 +38,7 @@ final class Gate {
     private final Access access;
     private final AuditLog audit;
     private final ScheduledExecutorService eventLoop;
-    private final AnswerRoom room;
+    private final ByteBudget answers;
     private final Backlog backlog;
     private final PartialRequests requests;
     /** The kind and check of each method, so that they are not derived from its name for each call. */
@@ -60,7 +61,7 @@ final class Gate {
         this.access = access;
         this.audit = audit;
         this.eventLoop = eventLoop;
-        this.room = new AnswerRoom(limits.answerBytesMax());
+        this.answers = OpenCall.budget(limits.answerBytesMax());
         this.backlog = new Backlog(limits);
         this.requests = new PartialRequests(limits.requestBytesMax(), eventLoop);
     }
@@ -169,8 +170,8 @@ final class Gate {
         return viewer;
     }
 
-    AnswerRoom room() {
-        return room;
+    ByteBudget answers() {
+        return answers;
     }
 
     PartialRequests requests() {
@@ -183,13 +184,13 @@ final class Gate {
 
     /** Called when an answer has to wait: cancels calls whose answers have been unread for too long. */
     void lookForUnread() {
-        if (looking || !room.isShort()) {
+        if (looking || !answers.isShort()) {
             return;
         }
         looking = true;
         eventLoop.schedule(() -> {
             looking = false;
-            if (room.isShort()) {
+            if (answers.isShort()) {
                 cutUnread();
             }
             lookForUnread();
@@ -201,13 +202,13 @@ final class Gate {
         List<OpenCall<?, ?>> unread = new ArrayList<>();
         Set<Connection> of = new HashSet<>();
         for (OpenCall<?, ?> call : open) {
-            if (call.connection().share().isUnread(nowNanos, limits.unreadMax().toNanos())) {
+            if (call.connection().share().isStalled(nowNanos, limits.unreadMax().toNanos())) {
                 unread.add(call);
                 of.add(call.connection());
             }
         }
         int cut = 0;
-        // Waiting calls come first, because they would use the room that the others return.
+        // Waiting calls come first, because they would use the memory that the others return.
         for (OpenCall<?, ?> call : unread) {
             cut += call.refuseWaiting() ? 1 : 0;
         }

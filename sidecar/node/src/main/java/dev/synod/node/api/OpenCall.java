@@ -2,6 +2,7 @@ package dev.synod.node.api;
 
 import dev.synod.member.Answer;
 import dev.synod.member.Failure;
+import dev.synod.node.core.ByteBudget;
 import io.grpc.Context;
 import io.grpc.Context.CancellableContext;
 import io.grpc.Contexts;
@@ -16,11 +17,12 @@ import io.grpc.StatusRuntimeException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An accepted call. Its answers are sent when {@link AnswerRoom} has room for them:
+ * An accepted call. Its answers are sent when the budget for answers has memory for them. An answer uses
+ * memory from the moment it is encoded until the socket has accepted its last byte. While there is none:
  *
  * <ul>
- *   <li>a stream is not ready while there is no room, so its messages wait in its {@link Feed};
- *   <li>the answer of a read is discarded, and the read is repeated once there is room, so a thousand unread
+ *   <li>a stream is not ready, so its messages wait in its {@link Feed};
+ *   <li>the answer of a read is discarded, and the read is repeated later, so a thousand unread
  *   answers cost only the memory of their requests;
  *   <li>any other answer waits in the {@link Backlog}; when that is full, the call fails with an error that
  *   says that it may have been applied.
@@ -30,8 +32,15 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     /** A stream becomes ready again when fewer of its bytes than this are unsent. */
     private static final int READY_BYTES = 4_096;
 
+    /** What an answer costs in addition to its bytes: buffers, frames and headers. */
+    private static final int ANSWER_OVERHEAD_BYTES = 512;
+    /** Answers up to this size, for example to releases and renewals, may use the reserve. */
+    private static final int SMALL_BYTES_MAX = 4_096;
+    /** The part of the memory that is reserved for small answers. */
+    private static final int RESERVE_PART = 8;
+
     private final Gate gate;
-    private final AnswerRoom room;
+    private final ByteBudget answers;
     private final Connection connection;
     private Viewer viewer;
     private final CallKind kind;
@@ -43,10 +52,10 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private @Nullable Runnable restart;
     /** The request of a read, until its answer is being sent. */
     private @Nullable Q request;
-    /** The room that its unsent answers take. */
+    /** The memory that its unsent answers take. */
     private int cost;
     private boolean headersSent;
-    private AnswerRoom.@Nullable Waiting waits;
+    private ByteBudget.@Nullable Waiter waits;
     /** Whether the answer was discarded, so that further messages of the handler are ignored. */
     private boolean again;
     private @Nullable Kept<R> kept;
@@ -68,16 +77,26 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
             Authorization authorization, ServerCallHandler<Q, R> handler) {
         super(call);
         this.gate = gate;
-        this.room = gate.room();
+        this.answers = gate.answers();
         this.connection = connection;
         this.viewer = connection.viewer();
         this.kind = kind;
         this.authorization = authorization;
         this.handler = handler;
-        if (kind.usesRoom() && !isUnary()) {
+        if (kind.usesBudget() && !isUnary()) {
             call.setOnReadyThreshold(READY_BYTES);
         }
         PartialRequests.onRefused(() -> giveUp(Errors.tooManyRequests()));
+    }
+
+    /** The budget for the unsent answers of all connections. */
+    static ByteBudget budget(int bytesMax) {
+        return ByteBudget.fair(bytesMax)
+                .withReserve(bytesMax / RESERVE_PART, SMALL_BYTES_MAX + ANSWER_OVERHEAD_BYTES);
+    }
+
+    private static int costOf(Object message) {
+        return Messages.bytes(message) + ANSWER_OVERHEAD_BYTES;
     }
 
     CallKind kind() {
@@ -121,16 +140,16 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         if (closed || again) {
             return;
         }
-        if (!kind.usesRoom()) {
+        if (!kind.usesBudget()) {
             pass(message);
             return;
         }
-        int needed = AnswerRoom.cost(Messages.bytes(message));
+        int needed = costOf(message);
         if (!isUnary()) {
             sendToStream(message, needed);
-        } else if (needed > room.answerMax()) {
-            end(Errors.answerTooLarge(needed, room.answerMax()));
-        } else if (room.has(connection.share(), needed)) {
+        } else if (needed > answers.largeBytesMax()) {
+            end(Errors.answerTooLarge(needed, Math.toIntExact(answers.largeBytesMax())));
+        } else if (answers.has(connection.share(), needed)) {
             send(message, needed);
         } else {
             await(message, needed);
@@ -138,7 +157,7 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     }
 
     /**
-     * Sends a message of a stream. Most messages are sent at once; only messages that must wait take room.
+     * Sends a message of a stream. Most messages are sent at once; only messages that must wait take memory.
      */
     private void sendToStream(R message, int needed) {
         pass(message);
@@ -155,7 +174,7 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
 
     private void take(int needed) {
         cost += needed;
-        room.take(connection.share(), needed);
+        answers.take(connection.share(), needed);
     }
 
     private void pass(R message) {
@@ -182,19 +201,10 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     }
 
     private void await(int needed, Runnable then) {
-        waits = new AnswerRoom.Waiting() {
-            @Override
-            public int bytes() {
-                return needed;
-            }
-
-            @Override
-            public void go() {
-                waits = null;
-                run(then);
-            }
-        };
-        room.await(connection.share(), waits);
+        waits = answers.await(connection.share(), needed, () -> {
+            waits = null;
+            run(then);
+        });
         gate.lookForUnread();
     }
 
@@ -212,7 +222,7 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         Kept<R> waited = kept;
         if (!closed && waited != null) {
             forgetKept();
-            send(waited.message, AnswerRoom.cost(Messages.bytes(waited.message)));
+            send(waited.message, costOf(waited.message));
             if (waited.status != null) {
                 close(waited.status, waited.trailers);
             }
@@ -231,11 +241,11 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         if (!super.isReady() || closed) {
             return false;
         }
-        if (!kind.usesRoom() || isUnary() || room.has(connection.share(), AnswerRoom.UNKNOWN)) {
+        if (!kind.usesBudget() || isUnary() || answers.has(connection.share(), ByteBudget.UNKNOWN)) {
             return true;
         }
         if (waits == null) {
-            await(AnswerRoom.UNKNOWN, () -> listener.onReady());
+            await(ByteBudget.UNKNOWN, () -> listener.onReady());
         }
         return false;
     }
@@ -291,7 +301,7 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         }
     }
 
-    /** Refuses the call if its answer waits for room. Returns whether it did. */
+    /** Refuses the call if its answer waits for memory. Returns whether it did. */
     boolean refuseWaiting() {
         if (waits == null || !isUnary()) {
             return false;
@@ -314,7 +324,7 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         int free = cost;
         cost = 0;
         if (free > 0) {
-            room.giveBack(connection.share(), free);
+            answers.giveBack(connection.share(), free);
         }
     }
 
@@ -325,7 +335,7 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
             request = null;
             forgetKept();
             if (waits != null) {
-                room.forget(connection.share(), waits);
+                answers.cancel(waits);
                 waits = null;
             }
             gate.left(this);

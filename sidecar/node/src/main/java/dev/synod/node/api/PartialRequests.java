@@ -1,5 +1,6 @@
 package dev.synod.node.api;
 
+import dev.synod.node.core.ByteBudget;
 import io.grpc.Context;
 import io.grpc.Context.CancellableContext;
 import io.grpc.Metadata;
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The memory for requests that have only partly arrived, over all connections. gRPC collects their bytes in
- * the buffers of the sockets, which other members need too. A large request that finds no room is refused
+ * the buffers of the sockets, which other members need too. A large request that finds no memory is refused
  * before any handler sees it.
  *
  * <p>Call it on the event loop.
@@ -21,17 +22,16 @@ final class PartialRequests extends ServerStreamTracer.Factory {
 
     private static final Context.Key<Arriving> ARRIVING = Context.key("synod-arriving-request");
 
-    private final int bytesMax;
+    private final ByteBudget budget;
     private final Executor eventLoop;
-    private long bytes;
 
     PartialRequests(int bytesMax, Executor eventLoop) {
-        this.bytesMax = bytesMax;
+        this.budget = ByteBudget.of(bytesMax);
         this.eventLoop = eventLoop;
     }
 
     long bytes() {
-        return bytes;
+        return budget.bytes();
     }
 
     @Override
@@ -40,7 +40,7 @@ final class PartialRequests extends ServerStreamTracer.Factory {
     }
 
     /**
-     * Runs {@code refuse} when the request of the current call finds no room. It never runs after the whole
+     * Runs {@code refuse} when the request of the current call finds no memory. It never runs after the whole
      * request has arrived, because the request may have been applied by then.
      */
     static void onRefused(Runnable refuse) {
@@ -72,7 +72,7 @@ final class PartialRequests extends ServerStreamTracer.Factory {
 
     /** The request of one call. */
     private final class Arriving extends ServerStreamTracer {
-        private long arrived;
+        private final ByteBudget.Share arrived = new ByteBudget.Share();
         private boolean refused;
         private @Nullable Runnable refuse;
         private @Nullable CancellableContext context;
@@ -94,10 +94,9 @@ final class PartialRequests extends ServerStreamTracer.Factory {
             if (refused) {
                 return;
             }
-            arrived += more;
-            bytes += more;
+            budget.take(arrived, more);
             Runnable refusal = refuse;
-            if (bytes > bytesMax && arrived > SMALL_BYTES_MAX && refusal != null) {
+            if (budget.isExceeded() && arrived.bytes() > SMALL_BYTES_MAX && refusal != null) {
                 refused = true;
                 whole(); // so that other requests need not be refused as well
                 eventLoop.execute(() -> { // later, because gRPC is about to read the received bytes
@@ -120,8 +119,7 @@ final class PartialRequests extends ServerStreamTracer.Factory {
         }
 
         private void whole() {
-            bytes -= arrived;
-            arrived = 0;
+            budget.giveBack(arrived, arrived.bytes());
         }
     }
 }

@@ -18,7 +18,7 @@ final class StreamedCalls {
      * Returns whether a stream may read its next call. If not, {@code again} runs when a call of the
      * connection has ended.
      */
-    boolean hasRoom(Runnable again) {
+    boolean mayRead(Runnable again) {
         if (open < callsMax) {
             return true;
         }
@@ -31,8 +31,8 @@ final class StreamedCalls {
     }
 
     /**
-     * Wakes all waiting streams while there is room, because some of them may get no further calls. A stream
-     * that uses up the room waits behind the others the next time.
+     * Wakes all waiting streams while more calls are allowed, because some of them may get no further calls. A stream
+     * that reaches the limit waits behind the others the next time.
      */
     void ends() {
         open--;

@@ -40,7 +40,7 @@ final class Bodies extends HttpObjectAggregator {
         }
         connection.received();
         int bytes = message instanceof HttpRequest request ? bytes(request) : 0;
-        if (bytes <= DoorMemory.SMALL_BYTES) {
+        if (bytes <= BodyMemory.SMALL_BYTES) {
             super.channelRead(context, message);
             return;
         }

@@ -2,6 +2,7 @@ package dev.synod.node.door;
 
 import dev.synod.node.api.ServedApi;
 import dev.synod.node.api.Viewer;
+import dev.synod.node.core.ByteBudget;
 import dev.synod.node.http.ConnectionLimit;
 import dev.synod.node.http.ConnectionLimit.WhenAllAreServed;
 import dev.synod.node.http.PacedAnswer;
@@ -45,7 +46,7 @@ public final class Door {
 
     /** Creates the door of {@code api}. */
     public Door(ServedApi api) {
-        this(api, DoorMemory.PATIENCE_MILLIS);
+        this(api, BodyMemory.PATIENCE_MILLIS);
     }
 
     Door(ServedApi api, long patienceMillis) {
@@ -69,7 +70,7 @@ public final class Door {
                     127.0.0.1"""
                     .formatted(address));
         }
-        DoorMemory room = new DoorMemory(loop.next(), patienceMillis);
+        ByteBudget bodies = ByteBudget.of(BodyMemory.BYTES_MAX);
         return new ServerBootstrap()
                 .group(loop)
                 .channelFactory(Sockets.of(loop)::newServer)
@@ -80,20 +81,20 @@ public final class Door {
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        enter(channel, room);
+                        enter(channel, bodies);
                     }
                 })
                 .bind(address);
     }
 
-    private void enter(Channel channel, DoorMemory room) {
+    private void enter(Channel channel, ByteBudget bodies) {
         ConnectionLimit.Place place = connectionLimit.take(channel);
         if (place == null) {
             channel.close();
             return;
         }
         PacedAnswer.prepare(channel);
-        DoorConnection connection = new DoorConnection(routes, room, place, channel);
+        DoorConnection connection = new DoorConnection(routes, bodies, patienceMillis, place, channel);
         channel.pipeline().addLast(
                 new EndOfInput(),
                 new IdleStateHandler(0, 0, IDLE_SECONDS),

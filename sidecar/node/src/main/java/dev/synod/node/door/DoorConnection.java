@@ -1,6 +1,7 @@
 package dev.synod.node.door;
 
 import dev.synod.node.api.Uncaught;
+import dev.synod.node.core.ByteBudget;
 import dev.synod.node.http.ConnectionLimit;
 import dev.synod.node.http.PacedAnswer;
 import dev.synod.paxos.Bytes;
@@ -38,29 +39,30 @@ final class DoorConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     private record Asked(CompletableFuture<DoorReply> reply, boolean keepAlive) {}
 
-    /** A request whose body is read when {@link DoorMemory} has space for it. */
+    /** A request whose body is read when there is memory for it. */
     private record Large(int bytes, Runnable readOn) {}
 
     private final Routes routes;
     private final ConnectionLimit.Place place;
-    private final DoorMemory.Share share;
+    private final BodyMemory share;
     private final ArrayDeque<FullHttpRequest> waiting = new ArrayDeque<>();
     private @Nullable Large large;
-    private boolean waitsForRoom;
+    private boolean waitsForMemory;
     private @Nullable Asked answering;
     private @Nullable PacedAnswer sending;
     private boolean running;
 
-    DoorConnection(Routes routes, DoorMemory room, ConnectionLimit.Place place, Channel channel) {
+    DoorConnection(Routes routes, ByteBudget bodies, long patienceMillis, ConnectionLimit.Place place,
+            Channel channel) {
         super(false);
         this.routes = routes;
         this.place = place;
-        this.share = room.new Share(idleMillis -> {
+        this.share = new BodyMemory(bodies, channel.eventLoop(), patienceMillis, () -> {
             LOG.warn(
                     """
                             closing the connection of {} to the HTTP API: its client has been inactive \
                             for {} ms and has {}, while other clients wait for the memory that it uses""",
-                    channel.remoteAddress(), idleMillis,
+                    channel.remoteAddress(), patienceMillis,
                     sending == null ? "not sent its whole request" : "not read its answer");
             channel.close();
         });
@@ -94,15 +96,15 @@ final class DoorConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             return;
         }
         running = true;
-        while (answering == null && sending == null && !waitsForRoom) {
+        while (answering == null && sending == null && !waitsForMemory) {
             Large next = large;
             if (!waiting.isEmpty()) {
                 begin(context, waiting.remove());
             } else if (next != null) {
                 large = null;
-                waitsForRoom = true;
+                waitsForMemory = true;
                 share.await(next.bytes, () -> {
-                    waitsForRoom = false;
+                    waitsForMemory = false;
                     share.clientIsNext(true);
                     next.readOn.run();
                     run(context);
@@ -115,7 +117,7 @@ final class DoorConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         if (context.channel().isActive()) {
             // During a call, one more request is read, to notice when the client disconnects.
             context.channel().config()
-                    .setAutoRead(waiting.isEmpty() && large == null && sending == null && !waitsForRoom);
+                    .setAutoRead(waiting.isEmpty() && large == null && sending == null && !waitsForMemory);
         }
     }
 
@@ -236,7 +238,7 @@ final class DoorConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
-        if (event instanceof IdleStateEvent && answering == null && !waitsForRoom) {
+        if (event instanceof IdleStateEvent && answering == null && !waitsForMemory) {
             if (sending != null) {
                 LOG.warn("closing the connection of {} to the HTTP API: its client has not read for {} s",
                         context.channel().remoteAddress(), Door.IDLE_SECONDS);

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 record DoorRequest(
         String method, List<String> path, Map<String, List<String>> query, @Nullable String authorization,
-        Bytes body, DoorMemory.@Nullable Share share) {
+        Bytes body, @Nullable BodyMemory share) {
 
     /**
      * Parses a request.
@@ -27,7 +27,7 @@ record DoorRequest(
      * @throws IllegalArgumentException if the encoding of {@code uri} is invalid
      */
     static DoorRequest of(String method, String uri, @Nullable String authorization, Bytes body,
-            DoorMemory.@Nullable Share share) {
+            @Nullable BodyMemory share) {
         var decoder = new QueryStringDecoder(uri);
         List<String> parts = new ArrayList<>();
         for (String raw : decoder.rawPath().split("/", -1)) {

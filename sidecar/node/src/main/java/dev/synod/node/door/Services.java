@@ -61,7 +61,7 @@ final class Services {
 
     /** Calls an existing unary method. A larger answer waits until {@code share} has space for it. */
     CompletableFuture<byte[]> call(String name, byte[] request, Metadata headers,
-            DoorMemory.@Nullable Share share) {
+            @Nullable BodyMemory share) {
         ServerMethodDefinition<?, ?> method = methods.get(name);
         if (method == null) {
             throw new IllegalArgumentException("no method " + name);
@@ -80,7 +80,7 @@ final class Services {
     }
 
     /** Completes the future of a call when there is space for its response. */
-    private record Answer(CompletableFuture<byte[]> future, DoorMemory.@Nullable Share share)
+    private record Answer(CompletableFuture<byte[]> future, @Nullable BodyMemory share)
             implements
             LocalCall.Result {
         @Override
@@ -104,7 +104,7 @@ final class Services {
 
     /** Calls a method by its generated descriptor. */
     <Q extends Message, R extends Message> CompletableFuture<R> call(MethodDescriptor<Q, R> method, Q request,
-            Parser<R> parser, Metadata headers, DoorMemory.@Nullable Share share) {
+            Parser<R> parser, Metadata headers, @Nullable BodyMemory share) {
         String name = method.getFullMethodName().substring(PACKAGE.length());
         CompletableFuture<byte[]> call = call(name, request.toByteArray(), headers, share);
         CompletableFuture<R> response = call.thenApply(bytes -> parse(parser, bytes));

@@ -13,11 +13,11 @@ final class PartialRequestsTest {
     private static final int LARGE = 100_000;
 
     private final Queue<Runnable> eventLoop = new ArrayDeque<>();
-    private final PartialRequests room = new PartialRequests(LARGE, eventLoop::add);
+    private final PartialRequests requests = new PartialRequests(LARGE, eventLoop::add);
     private int refused;
 
     private ServerStreamTracer call() {
-        ServerStreamTracer tracer = room.newServerStreamTracer("service/method", new Metadata());
+        ServerStreamTracer tracer = requests.newServerStreamTracer("service/method", new Metadata());
         tracer.filterContext(Context.ROOT).run(() -> PartialRequests.onRefused(() -> refused++));
         return tracer;
     }
@@ -34,7 +34,7 @@ final class PartialRequestsTest {
         runEventLoop();
 
         assertThat(refused).isEqualTo(1);
-        assertThat(room.bytes()).isZero();
+        assertThat(requests.bytes()).isZero();
     }
 
     @Test
@@ -45,6 +45,6 @@ final class PartialRequestsTest {
         runEventLoop();
 
         assertThat(refused).isZero();
-        assertThat(room.bytes()).isZero();
+        assertThat(requests.bytes()).isZero();
     }
 }

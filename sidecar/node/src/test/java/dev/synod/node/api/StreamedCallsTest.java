@@ -20,7 +20,7 @@ class StreamedCallsTest {
 
         @Override
         public void run() {
-            while (calls.hasRoom(this)) {
+            while (calls.mayRead(this)) {
                 reads.add(name);
                 calls.begins();
             }
@@ -32,11 +32,11 @@ class StreamedCallsTest {
         Runnable one = () -> reads.add("one");
         Runnable other = () -> reads.add("other");
         calls.begins();
-        assertThat(calls.hasRoom(one)).isTrue();
+        assertThat(calls.mayRead(one)).isTrue();
         calls.begins();
 
-        assertThat(calls.hasRoom(one)).isFalse();
-        assertThat(calls.hasRoom(other)).isFalse();
+        assertThat(calls.mayRead(one)).isFalse();
+        assertThat(calls.mayRead(other)).isFalse();
 
         calls.ends();
         assertThat(reads).containsExactly("one", "other");
@@ -48,8 +48,8 @@ class StreamedCallsTest {
         Runnable busy = () -> reads.add("busy");
         calls.begins();
         calls.begins();
-        assertThat(calls.hasRoom(idle)).isFalse();
-        assertThat(calls.hasRoom(busy)).isFalse();
+        assertThat(calls.mayRead(idle)).isFalse();
+        assertThat(calls.mayRead(busy)).isFalse();
 
         calls.ends(); // the other call may stay open for hours
 
@@ -62,8 +62,8 @@ class StreamedCallsTest {
         Runnable other = new BusyStream("other");
         calls.begins();
         calls.begins();
-        assertThat(calls.hasRoom(one)).isFalse();
-        assertThat(calls.hasRoom(other)).isFalse();
+        assertThat(calls.mayRead(one)).isFalse();
+        assertThat(calls.mayRead(other)).isFalse();
 
         calls.ends();
         calls.ends();
@@ -77,7 +77,7 @@ class StreamedCallsTest {
         Runnable one = () -> reads.add("one");
         calls.begins();
         calls.begins();
-        assertThat(calls.hasRoom(one)).isFalse();
+        assertThat(calls.mayRead(one)).isFalse();
 
         calls.forget(one);
         calls.ends();
