@@ -40,6 +40,10 @@ import org.jspecify.annotations.Nullable;
  *   write.
  *   <li>If the outcome of a request is unknown, the connection is closed. The client then connects again,
  *   sets its watches, and reports to the application that the outcome of its last requests is unknown.
+ *   <li>A client trusts its session for two thirds of its timeout after the last byte that it received. So
+ *   its output is held while the session is guaranteed for less than that. If the leader does not confirm the
+ *   session within a sixth of the timeout more, the connection is closed, so that the client still has time
+ *   to continue at another member. That time counts from the first step after a pause of this process.
  * </ol>
  */
 final class TreeClients implements TreeWatches.Listener {
@@ -53,8 +57,12 @@ final class TreeClients implements TreeWatches.Listener {
         final ArrayDeque<Asked> queue = new ArrayDeque<>();
         List<AuthId> client = List.of();
         long heardNanos;
-        /** When to look whether the client was silent for too long. */
-        Deadlines.@Nullable Key silence;
+        /** When to look at its timers. */
+        Deadlines.@Nullable Key check;
+        /** When it is closed if its output is still held; {@link Long#MAX_VALUE} while it is not held. */
+        long heldUntilNanos = Long.MAX_VALUE;
+        /** See {@link TreeOutput.Muted}. */
+        boolean isMuted;
         final TreeWrites<Asked> writes;
         /** Whether a request other than a write is pending. */
         boolean waits;
@@ -75,6 +83,10 @@ final class TreeClients implements TreeWatches.Listener {
         long silentAtNanos() {
             return Deadlines.after(heardNanos, ttlNanos);
         }
+
+        boolean isHeld() {
+            return heldUntilNanos != Long.MAX_VALUE;
+        }
     }
 
     /** Most transactions in one command. */
@@ -83,11 +95,19 @@ final class TreeClients implements TreeWatches.Listener {
     /** Most bytes of requests in one command, unless a single one is larger. */
     private static final int COMMAND_BYTES = 512 << 10;
 
+    /** Two thirds of a timeout, and a margin for the way to the client. */
+    private static final int TRUSTED_PERCENT = 70;
+
+    /** Output is held for at most this part of a timeout. */
+    private static final int HELD_PART = 6;
+
     private final Member member;
     private final TreeMap<Long, Connection> connections = new TreeMap<>();
     private final TreeMap<Long, Connection> bySession = new TreeMap<>();
     private final TreeWatches watches;
-    private final Deadlines<Connection> silences = new Deadlines<>();
+    private final Deadlines<Connection> checks = new Deadlines<>();
+    /** Connections whose output is held. */
+    private final TreeMap<Long, Connection> held = new TreeMap<>();
     /** Connections with new requests. */
     private final TreeSet<Long> ready = new TreeSet<>();
     /** Connections with changes that have to be proposed again. */
@@ -121,7 +141,12 @@ final class TreeClients implements TreeWatches.Listener {
     }
 
     long nextDeadlineNanos() {
-        return silences.nextNanos();
+        for (Connection connection : held.values()) {
+            if (maySendForNanos(connection) > 0) {
+                return member.nowNanos(); // its session was confirmed at the end of the step
+            }
+        }
+        return checks.nextNanos();
     }
 
     // ---- connections --------------------------------------------------------------------------------------
@@ -144,13 +169,17 @@ final class TreeClients implements TreeWatches.Listener {
                         () -> repeating.add(event.connection())));
         connections.put(connection.id, connection);
         bySession.put(connection.session, connection);
-        connection.silence = silences.add(connection.silentAtNanos(), connection);
         if (member.state().level() < TreeLevel.NODES) {
-            hangUp(connection,
-                    "the cluster is at level %s and has no tree before level %s: upgrade all members"
-                            .formatted(member.state().level(), TreeLevel.NODES));
+            String why = """
+                    the cluster is at level %s and has no tree before level %s: upgrade all members, and \
+                    remove spec.upgrade.level or run synodctl upgrade --finish"""
+                    .formatted(member.state().level(), TreeLevel.NODES);
+            hangUp(connection, new TreeOutput.HungUp(connection.id, why, true));
         } else if (!isCurrent(connection)) {
             hangUp(connection, "the session is not attached here any more");
+        } else {
+            updateHold(connection);
+            scheduleCheck(connection);
         }
     }
 
@@ -170,8 +199,9 @@ final class TreeClients implements TreeWatches.Listener {
         connections.remove(connection.id);
         bySession.remove(connection.session, connection);
         watches.forget(connection.id);
-        if (connection.silence != null) {
-            silences.remove(connection.silence); // or its requests would take memory until then
+        held.remove(connection.id);
+        if (connection.check != null) {
+            checks.remove(connection.check); // or its requests would take memory until then
         }
         member.attachments().detach(connection.session, connection.generation,
                 Math.clamp(connection.silentAtNanos() - member.nowNanos(), 0,
@@ -200,20 +230,72 @@ final class TreeClients implements TreeWatches.Listener {
         List.copyOf(connections.values()).forEach(connection -> hangUp(connection, why));
     }
 
-    /** Whether this member serves the session. */
+    /** Whether this member serves the connection. */
     private boolean isCurrent(Connection connection) {
-        return connections.get(connection.id) == connection
-                && member.attachments().generation(connection.session) == connection.generation
-                && member.attachments().isActive(connection.session);
+        return connections.get(connection.id) == connection && !connection.isMuted
+                && isGuaranteed(connection);
     }
 
-    /**
-     * The session is suspended, in jeopardy, attached elsewhere, or has ended. Pending answers are dropped.
-     */
+    private boolean isGuaranteed(Connection connection) {
+        return member.attachments().generation(connection.session) == connection.generation
+                && member.attachments().guaranteedForNanos(connection.session, member.nowNanos()) > 0;
+    }
+
+    /** The session is suspended, in jeopardy, attached elsewhere, or has ended. */
     void sessionNotActive(long session) {
         Connection connection = bySession.get(session);
-        if (connection != null && !connection.closes) {
+        if (connection != null && !connection.closes && !isGuaranteed(connection)) {
+            hangUp(connection, "the session is not guaranteed here any more");
+        }
+    }
+
+    /** How long the client may still be sent output, unless the leader confirms its session again. */
+    private long maySendForNanos(Connection connection) {
+        return connection.closes
+                ? Long.MAX_VALUE // the client has given up its session
+                : member.attachments().guaranteedForNanos(connection.session, member.nowNanos())
+                        - connection.ttlNanos / 100 * TRUSTED_PERCENT;
+    }
+
+    private void updateHold(Connection connection) {
+        boolean holds = maySendForNanos(connection) <= 0;
+        if (holds == connection.isHeld()) {
+            return;
+        }
+        if (holds) {
+            connection.heldUntilNanos = member.nowNanos() + connection.ttlNanos / HELD_PART;
+            held.put(connection.id, connection);
+        } else {
+            connection.heldUntilNanos = Long.MAX_VALUE;
+            held.remove(connection.id);
+        }
+        member.out().tell(new TreeOutput.Held(connection.id, holds));
+        scheduleCheck(connection);
+    }
+
+    private void send(Connection connection, TreeOutput output) {
+        updateHold(connection);
+        member.out().tell(output);
+    }
+
+    private void scheduleCheck(Connection connection) {
+        if (connection.check != null) {
+            checks.remove(connection.check);
+        }
+        long changesAtNanos = connection.isHeld()
+                ? connection.heldUntilNanos
+                : Deadlines.after(member.nowNanos(), maySendForNanos(connection));
+        connection.check = checks.add(Math.min(connection.silentAtNanos(), changesAtNanos), connection);
+    }
+
+    private void check(Connection connection) {
+        updateHold(connection);
+        if (connection.silentAtNanos() <= member.nowNanos()) {
+            hangUp(connection, "the client was silent for as long as its session lives");
+        } else if (connection.heldUntilNanos <= member.nowNanos()) {
             hangUp(connection, "the leader does not confirm the session");
+        } else {
+            scheduleCheck(connection);
         }
     }
 
@@ -226,13 +308,12 @@ final class TreeClients implements TreeWatches.Listener {
     }
 
     void tick() {
-        for (Connection due = silences.takeDue(member.nowNanos()); due != null;
-                due = silences.takeDue(member.nowNanos())) {
-            if (due.silentAtNanos() > member.nowNanos()) {
-                due.silence = silences.add(due.silentAtNanos(), due);
-            } else {
-                hangUp(due, "the client was silent for as long as its session lives");
-            }
+        if (!held.isEmpty()) {
+            List.copyOf(held.values()).forEach(this::updateHold);
+        }
+        for (Connection due = checks.takeDue(member.nowNanos()); due != null;
+                due = checks.takeDue(member.nowNanos())) {
+            check(due);
         }
         for (long id : takeAll(repeating)) {
             Connection connection = connections.get(id);
@@ -261,7 +342,7 @@ final class TreeClients implements TreeWatches.Listener {
 
     private void asked(MemberEvent.TreeAsked event) {
         Connection connection = connections.get(event.connection());
-        if (connection != null) {
+        if (connection != null && !connection.isMuted) {
             connection.heardNanos = member.nowNanos();
             connection.queue.add(new Asked(event.request(), event.client(), event.bytes()));
             connection.isLast |= event.request() instanceof TreeRequest.CloseSession;
@@ -311,17 +392,9 @@ final class TreeClients implements TreeWatches.Listener {
             case TreeRequest.ReadAll r -> answer(connection,
                     TreeReads.answerAll(member.state(), connection.session, connection.client, r.reads()));
             case TreeRequest.Sync r -> sync(connection);
-            case TreeRequest.SetWatches r -> {
-                firing = -1;
-                watches.setAgain(connection.id, r, Tree.of(member.state()), this);
-                answer(connection, TreeAnswer.Nothing.OK);
-                boundWatches(connection);
-            }
-            case TreeRequest.AddWatch r -> {
-                watches.add(r.kind(), connection.id, r.path());
-                answer(connection, new TreeAnswer.OfNumber(0));
-                boundWatches(connection);
-            }
+            case TreeRequest.SetWatches r -> setWatches(connection, r);
+            case TreeRequest.AddWatch r ->
+                    answer(connection, watch(connection, r.kind(), r.path(), new TreeAnswer.OfNumber(0)));
             case TreeRequest.FindWatch r -> answer(connection,
                     new TreeAnswer.Nothing(
                             watches.find(connection.id, r) ? ErrorCode.OK : ErrorCode.NO_WATCHER));
@@ -341,31 +414,50 @@ final class TreeClients implements TreeWatches.Listener {
         boolean missing =
                 answer instanceof TreeAnswer.Nothing nothing && nothing.error() == ErrorCode.NO_NODE;
         boolean found = !(answer instanceof TreeAnswer.Nothing);
-        switch (read) {
+        answer(connection, switch (read) {
             case TreeRequest.Exists r when r.watch() && (found || missing) ->
-                    watches.add(Watch.DATA, connection.id, r.path());
+                    watch(connection, Watch.DATA, r.path(), answer);
             case TreeRequest.GetData r when r.watch() && found ->
-                    watches.add(Watch.DATA, connection.id, r.path());
+                    watch(connection, Watch.DATA, r.path(), answer);
             case TreeRequest.GetChildren r when r.watch() && found ->
-                    watches.add(Watch.CHILDREN, connection.id, r.path());
-            default -> {}
-        }
-        answer(connection, answer);
-        boundWatches(connection);
+                    watch(connection, Watch.CHILDREN, r.path(), answer);
+            default -> answer;
+        });
     }
 
-    private void boundWatches(Connection connection) {
-        if (watches.isFull()) {
-            String reason = """
-                    the watches of all clients of this member need more than %s bytes: watch fewer paths, \
-                    connect some of the clients to other members, or raise --state-size"""
-                    .formatted(member.options().treeWatchesBytesMax());
-            hangUp(connection, new TreeOutput.HungUp(connection.id, reason, true));
+    /** Adds a watch, and returns {@code answer}, or an error if there is no memory for the watch. */
+    private TreeAnswer watch(Connection connection, Watch kind, String path, TreeAnswer answer) {
+        return watches.add(kind, connection.id, path) ? answer : refuseWatch(connection, "its watch fails");
+    }
+
+    private TreeAnswer refuseWatch(Connection connection, String consequence) {
+        member.out().tell(new TreeOutput.Limited(connection.id, """
+                %s, because the watches of all clients of this member may use only %s bytes: watch fewer \
+                paths, connect some of the clients to other members, or raise --state-size"""
+                .formatted(consequence, member.options().treeWatchesBytesMax())));
+        return new TreeAnswer.Nothing(ErrorCode.SYSTEM_ERROR);
+    }
+
+    /**
+     * Clients ignore an error of this request, and repeat the request on every new connection. So if the
+     * watches do not fit, only the end of the session makes the application learn that they are lost.
+     */
+    private void setWatches(Connection connection, TreeRequest.SetWatches request) {
+        firing = -1;
+        if (watches.setAgain(connection.id, request, Tree.of(member.state()), this)) {
+            answer(connection, TreeAnswer.Nothing.OK);
+            return;
         }
+        answer(connection, refuseWatch(connection, "its session ends"));
+        watches.forget(connection.id);
+        connection.queue.clear();
+        connection.isMuted = true;
+        connection.heardNanos = member.nowNanos(); // the session outlasts the client's trust in this answer
+        member.out().tell(new TreeOutput.Muted(connection.id));
     }
 
     private void answer(Connection connection, TreeAnswer answer) {
-        member.out().tell(new TreeOutput.Answered(connection.id, member.state().revision(), answer));
+        send(connection, new TreeOutput.Answered(connection.id, member.state().revision(), answer));
     }
 
     private void sync(Connection connection) {
@@ -470,14 +562,14 @@ final class TreeClients implements TreeWatches.Listener {
     private @Nullable Connection answered(TreeAnswered event) {
         Connection connection = bySession.get(event.session());
         if (connection == null || !isCurrent(connection)) {
-            return null; // it will be hung up in this step
+            return null; // it is muted, or will be hung up in this step
         }
         TreeOutcome outcome = connection.writes.answer(event);
         if (outcome == null) {
             return null;
         }
-        member.out().tell(new TreeOutput.Answered(connection.id, event.revision(),
-                new TreeAnswer.Changed(outcome)));
+        send(connection,
+                new TreeOutput.Answered(connection.id, event.revision(), new TreeAnswer.Changed(outcome)));
         return connection;
     }
 
@@ -487,7 +579,7 @@ final class TreeClients implements TreeWatches.Listener {
         boolean mayKnow =
                 acl.isEmpty() || connection != null && Acls.permits(acl, Acl.READ, connection.client);
         if (connection != null && mayKnow && (connection.closes || isCurrent(connection))) {
-            member.out().tell(new TreeOutput.Notified(id, firing, change, path));
+            send(connection, new TreeOutput.Notified(id, firing, change, path));
         }
     }
 }

@@ -22,6 +22,28 @@ public sealed interface TreeOutput {
      */
     record Notified(long connection, long revision, Change change, String path) implements TreeOutput {}
 
+    /** An instruction for the driver, of which the client is sent nothing. */
+    sealed interface Control extends TreeOutput {}
+
+    /**
+     * The client must be sent nothing until this is revoked, not even earlier output that still waits. Every
+     * byte would make it trust its session for longer than the session is guaranteed. If the connection ends
+     * meanwhile, the waiting output is dropped.
+     *
+     * @param isHeld false if the output may be sent again
+     */
+    record Held(long connection, boolean isHeld) implements Control {}
+
+    /** The client has reached a limit, and a person should learn why. */
+    record Limited(long connection, String why) implements Control {}
+
+    /**
+     * The session has to end, and no further request is answered. The connection stays open, because the
+     * client would otherwise continue the session on a new one. When the client gives up and closes the
+     * connection, it no longer trusts its session, and the session may end without a grace.
+     */
+    record Muted(long connection) implements Control {}
+
     /**
      * The connection ends. It may be closed at any time, because the client then connects again and
      * continues.

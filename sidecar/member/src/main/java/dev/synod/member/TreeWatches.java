@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The watches of the clients of the tree that are connected to this member. They are not replicated: a client
  * that connects to another member sets them there again.
+ *
+ * <p>Their memory is limited. The last eighth is for connections that use less than what is still free, so a
+ * client with many watches reaches the limit while clients with few can still add theirs.
  */
 final class TreeWatches {
     /** Receives what a watch reports. */
@@ -52,13 +55,20 @@ final class TreeWatches {
     private static final int PATH_BYTES = 32 + 16;
     /** The entry of a path in the set of a connection. */
     private static final int LINK_BYTES = 32;
-    private static final int CONNECTION_BYTES = 112;
+    private static final int CONNECTION_BYTES = 136;
+
+    private static final int RESERVE_PART = 8;
+
+    /** The paths of one connection, and the memory that they would need if it shared none of them. */
+    private static final class Watcher {
+        final NavigableSet<String> paths = new TreeSet<>();
+        long bytes;
+    }
 
     private final long bytesMax;
     /** The watches of each path: connection and kind as one number, ascending. */
     private final TreeMap<String, long[]> watchesByPath = new TreeMap<>();
-    /** The watched paths of each connection. */
-    private final TreeMap<Long, NavigableSet<String>> pathsByConnection = new TreeMap<>();
+    private final TreeMap<Long, Watcher> watchers = new TreeMap<>();
     private final int[] countByKind = new int[KINDS.length];
     private long bytes;
 
@@ -75,15 +85,21 @@ final class TreeWatches {
         return size;
     }
 
-    /** Whether there is no memory for more watches. Further ones are not added. */
-    boolean isFull() {
-        return bytes >= bytesMax;
+    private boolean hasMemory(long connection, String path) {
+        Watcher watcher = watchers.get(connection);
+        long wanted = bytesOf(path) + CONNECTION_BYTES;
+        long free = bytesMax - bytes - wanted;
+        return free >= Math.min(bytesMax / RESERVE_PART, watcher == null ? 0 : watcher.bytes);
+    }
+
+    private static long bytesOf(String path) {
+        return WATCH_BYTES + PATH_BYTES + LINK_BYTES + Memory.ofText(path);
     }
 
     /** All paths that a connection watches, as they are now. */
     Set<String> paths(long connection) {
-        return Collections.unmodifiableSet(
-                pathsByConnection.getOrDefault(connection, Collections.emptyNavigableSet()));
+        Watcher watcher = watchers.get(connection);
+        return watcher == null ? Collections.emptyNavigableSet() : Collections.unmodifiableSet(watcher.paths);
     }
 
     private static long watch(long connection, Watch kind) {
@@ -102,11 +118,12 @@ final class TreeWatches {
         return watchesByPath.getOrDefault(path, NONE);
     }
 
-    void add(Watch kind, long connection, String path) {
+    /** Adds a watch unless it exists; returns false if there is no memory for it. */
+    boolean add(Watch kind, long connection, String path) {
         long[] before = at(path);
         int place = Arrays.binarySearch(before, watch(connection, kind));
-        if (place >= 0 || isFull()) {
-            return;
+        if (place >= 0 || !hasMemory(connection, path)) {
+            return place >= 0;
         }
         int index = -place - 1;
         long[] after = Arrays.copyOf(before, before.length + 1);
@@ -114,14 +131,18 @@ final class TreeWatches {
         System.arraycopy(before, index, after, index + 1, before.length - index);
         countByKind[kind.ordinal()]++;
         set(path, before, after);
-        if (!pathsByConnection.containsKey(connection)) {
-            pathsByConnection.put(connection, new TreeSet<>());
+        Watcher watcher = watchers.get(connection);
+        if (watcher == null) {
+            watcher = new Watcher();
+            watchers.put(connection, watcher);
             bytes += CONNECTION_BYTES;
         }
         // All connections share the string of a path.
-        if (pathsByConnection.get(connection).add(watchesByPath.floorKey(path))) {
+        if (watcher.paths.add(watchesByPath.floorKey(path))) {
             bytes += LINK_BYTES;
+            watcher.bytes += bytesOf(path);
         }
+        return true;
     }
 
     private void set(String path, long[] before, long[] after) {
@@ -164,15 +185,16 @@ final class TreeWatches {
     private void unlink(long connection, String path, long[] left) {
         int place = Arrays.binarySearch(left, connection << KIND_BITS);
         int first = place < 0 ? -place - 1 : place;
-        NavigableSet<String> paths = pathsByConnection.get(connection);
-        if (paths == null || first < left.length && connectionOf(left[first]) == connection) {
+        Watcher watcher = watchers.get(connection);
+        if (watcher == null || first < left.length && connectionOf(left[first]) == connection) {
             return;
         }
-        if (paths.remove(path)) {
+        if (watcher.paths.remove(path)) {
+            watcher.bytes -= bytesOf(path);
             bytes -= LINK_BYTES;
         }
-        if (paths.isEmpty()) {
-            pathsByConnection.remove(connection);
+        if (watcher.paths.isEmpty()) {
+            watchers.remove(connection);
             bytes -= CONNECTION_BYTES;
         }
     }
@@ -253,17 +275,20 @@ final class TreeWatches {
     /**
      * Sets the watches of an earlier connection again, or reports at once what they missed. As in ZooKeeper,
      * the client need not be permitted to read the nodes: it has named them itself.
+     *
+     * @return whether there was memory for all of them
      */
-    void setAgain(long connection, TreeRequest.SetWatches wanted, Tree tree, Listener listener) {
+    boolean setAgain(long connection, TreeRequest.SetWatches wanted, Tree tree, Listener listener) {
+        boolean all = true;
         for (String path : wanted.data()) {
             TreeNode node = tree.find(path);
             boolean missed = node != null && node.stat().mzxid() > wanted.revision();
-            setAgain(connection, Watch.DATA, path, node, missed ? Change.DATA : null, listener);
+            all &= setAgain(connection, Watch.DATA, path, node, missed ? Change.DATA : null, listener);
         }
         for (String path : wanted.exists()) {
             TreeNode node = tree.find(path);
             if (node == null) {
-                add(Watch.DATA, connection, path);
+                all &= add(Watch.DATA, connection, path);
             } else {
                 listener.fired(connection, Change.CREATED, path, List.of());
             }
@@ -271,21 +296,28 @@ final class TreeWatches {
         for (String path : wanted.children()) {
             TreeNode node = tree.find(path);
             boolean missed = node != null && node.stat().pzxid() > wanted.revision();
-            setAgain(connection, Watch.CHILDREN, path, node, missed ? Change.CHILDREN : null, listener);
+            all &= setAgain(connection, Watch.CHILDREN, path, node, missed ? Change.CHILDREN : null,
+                    listener);
         }
         // These watches cannot report what they missed, so their clients read everything again.
-        wanted.persistent().forEach(path -> add(Watch.PERSISTENT, connection, path));
-        wanted.recursive().forEach(path -> add(Watch.RECURSIVE, connection, path));
+        for (String path : wanted.persistent()) {
+            all &= add(Watch.PERSISTENT, connection, path);
+        }
+        for (String path : wanted.recursive()) {
+            all &= add(Watch.RECURSIVE, connection, path);
+        }
+        return all;
     }
 
-    private void setAgain(long connection, Watch kind, String path, @Nullable TreeNode node,
+    private boolean setAgain(long connection, Watch kind, String path, @Nullable TreeNode node,
             @Nullable Change missed, Listener listener) {
         if (node == null) {
             listener.fired(connection, Change.DELETED, path, List.of());
         } else if (missed != null) {
             listener.fired(connection, missed, path, List.of());
         } else {
-            add(kind, connection, path);
+            return add(kind, connection, path);
         }
+        return true;
     }
 }

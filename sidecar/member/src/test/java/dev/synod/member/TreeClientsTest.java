@@ -3,7 +3,6 @@ package dev.synod.member;
 import static dev.synod.member.TreeClient.createNode;
 import static dev.synod.member.TreeClient.setData;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.InstanceOfAssertFactories.type;
 
 import dev.synod.member.TreeOutput.Answered;
 import dev.synod.member.TreeOutput.Change;
@@ -65,19 +64,6 @@ final class TreeClientsTest {
     }
 
     @Test
-    void aClientThatWatchesTooManyLongPathsIsHungUp() {
-        var client = new TreeClient(cluster, cluster.leader());
-        String path = "/" + "x".repeat(1_000_000);
-        for (int i = 0; i < 20; i++) {
-            client.ask(new TreeRequest.Exists(path + i, true));
-        }
-        assertThat(client.output().getLast()).asInstanceOf(type(TreeOutput.HungUp.class))
-                .returns(true, TreeOutput.HungUp::atLimit).extracting(TreeOutput.HungUp::why).asString()
-                .contains(" 4194304 bytes", "--state-size");
-        assertThat(cluster.leader().member.treePathsWatched()).isEmpty();
-    }
-
-    @Test
     void aClientIsNotifiedBeforeTheAnswerThatConfirmsTheChange() {
         var client = new TreeClient(cluster, cluster.follower());
         client.ask(new TreeRequest.Exists("/a", true), new TreeRequest.GetChildren("/", true),
@@ -125,9 +111,8 @@ final class TreeClientsTest {
         cluster.cut(away);
         client.ask(createNode("/b"));
         cluster.await(client::isHungUp);
-        assertThat(client.output()).hasSize(2);
         client.ask(new TreeRequest.GetData("/a", false));
-        assertThat(client.output()).hasSize(2);
+        assertThat(client.output()).filteredOn(Answered.class::isInstance).hasSize(1);
 
         client.moveTo(cluster.leader());
         client.ask(new TreeRequest.Exists("/a", false));
@@ -186,23 +171,10 @@ final class TreeClientsTest {
         other.ask(createNode("/other"));
         other.output(1);
         cluster.heal(follower);
-        assertThat(client.output(6).subList(2, 4)).extracting(output -> ((Notified) output).path())
+        cluster.await(client::isHungUp);
+        assertThat(client.output()).filteredOn(Notified.class::isInstance)
+                .extracting(output -> ((Notified) output).path())
                 .containsExactly("/other", "/mine");
-    }
-
-    @Test
-    void aClientWithMoreWatchesThanThereIsMemoryForIsHungUpAlone() {
-        var modest = new TreeClient(cluster, cluster.leader());
-        modest.ask(new TreeRequest.Exists("/a", true));
-        modest.output(1);
-        var greedy = new TreeClient(cluster, cluster.leader());
-        List<String> paths = IntStream.range(0, 50_000).mapToObj(i -> "/" + i).toList();
-        greedy.ask(new TreeRequest.SetWatches(0, List.of(), List.of(), List.of(), paths, paths));
-        assertThat(greedy.output(2).getLast()).isInstanceOfSatisfying(HungUp.class,
-                hungUp -> assertThat(hungUp.why()).contains("the watches of all clients", "--state-size"));
-        assertThat(cluster.leader().member.treeWatches()).isEqualTo(1);
-        modest.ask(createNode("/a"));
-        assertThat(modest.output(3).get(1)).isInstanceOf(Notified.class);
     }
 
     @Test
@@ -400,6 +372,7 @@ final class TreeClientsTest {
                 MemberOptions.DEFAULT.knowing(TreeLevel.NODES - 1, 0, Limits.STATE_BYTES_MAX));
         var client = new TreeClient(old, old.leader());
         assertThat(client.output()).singleElement().isInstanceOfSatisfying(HungUp.class,
-                hungUp -> assertThat(hungUp.why()).contains("upgrade all members"));
+                hungUp -> assertThat(hungUp).returns(true, HungUp::atLimit).extracting(HungUp::why).asString()
+                        .contains("upgrade all members"));
     }
 }

@@ -19,8 +19,9 @@ final class TreeWatchesTest {
     /** Adds watches until there is no memory for more; each path is a string of its own, as from a client. */
     private static TreeWatches filled(int paths) {
         var watches = new TreeWatches(4 * MIB);
-        for (int i = 0; !watches.isFull(); i++) {
-            watches.add(Watch.values()[i % 4], i % CONNECTIONS, "/services/node-" + i % paths);
+        int i = 0;
+        while (watches.add(Watch.values()[i % 4], i % CONNECTIONS, "/services/node-" + i % paths)) {
+            i++;
         }
         return watches;
     }
@@ -55,7 +56,7 @@ final class TreeWatchesTest {
     }
 
     @Test
-    void thereIsRoomAgainWhenWatchesFireOrTheirConnectionsEnd() {
+    void thereIsMemoryAgainWhenWatchesFireOrTheirConnectionsEnd() {
         TreeWatches watches = filled(1_000_000);
         for (long connection = 0; connection < CONNECTIONS; connection++) {
             watches.forget(connection);

@@ -21,7 +21,7 @@ public final class MemoryBudget {
 
     /**
      * The part of it that clients of ZooKeeper get. They also get half of the memory for waiting requests,
-     * and for a larger state the heap has more room for their watches.
+     * and for a larger state the heap has more memory for their watches.
      */
     private static final long ZOOKEEPER_BYTES = 4 * MIB;
 
@@ -75,11 +75,11 @@ public final class MemoryBudget {
                 new Part("connections", 6 * MIB, "the limit on their number")));
         if (zooKeeper) {
             parts.add(new Part("watches of ZooKeeper clients", member.treeWatchesBytesMax(),
-                    "the connection that adds one more is closed"));
+                    "further watches are refused"));
             parts.add(new Part("requests of ZooKeeper clients", ZOOKEEPER_REQUESTS_BYTES,
                     "further requests are read later"));
             parts.add(new Part("notifications that ZooKeeper clients have not read", ZOOKEEPER_NOTICES_BYTES,
-                    "a connection that adds one more is closed"));
+                    "more borrow what the state does not use; then the slowest client is disconnected"));
         }
         return new MemoryBudget(stateBytes, List.copyOf(parts));
     }

@@ -56,7 +56,8 @@ final class CallStream extends ServerCall.Listener<ExchangeCallsRequest> {
 
     /**
      * Requests the next message, unless the connection has too many open calls, or the client does not read
-     * its responses. Errors do not count against the budget for answers, so without this, they would fill the memory.
+     * its responses. Errors do not count against the budget for answers, so without this, they would fill the
+     * memory.
      */
     private void readOn() {
         if (!reading && !closed && stream.isReady() && calls.mayRead(readOn)) {

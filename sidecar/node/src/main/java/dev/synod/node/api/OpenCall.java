@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>a stream is not ready, so its messages wait in its {@link Feed};
- *   <li>the answer of a read is discarded, and the read is repeated later, so a thousand unread
- *   answers cost only the memory of their requests;
+ *   <li>the answer of a read is discarded, and the read is repeated later, so a thousand unread answers cost
+ *   only the memory of their requests;
  *   <li>any other answer waits in the {@link Backlog}; when that is full, the call fails with an error that
  *   says that it may have been applied.
  * </ul>

@@ -31,8 +31,8 @@ final class StreamedCalls {
     }
 
     /**
-     * Wakes all waiting streams while more calls are allowed, because some of them may get no further calls. A stream
-     * that reaches the limit waits behind the others the next time.
+     * Wakes all waiting streams while more calls are allowed, because some of them may get no further calls.
+     * A stream that reaches the limit waits behind the others the next time.
      */
     void ends() {
         open--;

@@ -87,7 +87,9 @@ public final class ByteBudget {
         return new ByteBudget(bytesMax, 0, UNKNOWN, true);
     }
 
-    /** An empty budget like this one, in which only sizes up to {@code smallBytes} may use {@code reserve}. */
+    /**
+     * An empty budget like this one, in which only sizes up to {@code smallBytes} may use {@code reserve}.
+     */
     public ByteBudget withReserve(long reserve, int smallBytes) {
         return new ByteBudget(bytesMax, reserve, smallBytes, isFair);
     }

@@ -12,25 +12,35 @@ import io.netty.buffer.ByteBuf;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Writes answers and notifications, with their headers. */
+/** Builds the frames of answers and notifications. */
 final class AnswerForms {
     private static final int NOTIFICATION_XID = -1;
     private static final int CONNECTED = 3;
 
     private AnswerForms() {}
 
-    /** Writes the answer to {@code call}. */
-    static void write(ByteBuf out, Call call, long revision, TreeAnswer answer) {
+    /** The answer to {@code call}. */
+    static OutgoingFrame of(Call call, long revision, TreeAnswer answer) {
         ErrorCode error = errorOf(call.opcode(), answer);
-        out.writeInt(call.xid()).writeLong(revision).writeInt(error.number());
+        var frame = new OutgoingFrame()
+                .add(out -> out.writeInt(call.xid()).writeLong(revision).writeInt(error.number()));
         if (error == ErrorCode.OK) {
-            writeBody(out, call.opcode(), call.operations(), answer);
+            addBody(frame, call.opcode(), call.operations(), answer);
             if (call.request() instanceof TreeRequest.Sync sync) {
-                Jute.writeText(out, sync.path());
+                frame.add(out -> Jute.writeText(out, sync.path()));
             } else if (call.opcode() == Opcode.WHO_AM_I) {
-                Jute.writeList(out, call.client(), AnswerForms::writeIdentity);
+                frame.addList(call.client(), AnswerForms::writeIdentity);
             }
         }
+        return frame;
+    }
+
+    static OutgoingFrame of(TreeOutput.Notified notice) {
+        return new OutgoingFrame().add(out -> {
+            out.writeInt(NOTIFICATION_XID).writeLong(notice.revision()).writeInt(ErrorCode.OK.number());
+            out.writeInt(notice.change().ordinal() + 1).writeInt(CONNECTED);
+            Jute.writeText(out, notice.path());
+        });
     }
 
     /** A transaction of several operations has no error of its own: each operation has one. */
@@ -42,31 +52,32 @@ final class AnswerForms {
         };
     }
 
-    private static void writeBody(ByteBuf out, int opcode, List<Integer> operations, TreeAnswer answer) {
+    private static void addBody(OutgoingFrame frame, int opcode, List<Integer> operations,
+            TreeAnswer answer) {
         switch (answer) {
             case TreeAnswer.Nothing a -> {}
             case TreeAnswer.Changed(TreeOutcome.Done done) when opcode != Opcode.MULTI ->
-                    writeResult(out, opcode, done.results().getFirst());
-            case TreeAnswer.Changed(TreeOutcome outcome) -> writeParts(out, operations, outcome);
+                    frame.add(out -> writeResult(out, opcode, done.results().getFirst()));
+            case TreeAnswer.Changed(TreeOutcome outcome) -> frame
+                    .add(operations.size(), (out, i) -> writePart(out, i, operations.get(i), outcome))
+                    .add(AnswerForms::writeEnd);
             case TreeAnswer.OfNode a -> {
                 if (opcode != Opcode.EXISTS) {
-                    Jute.writeBytes(out, a.data());
+                    frame.addData(a.data());
                 }
-                writeStat(out, a.stat());
+                frame.add(out -> writeStat(out, a.stat()));
             }
             case TreeAnswer.OfChildren a -> {
-                Jute.writeList(out, a.names(), Jute::writeText);
+                frame.addList(a.names(), Jute::writeText);
                 if (opcode == Opcode.GET_CHILDREN_2) {
-                    writeStat(out, a.stat());
+                    frame.add(out -> writeStat(out, a.stat()));
                 }
             }
-            case TreeAnswer.OfAcl a -> {
-                ClientForms.writeAcl(out, a.acl());
-                writeStat(out, a.stat());
-            }
-            case TreeAnswer.OfNumber a -> out.writeInt(a.number());
-            case TreeAnswer.OfPaths a -> Jute.writeList(out, a.paths(), Jute::writeText);
-            case TreeAnswer.OfReads a -> writeReads(out, a.answers());
+            case TreeAnswer.OfAcl a ->
+                    frame.addList(a.acl(), ClientForms::writeAclEntry).add(out -> writeStat(out, a.stat()));
+            case TreeAnswer.OfNumber a -> frame.add(out -> out.writeInt(a.number()));
+            case TreeAnswer.OfPaths a -> frame.addList(a.paths(), Jute::writeText);
+            case TreeAnswer.OfReads a -> addReads(frame, a.answers());
         }
     }
 
@@ -82,20 +93,16 @@ final class AnswerForms {
         }
     }
 
-    private static void writeParts(ByteBuf out, List<Integer> operations, TreeOutcome outcome) {
-        for (int i = 0; i < operations.size(); i++) {
-            switch (outcome) {
-                case TreeOutcome.Done done -> {
-                    int opcode = operations.get(i);
-                    new Part(resultType(opcode), false, ErrorCode.OK.number()).write(out);
-                    writeResult(out, opcode, done.results().get(i));
-                }
-                case TreeOutcome.Failed failed -> writeError(out, i < failed.operation()
-                        ? ErrorCode.OK
-                        : i == failed.operation() ? failed.error() : ErrorCode.RUNTIME_INCONSISTENCY);
+    private static void writePart(ByteBuf out, int index, int opcode, TreeOutcome outcome) {
+        switch (outcome) {
+            case TreeOutcome.Done done -> {
+                new Part(resultType(opcode), false, ErrorCode.OK.number()).write(out);
+                writeResult(out, opcode, done.results().get(index));
             }
+            case TreeOutcome.Failed failed -> writeError(out, index < failed.operation()
+                    ? ErrorCode.OK
+                    : index == failed.operation() ? failed.error() : ErrorCode.RUNTIME_INCONSISTENCY);
         }
-        writeEnd(out);
     }
 
     /** Clients know results with a stat only as those of {@code create2}. */
@@ -106,17 +113,17 @@ final class AnswerForms {
         };
     }
 
-    private static void writeReads(ByteBuf out, List<TreeAnswer> answers) {
+    private static void addReads(OutgoingFrame frame, List<TreeAnswer> answers) {
         for (TreeAnswer answer : answers) {
             if (answer instanceof TreeAnswer.Nothing failed) {
-                writeError(out, failed.error());
+                frame.add(out -> writeError(out, failed.error()));
             } else {
                 int opcode = answer instanceof TreeAnswer.OfNode ? Opcode.GET_DATA : Opcode.GET_CHILDREN;
-                new Part(opcode, false, ErrorCode.OK.number()).write(out);
-                writeBody(out, opcode, List.of(), answer);
+                frame.add(new Part(opcode, false, ErrorCode.OK.number())::write);
+                addBody(frame, opcode, List.of(), answer);
             }
         }
-        writeEnd(out);
+        frame.add(AnswerForms::writeEnd);
     }
 
     private static void writeError(ByteBuf out, ErrorCode error) {
@@ -144,11 +151,5 @@ final class AnswerForms {
         out.writeInt(stat.version()).writeInt(stat.childrenVersion()).writeInt(stat.aclVersion());
         out.writeLong(stat.ephemeralOwner()).writeInt(stat.dataLength()).writeInt(stat.children());
         out.writeLong(stat.pzxid());
-    }
-
-    static void write(ByteBuf out, TreeOutput.Notified notice) {
-        out.writeInt(NOTIFICATION_XID).writeLong(notice.revision()).writeInt(ErrorCode.OK.number());
-        out.writeInt(notice.change().ordinal() + 1).writeInt(CONNECTED);
-        Jute.writeText(out, notice.path());
     }
 }

@@ -159,7 +159,7 @@ public final class ClientForms {
         switch (operation) {
             case TreeOperation.Create o -> {
                 Jute.writeBytes(out, o.data());
-                writeAcl(out, o.acl());
+                Jute.writeList(out, o.acl(), ClientForms::writeAclEntry);
                 out.writeInt(o.flags());
                 if (o.ttlMillis() > 0) {
                     out.writeLong(o.ttlMillis());
@@ -171,19 +171,17 @@ public final class ClientForms {
                 out.writeInt(o.version());
             }
             case TreeOperation.SetAcl o -> {
-                writeAcl(out, o.acl());
+                Jute.writeList(out, o.acl(), ClientForms::writeAclEntry);
                 out.writeInt(o.version());
             }
             case TreeOperation.Check o -> out.writeInt(o.version());
         }
     }
 
-    static void writeAcl(ByteBuf out, List<Acl> acl) {
-        Jute.writeList(out, acl, (to, entry) -> {
-            to.writeInt(entry.permissions());
-            Jute.writeText(to, entry.scheme());
-            Jute.writeText(to, entry.id());
-        });
+    static void writeAclEntry(ByteBuf out, Acl entry) {
+        out.writeInt(entry.permissions());
+        Jute.writeText(out, entry.scheme());
+        Jute.writeText(out, entry.id());
     }
 
     /** Reads the header of an answer or a notification. */

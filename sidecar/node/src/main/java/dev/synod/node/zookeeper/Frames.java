@@ -7,8 +7,11 @@ import io.netty.handler.codec.CorruptedFrameException;
 import io.netty.handler.codec.TooLongFrameException;
 import java.util.List;
 
-/** Cuts what a client sends into frames, as soon as its connection has room for the next one. */
+/** Cuts what a client sends into frames, as soon as its connection has memory for the next one. */
 final class Frames extends ByteToMessageDecoder {
+    /** The xid and the opcode. */
+    private static final int HEADER_BYTES = 2 * Integer.BYTES;
+
     private final ZooKeeperConnection connection;
 
     Frames(ZooKeeperConnection connection) {
@@ -17,7 +20,7 @@ final class Frames extends ByteToMessageDecoder {
 
     @Override
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
-        if (connection.isClosing()) {
+        if (connection.dropsInput()) {
             in.skipBytes(in.readableBytes());
             return;
         }
@@ -25,7 +28,7 @@ final class Frames extends ByteToMessageDecoder {
             return;
         }
         int bytes = in.getInt(in.readerIndex());
-        if (connection.isNew() && (bytes < 0 || bytes > RequestRoom.SMALL_BYTES)) {
+        if (connection.isNew() && (bytes < 0 || bytes > ZooKeeperConnection.SMALL_BYTES)) {
             connection.refuseProtocol();
             in.skipBytes(in.readableBytes());
             return;
@@ -36,8 +39,13 @@ final class Frames extends ByteToMessageDecoder {
         if (bytes > ZooKeeperDoor.FRAME_BYTES_MAX) {
             throw new TooLongFrameException("its length is " + bytes);
         }
-        boolean isComplete = in.readableBytes() - Integer.BYTES >= bytes;
-        if (connection.accepts(bytes, isComplete) && isComplete) {
+        int arrived = in.readableBytes() - Integer.BYTES;
+        if (arrived < Math.min(bytes, HEADER_BYTES)) {
+            return;
+        }
+        int opcode = bytes < HEADER_BYTES ? Opcode.ERROR : in.getInt(in.readerIndex() + HEADER_BYTES);
+        boolean isComplete = arrived >= bytes;
+        if (connection.accepts(bytes, opcode, isComplete) && isComplete) {
             in.skipBytes(Integer.BYTES);
             out.add(in.readRetainedSlice(bytes));
         }

@@ -35,4 +35,12 @@ final class Opcode {
     static final int ERROR = -1;
 
     private Opcode() {}
+
+    /** Whether a request of this kind can fire watches. */
+    static boolean firesWatches(int opcode) {
+        return switch (opcode) {
+            case CREATE, CREATE_2, CREATE_CONTAINER, CREATE_TTL, DELETE, SET_DATA, MULTI -> true;
+            default -> false;
+        };
+    }
 }

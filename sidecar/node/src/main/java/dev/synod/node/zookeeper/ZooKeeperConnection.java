@@ -4,9 +4,9 @@ import dev.synod.member.Answer;
 import dev.synod.member.Consistency;
 import dev.synod.member.TreeOutput;
 import dev.synod.member.TreeRequest;
-import dev.synod.node.MemoryBudget;
 import dev.synod.node.api.Secrets;
 import dev.synod.node.api.Uncaught;
+import dev.synod.node.core.ByteBudget;
 import dev.synod.paxos.Bytes;
 import dev.synod.paxos.MalformedException;
 import dev.synod.state.Command;
@@ -16,7 +16,6 @@ import dev.synod.state.tree.AuthId;
 import dev.synod.state.tree.ErrorCode;
 import dev.synod.state.tree.TreeLimits;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -24,7 +23,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.codec.TooLongFrameException;
-import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -38,7 +36,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One connection of a client of ZooKeeper. On the event loop. */
-final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> {
+final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> implements Outbox.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperConnection.class);
 
     private static final AuthId SUPERUSER = new AuthId(AuthId.SUPER, "");
@@ -54,7 +52,15 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> {
 
     /** Requests without an answer, where those with large answers count for more; then nothing is read. */
     private static final int WEIGHT_MAX = 1_000;
-    private static final int NOTICE_BYTES = 100;
+
+    /** A request of this size never waits for other connections, so that a session can always be kept. */
+    static final int SMALL_BYTES = 512;
+
+    /** What a request needs beside its bytes, about. */
+    static final int OVERHEAD_BYTES = 256;
+
+    /** How long a write is delayed before the connection looks again whether readers have caught up. */
+    private static final int DELAY_MILLIS = 5;
 
     /**
      * A request that the member has.
@@ -63,9 +69,6 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> {
      */
     private record Open(Call call, int share, int weight, long askedNanos) {}
 
-    /** A frame that waits until the client reads; {@code noticeBytes} is 0 for answers. */
-    private record Unread(Consumer<ByteBuf> content, int noticeBytes) {}
-
     private enum Phase {
         /** The first frame is still to come. */
         NEW,
@@ -73,6 +76,8 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> {
         ATTACHING,
         /** Requests are answered. */
         OPEN,
+        /** Received data is dropped until the client gives up; see {@link TreeOutput.Muted}. */
+        MUTED,
         /** Received data is dropped. */
         CLOSING
     }
@@ -80,21 +85,23 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> {
     private final ZooKeeperDoor door;
     private final Channel channel;
     private final ArrayDeque<Open> open = new ArrayDeque<>();
-    private final ArrayDeque<Unread> unread = new ArrayDeque<>();
+    private final Outbox outbox;
     private List<AuthId> client;
     private Phase phase = Phase.NEW;
     private long session;
     private long connection;
     private int openWeight;
     /** The part of the memory for requests that this connection has. */
-    private int share;
+    private final ByteBudget.Share share = new ByteBudget.Share();
     /** The part of it that the next request has, which has not arrived completely; -1 if there is none. */
     private int nextShare = -1;
     private @Nullable Future<?> arrival;
     /** Whether the next request has to wait. */
-    private boolean isHeld;
-    private int noticeBytes;
-    private boolean flushDue;
+    private boolean isPaused;
+    private ByteBudget.@Nullable Waiter waiter;
+    private boolean isDelayed;
+    /** Whether the connection is closed once its last frames are written. */
+    private boolean isDraining;
     private long framesReceived;
     private long framesSent;
 
@@ -102,6 +109,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> {
     ZooKeeperConnection(ZooKeeperDoor door, Channel channel, AuthId address) {
         this.door = door;
         this.channel = channel;
+        this.outbox = new Outbox(channel, door.buffers, door.notifications, this);
         this.client = List.of(address);
     }
 
@@ -122,7 +130,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> {
                 attach(ConnectFrame.read(frame));
             }
             case OPEN -> ask(frame);
-            case ATTACHING, CLOSING -> {}
+            case ATTACHING, MUTED, CLOSING -> {}
         }
     }
 
@@ -132,45 +140,87 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> {
      *
      * @param isComplete whether all of it has arrived
      */
-    boolean accepts(int bytes, boolean isComplete) {
-        if (phase == Phase.NEW) {
+    boolean accepts(int bytes, int opcode, boolean isComplete) {
+        if (phase == Phase.NEW || nextShare >= 0) {
             return true;
         }
-        if (nextShare < 0) {
-            int wanted = RequestRoom.shareOf(bytes, open.isEmpty());
-            if (!mayAsk() || !door.requests.take(this, wanted)) {
-                isHeld = true;
-                channel.config().setAutoRead(false);
-                return false;
-            }
-            nextShare = wanted;
-            share += wanted;
-            if (wanted > 0 && !isComplete) {
-                arrival = channel.eventLoop().schedule(
-                        () -> close("a request did not arrive within " + ARRIVAL_SECONDS + " s"),
-                        ARRIVAL_SECONDS, TimeUnit.SECONDS);
-            }
+        if (!mayAsk() || delays(opcode) || !takeMemory(bytes, isComplete)) {
+            isPaused = true;
+            channel.config().setAutoRead(false);
+            return false;
         }
         return true;
     }
 
     private boolean mayAsk() {
-        return phase == Phase.OPEN && openWeight < WEIGHT_MAX && unread.isEmpty();
+        return phase == Phase.OPEN && openWeight + outbox.weight() < WEIGHT_MAX && !outbox.isBackedUp();
     }
 
-    /** Reads what has waited, if there is room now. */
-    void readOn() {
-        if (phase == Phase.CLOSING) {
-            channel.config().setAutoRead(true);
-        } else if (phase == Phase.OPEN) {
-            if (isHeld && mayAsk()) {
-                isHeld = false;
-                channel.pipeline().fireChannelRead(Unpooled.EMPTY_BUFFER);
-            } else if (isHeld) {
-                door.requests.leave(this); // others need not wait for a client that does not read
-            }
-            channel.config().setAutoRead(!isHeld && (mayAsk() || nextShare >= 0));
+    /** Whether a write has to wait until other clients have read their notifications. */
+    private boolean delays(int opcode) {
+        if (!isDelayed && Opcode.firesWatches(opcode) && door.notifications.delaysWrites()) {
+            isDelayed = true;
+            channel.eventLoop().schedule(() -> {
+                isDelayed = false;
+                readOn();
+            }, DELAY_MILLIS, TimeUnit.MILLISECONDS);
         }
+        return isDelayed;
+    }
+
+    /** Takes the memory for the next request, or waits for it. The only request may be small without. */
+    private boolean takeMemory(int bytes, boolean isComplete) {
+        int wanted = open.isEmpty() && bytes <= SMALL_BYTES ? 0 : bytes + OVERHEAD_BYTES;
+        if (wanted == 0 || waiter == null && door.requests.has(share, wanted)) {
+            stopWaiting();
+            reserve(wanted, isComplete);
+            return true;
+        }
+        if (waiter == null) {
+            waiter = door.requests.await(share, wanted, () -> {
+                waiter = null;
+                reserve(wanted, false);
+                channel.eventLoop().execute(this::readOn); // not now, because the member may be the caller
+            });
+        }
+        return false;
+    }
+
+    private void reserve(int bytes, boolean isComplete) {
+        nextShare = bytes;
+        if (bytes == 0) {
+            return;
+        }
+        door.requests.take(share, bytes);
+        if (!isComplete) {
+            arrival = channel.eventLoop().schedule(
+                    () -> close("a request did not arrive within " + ARRIVAL_SECONDS + " s"),
+                    ARRIVAL_SECONDS, TimeUnit.SECONDS);
+        }
+    }
+
+    private void stopWaiting() {
+        ByteBudget.Waiter waiting = waiter;
+        if (waiting != null) {
+            waiter = null;
+            door.requests.cancel(waiting);
+        }
+    }
+
+    /** Reads what has waited, if it may be read now. */
+    private void readOn() {
+        if (phase != Phase.OPEN) {
+            return;
+        }
+        if (isPaused && mayRead()) {
+            isPaused = false;
+            channel.pipeline().fireChannelRead(Unpooled.EMPTY_BUFFER);
+        }
+        channel.config().setAutoRead(dropsInput() || !isPaused && mayRead());
+    }
+
+    private boolean mayRead() {
+        return mayAsk() || nextShare >= 0;
     }
 
     boolean isNew() {
@@ -183,8 +233,8 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> {
         close("its first bytes are not a valid frame");
     }
 
-    boolean isClosing() {
-        return phase == Phase.CLOSING;
+    boolean dropsInput() {
+        return phase == Phase.MUTED || phase == Phase.CLOSING;
     }
 
     // ---- the session --------------------------------------------------------------------------------------
@@ -254,11 +304,15 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> {
     /** Sends the remaining answers, and closes the connection. */
     private void finish() {
         phase = Phase.CLOSING;
-        arrived();
-        door.requests.leave(this);
-        if (unread.isEmpty()) {
+        dropRequests();
+        channel.config().setAutoRead(true);
+        if (outbox.isHeld()) {
+            outbox.discard();
+        }
+        if (outbox.isEmpty()) {
             ZooKeeperDoor.closeAfterWriting(channel);
         } else {
+            isDraining = true;
             channel.eventLoop().schedule(() -> channel.close(), SLOW_SECONDS, TimeUnit.SECONDS);
         }
     }
@@ -333,34 +387,31 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> {
         }
     }
 
-    private void giveBack(int part) {
-        share -= part;
-        door.requests.giveBack(part);
-    }
-
-    private void holdNotices(int bytes) {
-        noticeBytes += bytes;
-        door.noticeBytes += bytes;
+    /** Returns the memory of all requests. Answers that still come have none to return. */
+    private void dropRequests() {
+        stopWaiting();
+        arrived();
+        door.requests.giveBack(share, share.bytes());
     }
 
     // ---- answers ------------------------------------------------------------------------------------------
 
     private void receive(TreeOutput output) {
         switch (output) {
-            case TreeOutput.Answered answered -> {
-                Open answers = open.remove();
-                door.meters.answered(System.nanoTime() - answers.askedNanos());
-                openWeight -= answers.weight();
-                giveBack(answers.share());
-                boolean hasRevision = answers.call().opcode() != Opcode.AUTH;
-                send(out -> AnswerForms.write(out, answers.call(), hasRevision ? answered.revision() : 0,
-                        answered.answer()));
+            case TreeOutput.Answered answered -> answer(open.remove(), answered);
+            case TreeOutput.Notified notified -> outbox.add(notified);
+            case TreeOutput.Held held -> {
+                outbox.hold(held.isHeld());
                 readOn();
             }
-            case TreeOutput.Notified notified -> send(new Unread(
-                    out -> AnswerForms.write(out, notified), NOTICE_BYTES + notified.path().length()));
+            case TreeOutput.Limited limited -> door.report("limiting", channel, limited.why());
+            case TreeOutput.Muted muted when phase == Phase.OPEN -> {
+                phase = Phase.MUTED;
+                dropRequests();
+                channel.config().setAutoRead(true); // to notice when the client closes the connection
+            }
+            case TreeOutput.Muted muted -> {}
             case TreeOutput.HungUp hungUp -> {
-                giveBack(share); // the member has dropped them
                 if (hungUp.atLimit()) {
                     door.warn(channel, hungUp.why());
                 } else {
@@ -372,78 +423,40 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> {
         }
     }
 
-    private void send(Consumer<ByteBuf> answer) {
-        send(new Unread(answer, 0));
+    private void answer(Open request, TreeOutput.Answered answered) {
+        door.meters.answered(System.nanoTime() - request.askedNanos());
+        openWeight -= request.weight();
+        long revision = request.call().opcode() == Opcode.AUTH ? 0 : answered.revision();
+        outbox.add(AnswerForms.of(request.call(), revision, answered.answer()), request.weight());
+        if (request.share() > 0) {
+            door.requests.giveBack(share, Math.min(request.share(), share.bytes()));
+        }
+        readOn();
     }
 
-    /** Writes a frame, as soon as the client has read enough of those before. */
-    private void send(Unread frame) {
-        if (!channel.isActive()) {
-            return; // closed in this turn of the event loop
-        }
-        unread.add(frame);
-        holdNotices(frame.noticeBytes());
-        write();
-        if (noticeBytes > 0 && door.noticeBytes > MemoryBudget.ZOOKEEPER_NOTICES_BYTES) {
-            door.warn(channel, "it does not read its notifications");
-            channel.close();
-        }
-    }
-
-    private void write() {
-        while (!unread.isEmpty() && channel.isWritable()) {
-            Unread next = unread.remove();
-            holdNotices(-next.noticeBytes());
-            ByteBuf frame = frame(channel.alloc(), next.content());
-            if (frame == null) {
-                door.warn(channel,
-                        "there is no memory for an answer; read fewer or smaller nodes at a time");
-                channel.close();
-                return;
-            }
-            door.meters.sent();
-            framesSent++;
-            channel.write(frame, channel.voidPromise());
-        }
-        if (!unread.isEmpty()) {
-            channel.flush(); // makes room now, if the client reads
-        } else if (!flushDue) {
-            flushDue = true; // once for all frames of this turn of the event loop
-            channel.eventLoop().execute(() -> {
-                flushDue = false;
-                channel.flush();
-            });
-        }
-    }
-
-    /**
-     * A frame with this content; null if the buffers of all connections are full. If the heap were full, the
-     * process would have ended already. The caller may be the member itself, which must go on.
-     */
-    static @Nullable ByteBuf frame(ByteBufAllocator allocator, Consumer<ByteBuf> content) {
-        ByteBuf frame = null;
-        try {
-            frame = allocator.buffer();
-            frame.writeInt(0);
-            content.accept(frame);
-            return frame.setInt(0, frame.readableBytes() - Integer.BYTES);
-        } catch (OutOfMemoryError e) {
-            ReferenceCountUtil.release(frame);
-            return null;
-        }
+    private void send(Consumer<ByteBuf> content) {
+        outbox.add(new OutgoingFrame().add(content), 0);
     }
 
     @Override
-    public void channelWritabilityChanged(ChannelHandlerContext context) {
-        if (!channel.isWritable() || unread.isEmpty()) {
-            return;
-        }
-        write();
-        if (phase != Phase.CLOSING) {
-            readOn();
-        } else if (unread.isEmpty()) {
+    public void frameSent() {
+        door.meters.sent();
+        framesSent++;
+    }
+
+    @Override
+    public void written() {
+        if (isDraining && outbox.isEmpty()) {
+            isDraining = false;
             ZooKeeperDoor.closeAfterWriting(channel);
         }
+        readOn();
+    }
+
+    @Override
+    public void overflowed(String why) {
+        door.warn(channel, why);
+        close(why);
     }
 
     // ---- what monitoring asks for -------------------------------------------------------------------------
@@ -472,16 +485,14 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        boolean clientLeft =
-                phase == Phase.OPEN && !(channel instanceof TunnelChannel tunnel && tunnel.isBroken());
+        boolean clientLeft = (phase == Phase.OPEN || phase == Phase.MUTED)
+                && !(channel instanceof TunnelChannel tunnel && tunnel.isBroken());
+        Duration grace = phase == Phase.MUTED ? Duration.ZERO : door.settings.grace();
         phase = Phase.CLOSING;
-        unread.clear();
-        holdNotices(-noticeBytes);
-        arrived();
-        giveBack(share);
-        door.requests.leave(this);
+        outbox.discard();
+        dropRequests();
         if (connection != 0) {
-            door.trees.disconnect(connection, clientLeft ? door.settings.grace() : null);
+            door.trees.disconnect(connection, clientLeft ? grace : null);
         }
     }
 

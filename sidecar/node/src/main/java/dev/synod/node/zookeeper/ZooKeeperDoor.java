@@ -1,7 +1,9 @@
 package dev.synod.node.zookeeper;
 
 import dev.synod.node.Coordinator;
+import dev.synod.node.MemoryBudget;
 import dev.synod.node.TreeCoordinator;
+import dev.synod.node.core.ByteBudget;
 import dev.synod.node.loop.NodeStatus;
 import dev.synod.node.socket.EndOfInput;
 import dev.synod.node.socket.Sockets;
@@ -19,7 +21,6 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.DuplexChannel;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -48,8 +49,11 @@ public final class ZooKeeperDoor {
     private static final int BACKLOG = 128;
     /** The shortest time between two equal warnings: a client at a limit may reconnect all the time. */
     private static final long WARNING_NANOS = TimeUnit.MINUTES.toNanos(1);
-    /** Answers are written while fewer bytes than this wait for the client. */
-    private static final WriteBufferWaterMark UNREAD = new WriteBufferWaterMark(32 << 10, 256 << 10);
+    /** The memory for requests that all connections share: the rest is for one small request of each. */
+    static final int SHARED_REQUEST_BYTES = MemoryBudget.ZOOKEEPER_REQUESTS_BYTES
+            - CONNECTIONS_MAX * (ZooKeeperConnection.SMALL_BYTES + ZooKeeperConnection.OVERHEAD_BYTES);
+    /** Direct memory for large buffers that sockets have not accepted yet. */
+    private static final int BUFFERS_BYTES = 4 << 20;
 
     final Coordinator coordinator;
     final TreeCoordinator trees;
@@ -57,9 +61,10 @@ public final class ZooKeeperDoor {
     final Supplier<NodeStatus> status;
     final ClientMeters meters;
     final SecureRandom random = new SecureRandom();
-    final RequestRoom requests;
-    /** Bytes of the notifications that all clients have not read. */
-    long noticeBytes;
+    /** The memory for requests, from their first byte until their answer. */
+    final ByteBudget requests = ByteBudget.of(SHARED_REQUEST_BYTES);
+    final ByteBudget buffers = ByteBudget.of(BUFFERS_BYTES);
+    final Notifications notifications;
     private final EventLoop loop;
     private final Set<ZooKeeperConnection> connections = new LinkedHashSet<>();
     private @Nullable InetSocketAddress address;
@@ -79,7 +84,10 @@ public final class ZooKeeperDoor {
         this.status = status;
         this.meters = new ClientMeters(registry, connections::size);
         this.loop = loop;
-        this.requests = new RequestRoom(loop);
+        this.notifications = new Notifications(MemoryBudget.ZOOKEEPER_NOTICES_BYTES, () -> {
+            NodeStatus now = status.get();
+            return now.stateMemoryBytesMax() - now.stateMemoryBytes();
+        });
     }
 
     /**
@@ -151,7 +159,6 @@ public final class ZooKeeperDoor {
             channel.close();
             return;
         }
-        channel.config().setWriteBufferWaterMark(UNREAD);
         var connection = new ZooKeeperConnection(this, channel, new AuthId("ip", host));
         connections.add(connection);
         channel.closeFuture().addListener(closed -> connections.remove(connection));
@@ -162,18 +169,23 @@ public final class ZooKeeperDoor {
                 connection);
     }
 
+    /** Reports why the connection of a client is closed; see {@link #report}. */
+    void warn(Channel client, String why) {
+        report("closing the connection of", client, why);
+    }
+
     /**
-     * Reports why the connection of a client is closed, if a person has to change something. Each reason is
-     * reported at most once a minute.
+     * Reports what happens to a client, if a person has to change something. Each reason is reported at most
+     * once a minute.
      *
      * @param why one of few texts
      */
-    void warn(Channel client, String why) {
+    void report(String action, Channel client, String why) {
         long now = System.nanoTime();
         Long before = warnedNanos.get(why);
         if (before == null || now - before >= WARNING_NANOS) {
             warnedNanos.put(why, now);
-            LOG.warn("closing the connection of ZooKeeper client {}: {}", client.remoteAddress(), why);
+            LOG.warn("{} ZooKeeper client {}: {}", action, client.remoteAddress(), why);
         }
     }
 

@@ -90,8 +90,17 @@ final class AnswerFormsTest {
         TreeRequest request = opcode == Opcode.SYNC
                 ? new TreeRequest.Sync("/a")
                 : new TreeRequest.Settled(ErrorCode.OK, false);
+        return content(AnswerForms.of(new Call(XID, opcode, operations, CLIENT, request), REVISION, answer));
+    }
+
+    /** The frame without its length, written in the smallest pieces. */
+    static ByteBuf content(OutgoingFrame frame) {
         ByteBuf out = Unpooled.buffer();
-        AnswerForms.write(out, new Call(XID, opcode, operations, CLIENT, request), REVISION, answer);
+        boolean isComplete = false;
+        while (!isComplete) {
+            isComplete = frame.writeTo(out, out.readableBytes() + 1);
+        }
+        assertThat(out.readInt()).isEqualTo(out.readableBytes());
         return out;
     }
 
@@ -148,9 +157,8 @@ final class AnswerFormsTest {
 
     @Test
     void aNotificationIsThatOfZooKeeper() {
-        ByteBuf out = Unpooled.buffer();
-        AnswerForms.write(out, new TreeOutput.Notified(1, REVISION, TreeOutput.Change.CHILDREN, "/a"));
-        assertThat(out).isEqualTo(
+        var notified = new TreeOutput.Notified(1, REVISION, TreeOutput.Change.CHILDREN, "/a");
+        assertThat(content(AnswerForms.of(notified))).isEqualTo(
                 RequestFormsTest.written(new ReplyHeader(-1, REVISION, 0), new WatcherEvent(4, 3, "/a")));
     }
 

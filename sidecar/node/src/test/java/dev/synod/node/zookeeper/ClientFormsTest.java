@@ -87,8 +87,7 @@ final class ClientFormsTest {
         assertThat(call.request()).isEqualTo(row.request());
         assertThat(sent.isReadable()).isFalse();
 
-        ByteBuf answered = Unpooled.buffer();
-        AnswerForms.write(answered, call, 99, row.answer());
+        ByteBuf answered = AnswerFormsTest.content(AnswerForms.of(call, 99, row.answer()));
         assertThat(ClientForms.readHead(answered)).isEqualTo(new ClientForms.Head(XID, 99, 0));
         assertThat(ClientForms.readAnswer(answered, row.request())).isEqualTo(row.answer());
     }

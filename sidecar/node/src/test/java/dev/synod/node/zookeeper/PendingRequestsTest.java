@@ -7,7 +7,6 @@ import dev.synod.member.TreeAnswer;
 import dev.synod.member.TreeOutput;
 import dev.synod.member.TreeRequest;
 import dev.synod.node.InMemoryCoordinator;
-import dev.synod.node.MemoryBudget;
 import dev.synod.node.TreeCoordinator;
 import dev.synod.node.socket.Sockets;
 import dev.synod.state.tree.AuthId;
@@ -16,6 +15,8 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -138,9 +139,9 @@ final class PendingRequestsTest {
                 await().until(() -> member.asked.get() > before);
                 answered += loop.submit(member::answerAll).get();
             }
-            assertThat(loop.submit(door.requests::taken).get()).isZero();
+            assertThat(loop.submit(door.requests::bytes).get()).isZero();
             assertThat(loop.submit(() -> member.pendingBytesMost).get())
-                    .isBetween(2L * DATA_BYTES, (long) RequestRoom.SHARED_BYTES);
+                    .isBetween(2L * DATA_BYTES, (long) ZooKeeperDoor.SHARED_REQUEST_BYTES);
         } finally {
             for (RawClient client : clients) {
                 client.close();
@@ -199,12 +200,16 @@ final class PendingRequestsTest {
         }
         assertThat(member.asked).hasValue(2); // the third waits, and the other client behind it
 
-        channel.unsafe().outboundBuffer().setUserDefinedWritability(1, false); // its client reads nothing
+        channel.pipeline().addFirst(new ChannelOutboundHandlerAdapter() {
+            @Override
+            public void flush(ChannelHandlerContext context) {} // its client reads nothing
+        });
         Consumer<TreeOutput> output = Objects.requireNonNull(member.outputs.get(first));
         output.accept(new TreeOutput.Notified(first, 1, TreeOutput.Change.DATA, "/a"));
         output.accept(new TreeOutput.HungUp(first, "a test"));
         channel.runPendingTasks();
-        assertThat(channel.isOpen()).isTrue();
+        other.runPendingTasks();
+        assertThat(channel.isOpen()).as("its notification is not written yet").isTrue();
         assertThat(member.asked).hasValue(3);
         channel.finishAndReleaseAll();
         other.finishAndReleaseAll();
@@ -215,13 +220,13 @@ final class PendingRequestsTest {
         var channel = new EmbeddedChannel();
         ZooKeeperDoor door = door(channel.eventLoop(), new SilentMember());
         connect(door, channel);
-        channel.writeInbound(Unpooled.buffer().writeInt(DATA_BYTES).writeInt(1));
-        assertThat(door.requests.taken()).isGreaterThan(DATA_BYTES);
+        channel.writeInbound(Unpooled.buffer().writeInt(DATA_BYTES).writeInt(1).writeInt(Opcode.SET_DATA));
+        assertThat(door.requests.bytes()).isGreaterThan(DATA_BYTES);
 
         channel.advanceTimeBy(ZooKeeperConnection.ARRIVAL_SECONDS, TimeUnit.SECONDS);
         channel.runScheduledPendingTasks();
         assertThat(channel.isOpen()).isFalse();
-        assertThat(door.requests.taken()).isZero();
+        assertThat(door.requests.bytes()).isZero();
         channel.finishAndReleaseAll();
     }
 
@@ -238,27 +243,31 @@ final class PendingRequestsTest {
     }
 
     @Test
-    void aClientThatDoesNotReadItsNotificationsIsDisconnected() throws Exception {
-        EventLoop loop = group.next();
+    void aClientThatConnectsAndSaysNothingDoesNotKeepItsConnection() {
+        var channel = new EmbeddedChannel();
+        channel.freezeTime();
+        channel.pipeline().addLast(new ZooKeeperConnection(door(channel.eventLoop(), new SilentMember()),
+                channel, new AuthId("ip", "10.1.2.3")));
+        channel.advanceTimeBy(ZooKeeperConnection.SILENT_SECONDS - 1, TimeUnit.SECONDS);
+        channel.runScheduledPendingTasks();
+        assertThat(channel.isOpen()).isTrue();
+        channel.advanceTimeBy(1, TimeUnit.SECONDS);
+        channel.runScheduledPendingTasks();
+        assertThat(channel.isOpen()).isFalse();
+    }
+
+    @Test
+    void heldOutputIsDroppedWhenTheMemberEndsTheConnection() {
+        var channel = new EmbeddedChannel();
         var member = new SilentMember();
-        ZooKeeperDoor door = door(loop, member);
-        try (RawClient client = new RawClient(listen(door))) {
-            String path = "/" + "x".repeat(4_000);
-            long most = 0;
-            while (loop.submit(() -> member.outputs.containsKey(client.session)).get()) {
-                most = Math.max(most, loop.submit(() -> {
-                    Consumer<TreeOutput> output = member.outputs.get(client.session);
-                    if (output != null) {
-                        output.accept(
-                                new TreeOutput.Notified(client.session, 1, TreeOutput.Change.DATA, path));
-                    }
-                    return door.noticeBytes;
-                }).get());
-            }
-            assertThat(most).isBetween(MemoryBudget.ZOOKEEPER_NOTICES_BYTES - 2L * path.length(),
-                    MemoryBudget.ZOOKEEPER_NOTICES_BYTES + 2L * path.length());
-            assertThat(loop.submit(() -> door.noticeBytes).get()).isZero();
-        }
+        connect(door(channel.eventLoop(), member), channel);
+        channel.releaseOutbound();
+        long id = member.outputs.keySet().iterator().next();
+        List.of(new TreeOutput.Notified(id, 1, TreeOutput.Change.DATA, "/a"), new TreeOutput.Held(id, true),
+                new TreeOutput.HungUp(id, "a test")).forEach(Objects.requireNonNull(member.outputs.get(id)));
+        channel.runPendingTasks();
+        assertThat(channel.isOpen()).isFalse();
+        assertThat(channel.outboundMessages()).noneMatch(sent -> ((ByteBuf) sent).isReadable());
     }
 
     private static void send(RawClient client) {

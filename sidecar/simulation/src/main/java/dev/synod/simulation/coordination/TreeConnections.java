@@ -8,6 +8,7 @@ import dev.synod.member.TreeAnswer;
 import dev.synod.member.TreeOutput;
 import dev.synod.member.TreeRequest;
 import dev.synod.paxos.SeededRandom;
+import dev.synod.simulation.check.Violation;
 import dev.synod.simulation.coordination.Applications.Given;
 import dev.synod.simulation.port.Knob;
 import dev.synod.simulation.port.Knobs;
@@ -18,6 +19,7 @@ import dev.synod.state.tree.Tree;
 import dev.synod.state.tree.TreeCommand;
 import dev.synod.state.tree.TreeNode;
 import dev.synod.state.tree.TreeOperation;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -63,11 +65,17 @@ final class TreeConnections {
         final List<String> locks = new ArrayList<>();
         /** The last request to give up a lock, by lock. */
         final TreeMap<String, Integer> released = new TreeMap<>();
+        /** The output that waits while the member holds it. */
+        final ArrayDeque<TreeOutput> unsent = new ArrayDeque<>();
+        final long ttlNanos;
+        boolean isHeld;
         int answers;
         /** When it was last answered, or asked while it waited for nothing. */
         long progressNanos;
 
-        Connection(long id, long app, AttachedSession session, TreeConversation conversation) {
+        Connection(long id, long app, AttachedSession session, TreeConversation conversation,
+                long ttlNanos) {
+            this.ttlNanos = ttlNanos;
             this.id = id;
             this.app = app;
             this.session = session;
@@ -199,7 +207,7 @@ final class TreeConnections {
         begun.add(conversation);
         Connection connection = new Connection(machine.random().nextLong() >>> 4, caller.app,
                 new AttachedSession(attached, caller.app, caller.sinceRevision, machine.nowNanos()),
-                conversation);
+                conversation, attached.ttlMillis() * MILLISECOND_NANOS);
         byId.put(connection.id, connection);
         byApp.put(connection.app, connection);
         owner.happened(new MemberEvent.TreeConnected(connection.id, attached.session(),
@@ -314,14 +322,42 @@ final class TreeConnections {
             return;
         }
         machine.count("tree " + output.getClass().getSimpleName());
-        connection.conversation.output.add(output);
         switch (output) {
-            case TreeOutput.Answered answered -> {
-                connection.progressNanos = machine.nowNanos();
-                competed(connection, answered.answer());
+            case TreeOutput.Held held -> connection.isHeld = held.isHeld();
+            case TreeOutput.Control other -> {}
+            case TreeOutput.HungUp hungUp -> {
+                connection.unsent.clear();
+                connection.conversation.output.add(output);
+                forget(connection);
             }
-            case TreeOutput.Notified notified -> {}
-            case TreeOutput.HungUp hungUp -> forget(connection);
+            default -> connection.unsent.add(output);
+        }
+        while (!connection.isHeld && !connection.unsent.isEmpty()) {
+            send(connection, connection.unsent.remove());
+        }
+    }
+
+    private void send(Connection connection, TreeOutput output) {
+        checkTrust(connection);
+        connection.conversation.output.add(output);
+        if (output instanceof TreeOutput.Answered answered) {
+            connection.progressNanos = machine.nowNanos();
+            competed(connection, answered.answer());
+        }
+    }
+
+    /** A client of ZooKeeper trusts its session for two thirds of the timeout after anything it receives. */
+    private void checkTrust(Connection connection) {
+        Member member = owner.member();
+        if (member == null || member.sessionStatus(connection.session.id) == null) {
+            return; // the session has ended or moved later in the same step
+        }
+        long guaranteed = member.guaranteedForNanos(connection.session.id, machine.nowNanos());
+        if (guaranteed < connection.ttlNanos * 2 / 3
+                && !connection.conversation.asked.contains(new TreeRequest.CloseSession())) {
+            throw new Violation("tree-trust",
+                    "%s was sent output although its session was guaranteed only for %s ns"
+                            .formatted(connection.conversation, guaranteed));
         }
     }
 

@@ -177,6 +177,7 @@ final class TreeOracle implements Oracle {
                         answered(request, a);
                     }
                     case TreeOutput.HungUp h -> {}
+                    case TreeOutput.Control c -> {}
                 }
             }
             while (done < effects.size()) {

@@ -90,6 +90,7 @@ final class TreeScript {
         return switch (output) {
             case TreeOutput.Notified n -> EVENT + " " + n.revision() + " " + n.change() + " " + n.path();
             case TreeOutput.HungUp h -> HUNG_UP + " " + h.why();
+            case TreeOutput.Control c -> throw new IllegalArgumentException("no client is sent " + c);
             case TreeOutput.Answered a -> switch (a.answer()) {
                 case TreeAnswer.Nothing(ErrorCode error) when error != ErrorCode.OK -> error(a, error);
                 case TreeAnswer.Changed(TreeOutcome.Failed failed) -> error(a, failed.error());

@@ -1,0 +1,111 @@
+package dev.synod.member;
+
+import static dev.synod.member.TreeClient.TTL_MILLIS;
+import static dev.synod.member.TreeClient.createNode;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.synod.member.TreeOutput.Answered;
+import dev.synod.member.TreeOutput.Held;
+import dev.synod.member.TreeOutput.HungUp;
+import dev.synod.state.tree.ErrorCode;
+import dev.synod.state.tree.Tree;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** A client is served as long as it may trust its session, and its session ends only after that. */
+final class TreeSessionsTest {
+    private static final TreeRequest PING = new TreeRequest.Settled(ErrorCode.OK, false);
+    private static final long TRUST_NANOS = TTL_MILLIS * Cluster.MILLIS * 2 / 3;
+
+    private final Cluster cluster = new Cluster(3);
+    private final Cluster.Node node = cluster.follower();
+    private final TreeClient client = new TreeClient(cluster, node);
+
+    /** Cuts the member off, and pings until the output is held. */
+    private void cutUntilHeld() {
+        cluster.cut(node);
+        while (client.output().stream().noneMatch(Held.class::isInstance)) {
+            assertThat(node.member.guaranteedForNanos(client.session, cluster.now))
+                    .isGreaterThan(TRUST_NANOS);
+            cluster.pass(100);
+            client.ask(PING);
+        }
+    }
+
+    @Test
+    void aClientKeepsItsConnectionIfTheLeaderConfirmsItsSessionLate() {
+        cutUntilHeld();
+        cluster.heal(node);
+        cluster.pass(TTL_MILLIS / 2);
+        assertThat(client.output()).filteredOn(Held.class::isInstance).map(each -> ((Held) each).isHeld())
+                .containsExactly(true, false);
+        assertThat(client.isHungUp()).isFalse();
+    }
+
+    @Test
+    void aClientOfAMemberThatIsCutOffHasTimeToContinueElsewhere() {
+        cutUntilHeld();
+        cluster.await(client::isHungUp);
+        assertThat(node.member.guaranteedForNanos(client.session, cluster.now))
+                .isGreaterThan(TTL_MILLIS * Cluster.MILLIS / 2);
+    }
+
+    @Test
+    void aPauseOfTheMemberDoesNotCountAgainstTheLeader() {
+        var single = new Cluster(1);
+        var paused = new TreeClient(single, single.leader());
+        single.now += TTL_MILLIS * Cluster.MILLIS * 6 / 10;
+        paused.ask(PING);
+        single.pass(TTL_MILLIS / 2);
+        assertThat(paused.output()).map(Object::getClass)
+                .containsExactly(Held.class, Answered.class, Held.class);
+    }
+
+    private void setTooManyWatches() {
+        client.ask(createNode("/lock", 1));
+        client.output(1);
+        List<String> paths = IntStream.range(0, 50_000).mapToObj(i -> "/" + i).toList();
+        client.ask(new TreeRequest.SetWatches(0, List.of(), List.of(), List.of(), paths, paths), PING);
+        assertThat(client.output()).map(Object::getClass).containsExactly(Answered.class,
+                TreeOutput.Limited.class, Answered.class, TreeOutput.Muted.class);
+    }
+
+    @Test
+    void aSessionWhoseWatchesCannotBeSetAgainEndsAfterItsClientHasStoppedTrustingIt() {
+        setTooManyWatches();
+        long answeredNanos = cluster.now;
+        while (Tree.of(node.member.state()).find("/lock") != null) {
+            cluster.pass(500);
+            client.ask(PING);
+        }
+        assertThat(cluster.now - answeredNanos).isGreaterThan(TRUST_NANOS);
+        assertThat(client.output().subList(4, client.output().size())).singleElement()
+                .isInstanceOf(HungUp.class);
+    }
+
+    @Test
+    void aClientWhoseWatchesCannotBeSetAgainLeavesThoseOfOthersAlone() {
+        var modest = new TreeClient(cluster, node);
+        modest.ask(new TreeRequest.Exists("/a", true));
+        setTooManyWatches();
+        assertThat(node.member.treeWatches()).isEqualTo(1);
+        modest.ask(createNode("/a"));
+        assertThat(modest.output(3).get(1)).isInstanceOf(TreeOutput.Notified.class);
+    }
+
+    @Test
+    void aWatchBeyondTheLimitFailsAndTheConnectionStays() {
+        String path = "/" + "x".repeat(1_000_000);
+        for (int i = 0; i < 4; i++) {
+            client.ask(new TreeRequest.Exists(path + i, true));
+        }
+        client.ask(new TreeRequest.Exists(path + 0, true));
+        assertThat(client.output()).filteredOn(Answered.class::isInstance)
+                .map(each -> ((TreeAnswer.Nothing) ((Answered) each).answer()).error())
+                .containsExactly(ErrorCode.NO_NODE, ErrorCode.NO_NODE, ErrorCode.NO_NODE,
+                        ErrorCode.SYSTEM_ERROR, ErrorCode.NO_NODE);
+        assertThat(client.output()).filteredOn(TreeOutput.Limited.class::isInstance).singleElement()
+                .asString().contains(" 4194304 bytes", "--state-size");
+    }
+}
