@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>If the cluster is paused, nothing is changed.
+ *   <li>A level that the members use is recorded, and an image that is too old for it is refused:
+ *   {@link Upgrade}.
  *   <li>A recovery in progress: {@link Recoveries}. Nothing else happens until it ends.
  *   <li>A pod of an outdated template that does not run is recreated, so that a bad image can be corrected in
  *   the spec alone.
@@ -33,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Outdated pods: {@link Roll}.
  *   <li>The image that all members now run is recorded.
  *   <li>Memory that the state no longer needs is released.
+ *   <li>The level of the data formats is raised: {@link Upgrade}.
  * </ol>
  */
 public final class Planner {
@@ -43,11 +46,15 @@ public final class Planner {
     private Planner() {}
 
     /** The next step, or why there is none. */
-    public static Decision next(Desired desired, Observed observed) {
+    public static Decision next(Desired desired, Upgrade upgrade, Observed observed) {
         if (desired.paused()) {
             return new Decision.Settled(Reason.Paused, """
                     nothing is changed while the annotation synod.dev/paused is true; remove it to \
                     continue""");
+        }
+        Decision level = upgrade.first(desired, observed);
+        if (level != null) {
+            return level;
         }
         Decision recovery = Recoveries.underWay(desired, observed);
         if (recovery != null) {
@@ -69,6 +76,35 @@ public final class Planner {
         if (confirmed == null) {
             return withoutQuorum(desired, observed);
         }
+        Decision change = withQuorum(desired, observed, confirmed);
+        Decision last = change == null ? upgrade.last(observed, confirmed.levels()) : change;
+        return last == null
+                ? new Decision.Settled(Reason.AsDesired, "the cluster is as the spec describes")
+                : last;
+    }
+
+    /**
+     * The next step if the storage class refuses larger volumes. A requested size cannot be lowered again, so
+     * this must not block all other steps forever.
+     *
+     * @param growth the refused step
+     * @param why the message of the API server
+     */
+    public static Decision withoutGrowth(Desired desired, Upgrade upgrade, Observed observed,
+            Decision.Act growth, String why) {
+        String refused = """
+                %s is refused: %s. All other changes continue. Volumes grow only in a storage class with \
+                allowVolumeExpansion""".formatted(growth.message(), why);
+        return switch (next(desired.withoutGrowth(), upgrade, observed)) {
+            case Decision.Settled settled -> new Decision.Blocked(growth.reason(), refused);
+            case Decision.Blocked blocked -> new Decision.Blocked(blocked.reason(),
+                    blocked.message() + "; " + refused);
+            case Decision other -> other;
+        };
+    }
+
+    /** The next change of a cluster that has a quorum; null if it is as the spec describes. */
+    private static @Nullable Decision withQuorum(Desired desired, Observed observed, Confirmed confirmed) {
         Decision needless = Recoveries.needless(desired, observed, confirmed);
         if (needless != null) {
             return needless;
@@ -104,10 +140,7 @@ public final class Planner {
             return new Decision.Act(new Action.PinImage(), Reason.PinningImage,
                     "all members run " + desired.image() + ", and keep it if spec.image is removed");
         }
-        Decision memory = StateMemory.last(desired, observed, confirmed);
-        return memory == null
-                ? new Decision.Settled(Reason.AsDesired, "the cluster is as the spec describes")
-                : memory;
+        return StateMemory.last(desired, observed, confirmed);
     }
 
     /**

@@ -34,15 +34,12 @@ public record Upgrade(
         NotedLevels noted, Optional<String> newImage, Optional<String> refusedImage, OptionalInt levelMax,
         Duration after,
         Optional<Instant> readySince) {
-    /**
-     * Returns the next step.
-     *
-     * @param rest the next step without upgrades
-     */
-    public Decision next(Desired desired, Observed observed, Decision rest) {
+    /** The step that must precede every change of a pod; null if there is none. */
+    @Nullable
+    Decision first(Desired desired, Observed observed) {
         Confirmed confirmed = observed.confirmed();
         if (confirmed == null || observed.latch() == null) {
-            return rest;
+            return null;
         }
         Levels levels = confirmed.levels();
         if (levels.inUse() > noted.inUse()) {
@@ -54,9 +51,12 @@ public record Upgrade(
             return new Decision.Act(new Action.RefuseImage(newImage.get()), Reason.ImageTooOld,
                     tooOld(newImage.get(), Levels.FIRST.supported(), observed));
         }
-        if (!(rest instanceof Decision.Settled)) {
-            return rest;
-        }
+        return null;
+    }
+
+    /** The step when nothing else is left to do; null if there is none. */
+    @Nullable
+    Decision last(Observed observed, Levels levels) {
         if (refusedImage.isPresent()) {
             String image = refusedImage.get();
             return new Decision.Blocked(Reason.ImageTooOld,
@@ -71,27 +71,7 @@ public record Upgrade(
                             .formatted(image, levels.supported()));
         }
         int level = Math.min(levels.supported(), wanted(levels, observed.at()));
-        return level > levels.inUse() ? raise(level) : rest;
-    }
-
-    /**
-     * Returns the next step if the storage class refuses larger volumes. A requested size cannot be lowered
-     * again, so this must not block all other steps forever.
-     *
-     * @param growth the refused step
-     * @param why the message of the API server
-     */
-    public Decision withoutGrowth(Desired desired, Observed observed, Decision.Act growth, String why) {
-        Desired rest = desired.withoutGrowth();
-        String refused = """
-                %s is refused: %s. All other changes continue. Volumes grow only in a storage class with \
-                allowVolumeExpansion""".formatted(growth.message(), why);
-        return switch (next(rest, observed, Planner.next(rest, observed))) {
-            case Decision.Settled settled -> new Decision.Blocked(growth.reason(), refused);
-            case Decision.Blocked blocked -> new Decision.Blocked(blocked.reason(),
-                    blocked.message() + "; " + refused);
-            case Decision other -> other;
-        };
+        return level > levels.inUse() ? raise(level) : null;
     }
 
     /** Whether the pod runs the new image, and not one that was desired earlier. */

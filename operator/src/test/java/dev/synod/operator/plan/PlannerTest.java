@@ -491,11 +491,11 @@ final class PlannerTest {
     @Test
     void withoutGrowthTheOtherStepsAreFound() {
         Scene scene = Scene.of(3, 0).wantsSize(Scene.SIZE * 2).wantsHash("new");
-        assertThat(Planner.next(scene.desired().withoutGrowth(), scene.observed()))
+        assertThat(Planner.next(scene.desired().withoutGrowth(), Scene.NO_UPGRADE, scene.observed()))
                 .isInstanceOfSatisfying(Decision.Act.class,
                         act -> assertThat(act.action()).isEqualTo(delete(Slot.voter(2))));
         Scene settled = Scene.of(3, 0).wantsSize(Scene.SIZE * 2);
-        assertThat(Planner.next(settled.desired().withoutGrowth(), settled.observed()))
+        assertThat(Planner.next(settled.desired().withoutGrowth(), Scene.NO_UPGRADE, settled.observed()))
                 .isInstanceOf(Decision.Settled.class);
     }
 

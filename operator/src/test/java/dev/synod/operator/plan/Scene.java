@@ -10,10 +10,13 @@ import dev.synod.operator.plan.Observed.Pod;
 import dev.synod.operator.plan.Observed.Replicas;
 import dev.synod.operator.plan.Observed.Sidecar;
 import dev.synod.operator.plan.ObservedMember.Phase;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -27,6 +30,8 @@ final class Scene {
     static final StateSize EMPTY = new StateSize(STATE, 0);
     static final Instant NOON = Instant.parse("2026-11-23T12:00:00Z");
     static final String PINNED = "sidecar:1";
+    static final Upgrade NO_UPGRADE = new Upgrade(NotedLevels.NONE, Optional.empty(), Optional.empty(),
+            OptionalInt.empty(), Duration.ZERO, Optional.empty());
     private static final long DECIDED = 10_000;
 
     final SortedMap<Slot, Pod> pods = new TreeMap<>();
@@ -274,7 +279,7 @@ final class Scene {
     }
 
     Decision decision() {
-        return Planner.next(desired(), observed());
+        return Planner.next(desired(), NO_UPGRADE, observed());
     }
 
     Desired desired() {

@@ -17,7 +17,10 @@ final class UpgradeTest {
     private static final Duration AFTER = Duration.ofMinutes(10);
     private static final Instant ROLLED = Scene.NOON.minus(AFTER);
     private static final Desired DESIRED = Scene.of(3, 0).desired();
-    private static final Decision SETTLED = new Decision.Settled(Reason.AsDesired, "done");
+    private static final Decision SETTLED = Scene.of(3, 0).decision();
+    /** Another change, and the step that it needs. */
+    private static final Desired SCALED = Scene.of(3, 0).wants(5, 0).desired();
+    private static final Decision SCALES = Scene.of(3, 0).wants(5, 0).decision();
     private static final NotedLevels UPGRADED = NotedLevels.ofFirstRelease(OLD).with(Scene.PINNED, 2);
 
     private static Observed seen(int inUse, int supported) {
@@ -44,37 +47,36 @@ final class UpgradeTest {
     @Test
     void theLevelIsRaisedOnceTheClusterWasReadyForLongEnough() {
         Upgrade tooEarly = by(UPGRADED, OptionalInt.empty(), ROLLED.plusSeconds(1));
-        assertThat(tooEarly.next(DESIRED, seen(1, 2), SETTLED)).isEqualTo(SETTLED);
+        assertThat(Planner.next(DESIRED, tooEarly, seen(1, 2))).isEqualTo(SETTLED);
         assertThat(tooEarly.raisesAt(new Levels(1, 2, Set.of()))).contains(Scene.NOON.plusSeconds(1));
         Upgrade due = by(UPGRADED, OptionalInt.empty(), ROLLED);
-        assertRaises(due.next(DESIRED, seen(1, 2), SETTLED), 2);
-        assertThat(due.next(DESIRED, seen(1, 1), SETTLED)).as("a member does not support it")
+        assertRaises(Planner.next(DESIRED, due, seen(1, 2)), 2);
+        assertThat(Planner.next(DESIRED, due, seen(1, 1))).as("a member does not support it")
                 .isEqualTo(SETTLED);
-        Decision rolls = new Decision.Await(Reason.RollingPods, "a pod is recreated");
-        assertThat(due.next(DESIRED, seen(1, 2), rolls)).as("a roll is under way").isEqualTo(rolls);
+        assertThat(Planner.next(SCALED, due, seen(1, 2))).as("another change is under way").isEqualTo(SCALES);
     }
 
     @Test
     void aLevelInTheSpecKeepsTheWayBackOpenOrEndsTheUpgradeAtOnce() {
-        assertThat(by(UPGRADED, OptionalInt.of(1), ROLLED.minus(AFTER)).next(DESIRED, seen(1, 2), SETTLED))
+        assertThat(Planner.next(DESIRED, by(UPGRADED, OptionalInt.of(1), ROLLED.minus(AFTER)), seen(1, 2)))
                 .isEqualTo(SETTLED);
-        assertRaises(by(UPGRADED, OptionalInt.of(2), Scene.NOON).next(DESIRED, seen(1, 2), SETTLED), 2);
-        assertRaises(by(UPGRADED, OptionalInt.of(7), Scene.NOON).next(DESIRED, seen(1, 2), SETTLED), 2);
+        assertRaises(Planner.next(DESIRED, by(UPGRADED, OptionalInt.of(2), Scene.NOON), seen(1, 2)), 2);
+        assertRaises(Planner.next(DESIRED, by(UPGRADED, OptionalInt.of(7), Scene.NOON), seen(1, 2)), 2);
     }
 
     @Test
     void aStartedRaiseOfTheLevelIsFinishedEvenIfTheSpecChanges() {
         assertRaises(
-                by(UPGRADED.raisedTo(2), OptionalInt.of(1), Scene.NOON).next(DESIRED, seen(1, 2), SETTLED),
+                Planner.next(DESIRED, by(UPGRADED.raisedTo(2), OptionalInt.of(1), Scene.NOON), seen(1, 2)),
                 2);
     }
 
     @Test
     void aLevelInUseIsRecordedBeforeAnyPodIsChanged() {
-        Decision rolls = new Decision.Act(new Action.DeletePod(Slot.voter(0), "uid"), Reason.RollingPods, "");
-        assertRaises(by(UPGRADED, OptionalInt.empty(), Scene.NOON).next(DESIRED, seen(2, 2), rolls), 2);
-        assertThat(by(UPGRADED.raisedTo(2), OptionalInt.empty(), Scene.NOON).next(DESIRED, seen(2, 2), rolls))
-                .isEqualTo(rolls);
+        assertRaises(Planner.next(SCALED, by(UPGRADED, OptionalInt.empty(), Scene.NOON), seen(2, 2)), 2);
+        assertThat(
+                Planner.next(SCALED, by(UPGRADED.raisedTo(2), OptionalInt.empty(), Scene.NOON), seen(2, 2)))
+                .isEqualTo(SCALES);
     }
 
     @Test
@@ -86,7 +88,7 @@ final class UpgradeTest {
         assertThat(raised.isTooOld("never:seen")).isFalse();
         Upgrade back = new Upgrade(raised, Optional.empty(), Optional.of(OLD), OptionalInt.empty(), AFTER,
                 Optional.empty());
-        assertThat(back.next(DESIRED, seen(2, 2), SETTLED)).isInstanceOfSatisfying(Decision.Blocked.class,
+        assertThat(Planner.next(DESIRED, back, seen(2, 2))).isInstanceOfSatisfying(Decision.Blocked.class,
                 blocked -> {
                     assertThat(blocked.reason()).isEqualTo(Reason.ImageTooOld);
                     assertThat(blocked.message()).contains(OLD, "level 1", "level 2", Scene.PINNED);
@@ -95,25 +97,24 @@ final class UpgradeTest {
 
     @Test
     void anUnknownImageIsRefusedWhenItsFirstPodShowsThatItIsTooOld() {
-        Decision rolls = new Decision.Act(new Action.DeletePod(Slot.voter(0), "uid"), Reason.RollingPods, "");
         Upgrade upgrade = new Upgrade(UPGRADED.raisedTo(2), Optional.of("old:2"), Optional.empty(),
                 OptionalInt.empty(), AFTER, Optional.empty());
-        assertThat(upgrade.next(DESIRED, seen(2, 1), rolls)).isInstanceOfSatisfying(Decision.Act.class,
+        assertThat(Planner.next(SCALED, upgrade, seen(2, 1))).isInstanceOfSatisfying(Decision.Act.class,
                 act -> assertThat(act.action()).isEqualTo(new Action.RefuseImage("old:2")));
-        assertThat(upgrade.next(DESIRED, seen(2, 2), rolls)).isEqualTo(rolls);
-        assertThat(upgrade.next(Scene.of(3, 0).wantsHash("newer").desired(), seen(2, 1), rolls))
-                .as("that pod runs an earlier image").isEqualTo(rolls);
-        assertThat(by(UPGRADED.raisedTo(2), OptionalInt.empty(), ROLLED).next(DESIRED, seen(2, 1), rolls))
-                .as("it is rolled back already").isEqualTo(rolls);
+        assertThat(Planner.next(SCALED, upgrade, seen(2, 2))).isEqualTo(SCALES);
+        assertThat(Planner.next(Scene.of(3, 0).wants(5, 0).wantsHash("newer").desired(), upgrade, seen(2, 1)))
+                .as("that pod runs an earlier image").isEqualTo(SCALES);
+        assertThat(Planner.next(SCALED, by(UPGRADED.raisedTo(2), OptionalInt.empty(), ROLLED), seen(2, 1)))
+                .as("it is rolled back already").isEqualTo(SCALES);
     }
 
     @Test
     void theRecordedLevelOfAnImageIsCorrectedOnceAllMembersReportAnother() {
         // The record while a member does not respond.
         Upgrade tooLow = by(NotedLevels.ofFirstRelease(Scene.PINNED), OptionalInt.of(1), Scene.NOON);
-        assertThat(tooLow.next(DESIRED, seen(1, 2), SETTLED)).isInstanceOfSatisfying(Decision.Act.class,
+        assertThat(Planner.next(DESIRED, tooLow, seen(1, 2))).isInstanceOfSatisfying(Decision.Act.class,
                 act -> assertThat(act.action()).isEqualTo(new Action.PinImage()));
-        assertThat(by(UPGRADED, OptionalInt.of(1), Scene.NOON).next(DESIRED, seen(1, 1), SETTLED))
+        assertThat(Planner.next(DESIRED, by(UPGRADED, OptionalInt.of(1), Scene.NOON), seen(1, 1)))
                 .as("a member is silent").isEqualTo(SETTLED);
     }
 
@@ -123,15 +124,18 @@ final class UpgradeTest {
         Observed seen = seen(1, 2);
         Decision.Act growth = new Decision.Act(new Action.ResizeClaim(Slot.voter(0), 2L << 30),
                 Reason.ExpandingVolumes, "voter 0: 1 to 2 bytes");
-        assertRaises(by(UPGRADED, OptionalInt.empty(), ROLLED).withoutGrowth(DESIRED, seen, growth, "no"), 2);
-        assertThat(by(UPGRADED, OptionalInt.empty(), Scene.NOON).withoutGrowth(DESIRED, seen, growth, "no"))
+        assertRaises(
+                Planner.withoutGrowth(DESIRED, by(UPGRADED, OptionalInt.empty(), ROLLED), seen, growth, "no"),
+                2);
+        assertThat(Planner.withoutGrowth(DESIRED, by(UPGRADED, OptionalInt.empty(), Scene.NOON), seen, growth,
+                "no"))
                 .isInstanceOfSatisfying(Decision.Blocked.class, blocked -> {
                     assertThat(blocked.reason()).isEqualTo(Reason.ExpandingVolumes);
                     assertThat(blocked.message()).contains("is refused: no", "allowVolumeExpansion");
                 });
         Upgrade back = new Upgrade(UPGRADED.raisedTo(2), Optional.empty(), Optional.of(OLD),
                 OptionalInt.empty(), AFTER, Optional.empty());
-        assertThat(back.withoutGrowth(DESIRED, seen(2, 2), growth, "no"))
+        assertThat(Planner.withoutGrowth(DESIRED, back, seen(2, 2), growth, "no"))
                 .isInstanceOfSatisfying(Decision.Blocked.class, blocked -> {
                     assertThat(blocked.reason()).isEqualTo(Reason.ImageTooOld);
                     assertThat(blocked.message()).contains(OLD, "is refused: no");

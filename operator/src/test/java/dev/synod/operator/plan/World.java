@@ -353,8 +353,8 @@ final class World {
                         (slot, pod) -> assertThat(pod.hash).isEqualTo(desired.hash(slot.set())));
                 image = desired.image();
             }
-            case Action.RaiseLevel it -> throw new AssertionError("the planner decides on no level");
-            case Action.RefuseImage it -> throw new AssertionError("the planner refuses no image");
+            case Action.RaiseLevel it -> throw new AssertionError("all members have one level");
+            case Action.RefuseImage it -> throw new AssertionError("all images have one level");
             case Action.PatchAppImages(Slot slot) ->
                     Objects.requireNonNull(pods.get(slot)).images = desired.appImages();
             case Action.NoteRecovery(Slot slot, UUID survivor) -> {
@@ -552,7 +552,7 @@ final class World {
 
     /** One pass of the operator; returns its decision. */
     Decision pass() {
-        Decision decision = Planner.next(desired, observed());
+        Decision decision = Planner.next(desired, Scene.NO_UPGRADE, observed());
         if (decision instanceof Decision.Act act) {
             apply(act.action());
         }

@@ -1,0 +1,126 @@
+package dev.synod.operator.reconcile;
+
+import dev.synod.crd.CoordinationCluster;
+import dev.synod.crd.Tls;
+import dev.synod.operator.act.SecretKeeper;
+import dev.synod.operator.members.MemberAdmin;
+import dev.synod.operator.model.DesiredObjects;
+import dev.synod.operator.observe.DesiredReader;
+import dev.synod.operator.observe.ObservedObjects;
+import dev.synod.operator.plan.Slot;
+import dev.synod.operator.tls.Authorities;
+import dev.synod.operator.tls.KeyMaterial;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of a pass that writes the objects and Secrets that need no step of the plan. If one write fails,
+ * the independent ones are still tried.
+ */
+final class Keeping {
+    private final Pass.Tools tools;
+    private final CoordinationCluster cluster;
+    private final Reading read;
+    private final DesiredObjects desired;
+    private final List<RuntimeException> failures = new ArrayList<>();
+
+    /**
+     * The result.
+     *
+     * @param keys the certificate with which the operator reaches members; null if there is none
+     * @param authorities the signers of members' own certificates; null if this pass issues none
+     * @param agentNamespace the Synod namespace for agents; null if it was not written
+     * @param failures of all writes, in order
+     */
+    record Kept(
+            SecretKeeper.@Nullable Keys keys, @Nullable Authorities authorities,
+            @Nullable String agentNamespace, List<RuntimeException> failures) {
+        /** The first failure that is not a conflict; null if there is none. */
+        @Nullable
+        RuntimeException failure() {
+            return failures.stream().filter(e -> !ExpectedFailures.isConflict(e)).findFirst().orElse(null);
+        }
+
+        /** Whether somebody else changed an object first, so that the next pass must read it again. */
+        boolean changedMeanwhile() {
+            return failures.stream().anyMatch(ExpectedFailures::isConflict);
+        }
+    }
+
+    private Keeping(Pass.Tools tools, CoordinationCluster cluster, Reading read) {
+        this.tools = tools;
+        this.cluster = cluster;
+        this.read = read;
+        this.desired = read.desiredObjects();
+    }
+
+    /** Writes what differs, as far as the state of the cluster allows. */
+    static Kept keep(Pass.Tools tools, CoordinationCluster cluster, Reading read) {
+        return new Keeping(tools, cluster, read).keep();
+    }
+
+    private Kept keep() {
+        ObservedObjects objects = read.objects();
+        // First, and also during a pause: a user may delete a cluster because it fails, and expects to keep
+        // its volumes.
+        if (objects != null && TolerantReading.isRead(cluster, "spec.storage.retention")) {
+            try {
+                tools.objects().retainClaims(desired, objects);
+            } catch (RuntimeException e) {
+                failures.add(e);
+            }
+        }
+        if (objects == null || !read.usable()) {
+            return new Kept(null, null, null, List.copyOf(failures));
+        }
+        String agentNamespace = read.mayChange() ? attempt(() -> keepObjects(objects)) : null;
+        boolean renews = read.mayChange() || mustLast(objects);
+        SecretKeeper.Keys renewed = renews ? attempt(this::keepSecrets) : null;
+        SecretKeeper.Keys keys =
+                renewed == null ? attempt(() -> tools.secrets().read(desired.names())) : renewed;
+        return new Kept(keys, renews ? tools.secrets().authorities(desired.names()) : null, agentNamespace,
+                List.copyOf(failures));
+    }
+
+    /** Returns the Synod namespace for agents. */
+    private String keepObjects(ObservedObjects objects) {
+        tools.secrets().checkVolumeKey(desired);
+        tools.objects().keep(desired, objects);
+        return tools.objects().keepAgentNamespace(desired, objects,
+                cluster.getStatus() == null ? null : cluster.getStatus().agentNamespace());
+    }
+
+    private SecretKeeper.Keys keepSecrets() {
+        return tools.secrets().keep(desired, read.mayChange() ? DesiredReader.renewal(cluster) : "",
+                this::unproven);
+    }
+
+    /**
+     * Certificates also expire while the cluster is paused or its spec is invalid. So the operator still
+     * renews those of an existing cluster, if it is certain that it manages them.
+     */
+    private boolean mustLast(ObservedObjects objects) {
+        return objects.record().isPresent() && TolerantReading.isRead(cluster, "spec.tls")
+                && desired.spec().tls().provider() != Tls.Provider.Secret;
+    }
+
+    private List<String> unproven(KeyMaterial shown, String trusted) {
+        MemberAdmin.Target target = read.target(new SecretKeeper.Keys(shown, trusted));
+        Set<Slot> proven = tools.members().answering(target);
+        return target.hosts().keySet().stream().filter(slot -> !proven.contains(slot))
+                .map(desired.names()::pod).toList();
+    }
+
+    /** The result of a part; null if it fails. */
+    private <T> @Nullable T attempt(Supplier<@Nullable T> part) {
+        try {
+            return part.get();
+        } catch (RuntimeException e) {
+            failures.add(e);
+            return null;
+        }
+    }
+}
