@@ -18,6 +18,8 @@
         <maven.deploy.skip>true</maven.deploy.skip>
         <!-- The classes of ZooKeeper have annotations that are in no jar, which javac reports. -->
         <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
+        <!-- The published tests bring several versions of their own libraries. -->
+        <enforcer.skip>true</enforcer.skip>
         <!-- The tests of Curator and ZooKeeper use these. -->
         <version.commons-math>2.2</version.commons-math>
         <version.commons-io>2.17.0</version.commons-io>

@@ -12,6 +12,9 @@ public final class Workloads {
     /** The same image with another tag, for updates. */
     public static final String IMAGE_AGAIN = "synod.e2e/workload:again";
 
+    /** The load decides how many clusters the processor can run side by side. */
+    private static final int RATE = Scenario.FULL ? 5 : 2;
+
     private static final String POD = """
             terminationGracePeriodSeconds: 25
             securityContext: {runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}
@@ -22,6 +25,7 @@ public final class Workloads {
                 env:
                   - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
                   - {name: SYNOD_WORKLOAD_SECONDS, value: "%s"}
+                  - {name: SYNOD_WORKLOAD_RATE, value: "%d"}
                 resources: {requests: {cpu: 10m, memory: 64Mi}, limits: {memory: 192Mi}}
                 securityContext:
                   allowPrivilegeEscalation: false
@@ -33,7 +37,7 @@ public final class Workloads {
 
     /** The part of the spec of a cluster. The workload runs until its pod is deleted. */
     static String template() {
-        return "template:\n  spec:\n" + POD.formatted("").indent(4);
+        return "template:\n  spec:\n" + POD.formatted("", RATE).indent(4);
     }
 
     /** A Job with this number of pods, which work for this number of seconds. */
@@ -52,7 +56,7 @@ public final class Workloads {
                       labels: {app: workload}
                     spec:
                       restartPolicy: Never
-                """.formatted(pods, pods) + POD.formatted(seconds).indent(6);
+                """.formatted(pods, pods) + POD.formatted(seconds, RATE).indent(6);
     }
 
     /** Adds an agent to the pods in a manifest with synodctl inject. */

@@ -71,6 +71,7 @@ final class DayTwoScenario extends Scenario {
 
     @Test
     @Order(3)
+    @Tag(LONG)
     void changesDuringAPauseAreMadeAfterIt() throws InterruptedException {
         Map<String, String> pods = pods();
         int before = cluster.takenDown().size();

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.TestMethodOrder;
  * share.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Order(4)
+@Order(8)
 final class HelmScenario extends Scenario {
     /** Whether no other run uses the Kubernetes cluster, so that the release of this run may own the CRD. */
     private static final boolean OWN = Boolean.getBoolean("synod.e2e.own");
@@ -104,6 +105,7 @@ final class HelmScenario extends Scenario {
 
     @Test
     @Order(4)
+    @Tag(LONG)
     void theActiveOperatorFailsDuringARollingUpdateAndTheOtherContinuesIt() {
         int before = cluster.takenDown().size();
         Integer epoch = cluster.status().epoch();
@@ -129,6 +131,7 @@ final class HelmScenario extends Scenario {
 
     @Test
     @Order(5)
+    @Tag(LONG)
     void withoutTheReleaseClustersContinueAndTheNextReleaseAdoptsThem() {
         Map<String, String> before = lives();
         String made = definition.uid();

@@ -3,6 +3,7 @@ package dev.synod.e2e.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import dev.synod.crd.CoordinationClusterStatus.Health;
 import dev.synod.crd.CoordinationClusterStatus.Truth;
 import dev.synod.e2e.judge.Moment;
 import dev.synod.e2e.kubernetes.ClusterUnderTest;
@@ -95,6 +96,7 @@ final class LifeOfAClusterScenario extends Scenario {
 
     @Test
     @Order(4)
+    @Tag(LONG)
     void theLeadersPodIsDeleted() {
         String leader = cluster.leader();
         cluster.deletePod(leader, false);
@@ -184,6 +186,60 @@ final class LifeOfAClusterScenario extends Scenario {
                 seen.begun() + " pods, " + seen.ended() + " pods");
         assertThat(seen.begun()).as("pods whose start was observed").isGreaterThan(3);
         assertThat(seen.ended()).as("pods whose end was observed").isPositive();
+    }
+
+    @Test
+    @Order(11)
+    void unreachableMembersAreReportedAndNotChanged() {
+        Map<String, String> members = cluster.memberIds();
+        int before = cluster.takenDown().size();
+        try {
+            assumeThat(hide("-A", "life-0")).as("the pods run on this machine").isTrue();
+            figure("time until one is reported as unreachable", Waiting.until(
+                    "life-0 to be reported as unreachable",
+                    Duration.ofMinutes(2), () -> isUnreachable("life-0"), cluster::described));
+            assertThat(hide("-A", "life-1") && hide("-A", "life-2")).isTrue();
+            figure("time until all are reported as unknown",
+                    Waiting.until("Available to be Unknown", Duration.ofMinutes(2),
+                            () -> cluster.is("Available", Truth.Unknown), cluster::described));
+            cluster.awaitOperations(100);
+        } finally {
+            for (int place = 0; place < 3; place++) {
+                hide("-D", "life-" + place);
+            }
+        }
+        cluster.awaitReady(3);
+        assertThat(cluster.memberIds()).isEqualTo(members);
+        assertThat(cluster.takenDown()).hasSize(before);
+        judge(cluster);
+    }
+
+    @Test
+    @Order(12)
+    @Tag(LONG)
+    void aLeaderFailsWithoutAnOperatorAndApplicationsContinue() {
+        String leader = cluster.leader();
+        stage().operator().kill();
+        try {
+            assumeThat(cluster.killProcess(leader, ClusterUnderTest.SIDECAR))
+                    .as("the pods run on this machine").isTrue();
+            cluster.awaitOperations(150);
+        } finally {
+            stage().operator().start();
+        }
+        cluster.awaitReady(3);
+        judge(cluster);
+    }
+
+    private boolean hide(String change, String pod) {
+        return cluster.processes().inNetworkOf(pod, "/usr/sbin/iptables", change, "INPUT", "-p", "tcp",
+                "--dport", "7402",
+                "-j", "DROP");
+    }
+
+    private boolean isUnreachable(String pod) {
+        return cluster.status().members().stream()
+                .anyMatch(member -> member.name().equals(pod) && member.health() == Health.Unreachable);
     }
 
     private static boolean countsPasses(String metric) {

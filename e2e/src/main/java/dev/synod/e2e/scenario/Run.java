@@ -30,8 +30,6 @@ import org.junit.platform.launcher.core.LauncherFactory;
  * unless they require to run alone, because scenarios mostly wait.
  */
 public final class Run implements TestExecutionListener {
-    /** A class needs less than a third of a core, on average. */
-    private static final int CLASSES_PER_CORE = 3;
     /** The pods of more classes may not fit on the node. */
     private static final int SIDE_BY_SIDE_MAX = 6;
     private static final String PARALLEL = "junit.jupiter.execution.parallel.";
@@ -53,7 +51,10 @@ public final class Run implements TestExecutionListener {
      * @param arguments the texts, or none
      */
     public static void main(String[] arguments) {
-        int lanes = Math.min(Runtime.getRuntime().availableProcessors() * CLASSES_PER_CORE, SIDE_BY_SIDE_MAX);
+        // A class needs about half a core, or more in the long form. Without idle time, the calls of operators
+        // to members time out, and no cluster gets ready.
+        int cores = Runtime.getRuntime().availableProcessors();
+        int lanes = Math.min(Scenario.FULL ? cores : cores * 3 / 2, SIDE_BY_SIDE_MAX);
         LauncherDiscoveryRequest request = LauncherDiscoveryRequestBuilder.request()
                 .configurationParameter(PARALLEL + "enabled", "true")
                 .configurationParameter(PARALLEL + "mode.classes.default", "concurrent")

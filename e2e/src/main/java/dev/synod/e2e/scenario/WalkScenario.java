@@ -9,17 +9,18 @@ import java.time.Duration;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * After any valid and invalid changes in any order, a cluster reaches its last valid spec.
  */
-@Order(8)
+@Order(0)
 final class WalkScenario extends Scenario {
-    private static final int CHANGES = FULL ? 500 : 20;
+    private static final int CHANGES = 500;
     /** The minimum number of changes. A slow machine does not make many more in the given time. */
     private static final int ENOUGH = CHANGES / 2;
-    private static final Duration TIME = Duration.ofMinutes(FULL ? 66 : 8);
+    private static final Duration TIME = Duration.ofMinutes(66);
 
     private ClusterUnderTest cluster;
 
@@ -31,6 +32,7 @@ final class WalkScenario extends Scenario {
     }
 
     @Test
+    @Tag(LONG)
     void afterRandomChangesTheClusterReachesItsLastSpec() throws InterruptedException {
         long seed = Long.getLong("synod.e2e.seed", new Random().nextInt(1_000_000));
         figure("seed", Long.toString(seed));
