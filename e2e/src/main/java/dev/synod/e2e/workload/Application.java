@@ -17,6 +17,8 @@ public final class Application {
 
     private final String name;
     private final long everyMillis;
+    /** Sets the pauses of locks and elections. They grow with rates below 5, but never get shorter. */
+    private final int paceMillis;
     private final Journal journal;
     private final Stopping stopping = new Stopping();
     private final List<Thread> threads = new ArrayList<>();
@@ -35,6 +37,7 @@ public final class Application {
     public Application(String name, int rate, Consumer<String> lines) throws IOException {
         this.name = name;
         everyMillis = 1_000 / rate;
+        paceMillis = 1_000 / Math.min(rate, 5);
         journal = new Journal(lines, name);
         journal.write(new Entry.Begin(boot()));
     }
@@ -58,13 +61,15 @@ public final class Application {
     /** Uses values, locks and an election with the Java client, each in a session of its own. */
     public void useJavaClient(Supplier<Coordination.Builder> client) {
         work("values", client, new ValueWork(journal, "", name, everyMillis), Long.MAX_VALUE);
-        work("locks", client, new LockWork(journal, stopping, LockWork.Locks.BRIEF), Long.MAX_VALUE);
-        work("election", client, new LeaderWork(journal, stopping, name), Long.MAX_VALUE);
+        work("locks", client, new LockWork(journal, stopping, LockWork.Locks.BRIEF, 3 * paceMillis),
+                Long.MAX_VALUE);
+        work("election", client, new LeaderWork(journal, stopping, name, paceMillis / 2), Long.MAX_VALUE);
     }
 
     /** Holds locks for seconds, so that a fault meets holders, and opens new sessions all the time. */
     public void holdLocksAndChangeSessions(Supplier<Coordination.Builder> client) {
-        work("long-locks", client, new LockWork(journal, stopping, LockWork.Locks.LONG), Long.MAX_VALUE);
+        work("long-locks", client, new LockWork(journal, stopping, LockWork.Locks.LONG, 3 * paceMillis),
+                Long.MAX_VALUE);
         work("short-sessions", client, new ValueWork(journal, "", name + "-short", 4 * everyMillis),
                 TURNS_OF_A_SHORT_SESSION);
     }

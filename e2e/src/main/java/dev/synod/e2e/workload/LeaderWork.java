@@ -27,9 +27,11 @@ final class LeaderWork implements Work {
     private final Journalled journalled;
     private final Stopping stopping;
     private final String pod;
+    private final int writeEveryMillis;
     private final Random random = new Random();
 
-    LeaderWork(Journal journal, Stopping stopping, String pod) {
+    LeaderWork(Journal journal, Stopping stopping, String pod, int writeEveryMillis) {
+        this.writeEveryMillis = writeEveryMillis;
         this.journal = journal;
         this.stopping = stopping;
         this.pod = pod;
@@ -75,10 +77,10 @@ final class LeaderWork implements Work {
                 Guarantee.in(coordination.session(), leadership::guaranteedFor));
         try {
             int millis = TERM_MILLIS_MIN + random.nextInt(TERM_MILLIS_SPREAD);
-            for (long led = 0; led < millis && belief.look() && !stopping.isAsked(); led += LOOK.toMillis()) {
+            for (long led = 0; led < millis && belief.look() && !stopping.isAsked(); led += writeEveryMillis) {
                 journalled.guarded(coordination, STORE, token, value -> coordination.values().commit()
                         .whileHeld(leadership).then(Operation.put(STORE, value)).run());
-                stopping.pauseMillis(LOOK.toMillis());
+                stopping.pauseMillis(writeEveryMillis);
             }
         } catch (CoordinationException stale) {
             // Already recorded. It no longer leads, or does not know.

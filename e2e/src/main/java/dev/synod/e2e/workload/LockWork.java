@@ -23,16 +23,17 @@ final class LockWork implements Work {
         }
     }
 
-    private static final int PAUSE_MILLIS_MAX = 600;
     private static final int LOOK_MILLIS = 10;
 
     private final Journal journal;
     private final Journalled journalled;
     private final Stopping stopping;
     private final Locks locks;
+    private final int pauseMillisMax;
     private final Random random = new Random();
 
-    LockWork(Journal journal, Stopping stopping, Locks locks) {
+    LockWork(Journal journal, Stopping stopping, Locks locks, int pauseMillisMax) {
+        this.pauseMillisMax = pauseMillisMax;
         this.locks = locks;
         this.journal = journal;
         this.stopping = stopping;
@@ -48,7 +49,7 @@ final class LockWork implements Work {
                 hold(coordination, handle, operation);
             }
         }
-        return random.nextInt(PAUSE_MILLIS_MAX);
+        return random.nextInt(pauseMillisMax);
     }
 
     private @Nullable LockHandle acquired(Coordination coordination, long operation, String name)
