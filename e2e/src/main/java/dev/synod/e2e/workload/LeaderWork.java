@@ -77,7 +77,8 @@ final class LeaderWork implements Work {
                 Guarantee.in(coordination.session(), leadership::guaranteedFor));
         try {
             int millis = TERM_MILLIS_MIN + random.nextInt(TERM_MILLIS_SPREAD);
-            for (long led = 0; led < millis && belief.look() && !stopping.isAsked(); led += writeEveryMillis) {
+            for (long led = 0; led < millis && belief.look() && !stopping.isAsked();
+                    led += writeEveryMillis) {
                 journalled.guarded(coordination, STORE, token, value -> coordination.values().commit()
                         .whileHeld(leadership).then(Operation.put(STORE, value)).run());
                 stopping.pauseMillis(writeEveryMillis);
