@@ -1,6 +1,6 @@
 package dev.synod.bench.cluster;
 
-import dev.synod.member.TreeRequest;
+import dev.synod.member.tree.TreeRequest;
 import dev.synod.node.zookeeper.ClientForms;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

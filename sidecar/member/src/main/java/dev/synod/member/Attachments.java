@@ -453,7 +453,7 @@ final class Attachments {
         member.out().tell(new SessionNotice.Status(attachment.session, attachment.generation, status,
                 attachment.guarantee.untilNanos()));
         if (status != SessionStatus.ACTIVE) {
-            member.treeClients().sessionNotActive(attachment.session);
+            member.parts().forEach(part -> part.sessionNotActive(attachment.session));
         }
         if (status == SessionStatus.ACTIVE) {
             member.claims().sessionActive(attachment.session);

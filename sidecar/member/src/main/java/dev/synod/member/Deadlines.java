@@ -4,9 +4,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Deadlines in order, earliest first; for equal times, the one that was added first. */
-final class Deadlines<T> {
+public final class Deadlines<T> {
     /** Where a thing stands. */
-    record Key(long atNanos, long number) implements Comparable<Key> {
+    public record Key(long atNanos, long number) implements Comparable<Key> {
         @Override
         public int compareTo(Key other) {
             int byTime = Long.compare(atNanos, other.atNanos);
@@ -18,30 +18,31 @@ final class Deadlines<T> {
     private long added;
 
     /** {@code nanos} after {@code nowNanos}, or {@link Long#MAX_VALUE} when the sum overflows. */
-    static long after(long nowNanos, long nanos) {
+    public static long after(long nowNanos, long nanos) {
         return nanos > Long.MAX_VALUE - Math.max(nowNanos, 0)
                 ? Long.MAX_VALUE
                 : nowNanos + Math.max(nanos, 0);
     }
 
-    Key add(long atNanos, T thing) {
+    /** Adds a deadline, and returns the key that removes it. */
+    public Key add(long atNanos, T thing) {
         Key key = new Key(atNanos, ++added);
         things.put(key, thing);
         return key;
     }
 
-    void remove(Key key) {
+    /** Removes a deadline, unless it was taken. */
+    public void remove(Key key) {
         things.remove(key);
     }
 
     /** Takes the first that is due; null when none is. */
-    @Nullable
-    T takeDue(long nowNanos) {
+    public @Nullable T takeDue(long nowNanos) {
         return nextNanos() <= nowNanos && !things.isEmpty() ? things.pollFirstEntry().getValue() : null;
     }
 
     /** When the first is due; {@link Long#MAX_VALUE} for never. */
-    long nextNanos() {
+    public long nextNanos() {
         return things.isEmpty() ? Long.MAX_VALUE : things.firstKey().atNanos();
     }
 }

@@ -20,9 +20,8 @@ import dev.synod.state.Reply;
 import dev.synod.state.StateMachine;
 import dev.synod.state.Validity;
 import dev.synod.state.registry.StoreRegistry;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -54,9 +53,7 @@ public final class Member {
     private final Withdrawals withdrawals;
     private final Claims claims;
     private final Watches watches;
-    private final TreeClients treeClients;
-    private final TreeClock treeClock;
-    private final TreePruner treePruner;
+    private final List<Part> parts = new ArrayList<>();
     private final Digests digests;
     private final Levels levels;
     private final HistoryKeeper history;
@@ -75,11 +72,12 @@ public final class Member {
      * @param recovered what its volume holds
      * @param restored the state in {@code recovered.snapshot()}; null when there is no snapshot
      * @param options timing and limits
+     * @param factories create its parts, one for each further protocol
      * @param random draws timeouts; belongs to this member alone
      * @param nowNanos monotonic time
      */
     public Member(Recovered recovered, @Nullable StateMachine restored, MemberOptions options,
-            SeededRandom random, long nowNanos) {
+            List<Part.Factory> factories, SeededRandom random, long nowNanos) {
         Snapshot snapshot = recovered.snapshot();
         long restoredIndex = restored == null ? 0 : restored.appliedIndex();
         if (recovered.fault() == null && restoredIndex != (snapshot == null ? 0 : snapshot.index())) {
@@ -106,9 +104,8 @@ public final class Member {
         this.withdrawals = new Withdrawals(this);
         this.claims = new Claims(this, withdrawals);
         this.watches = new Watches(this);
-        this.treeClients = new TreeClients(this);
-        this.treeClock = new TreeClock(this);
-        this.treePruner = new TreePruner(this);
+        var host = new PartHost(this);
+        factories.forEach(factory -> parts.add(factory.create(host)));
         this.digests = new Digests(this);
         this.levels = new Levels(this);
         this.history = new HistoryKeeper(this);
@@ -196,7 +193,7 @@ public final class Member {
                 claims.cancel(e.id());
                 watches.cancel(e.id());
             }
-            case MemberEvent.OfTree e -> treeClients.take(e);
+            case MemberEvent.OfPart e -> parts.forEach(part -> part.take(e));
             case MemberEvent.WallClock e -> attachments.compare(e.millis());
             case MemberEvent.Activate e -> changes.activate(e.id());
             case MemberEvent.Reconfigure e ->
@@ -217,8 +214,7 @@ public final class Member {
         claims.tick();
         leases.tick();
         watches.tick();
-        treeClients.tick();
-        treePruner.tick();
+        parts.forEach(Part::tick);
         levels.tick();
         if (leases.established()) {
             history.tick();
@@ -282,7 +278,7 @@ public final class Member {
         reads.failAll(Failure.UNAVAILABLE);
         claims.failAll(Failure.UNAVAILABLE);
         watches.failAll(Failure.UNAVAILABLE);
-        treeClients.failAll();
+        parts.forEach(Part::failAll);
         changes.failAll();
     }
 
@@ -315,7 +311,7 @@ public final class Member {
         attachments.applied(applied.events());
         claims.applied(applied.events());
         watches.applied(applied);
-        treeClients.applied(applied);
+        parts.forEach(part -> part.applied(applied));
         proposals.applied(index, proposedAt, applied);
         proposals.noteTerm();
     }
@@ -336,7 +332,7 @@ public final class Member {
         attachments.restored(before, restored);
         claims.restored(restored);
         watches.restored(before);
-        treeClients.restored();
+        parts.forEach(Part::restored);
         proposals.skippedTo(snapshot.index());
         changes.skippedTo(snapshot.index());
         proposals.noteTerm();
@@ -442,7 +438,10 @@ public final class Member {
         next = Math.min(next, Math.min(proposals.nextDeadlineNanos(), reads.nextDeadlineNanos()));
         next = Math.min(next, Math.min(claims.nextDeadlineNanos(), watches.nextDeadlineNanos()));
         next = Math.min(next, Math.min(withdrawals.nextDeadlineNanos(), levels.nextDeadlineNanos()));
-        return Math.min(next, Math.min(leases.nextDeadlineNanos(), treeClients.nextDeadlineNanos()));
+        for (Part part : parts) {
+            next = Math.min(next, part.nextDeadlineNanos());
+        }
+        return Math.min(next, leases.nextDeadlineNanos());
     }
 
     /** The state as far as this member has applied it; to be read only, between steps. */
@@ -509,14 +508,14 @@ public final class Member {
         return watches.size();
     }
 
-    /** Watches of clients of the tree on this member. */
-    public int treeWatches() {
-        return treeClients.watches();
-    }
-
-    /** The paths that clients of the tree watch on this member, by session. */
-    public Map<Long, Set<String>> treePathsWatched() {
-        return treeClients.watchedPaths();
+    /** The part of this type, for status and metrics; to be read only, between steps. */
+    public <T extends Part> T part(Class<T> type) {
+        for (Part part : parts) {
+            if (type.isInstance(part)) {
+                return type.cast(part);
+            }
+        }
+        throw new IllegalArgumentException("the member has no part " + type.getSimpleName());
     }
 
     /** The highest level that every member supports, as far as this one has heard from the others. */
@@ -581,12 +580,8 @@ public final class Member {
         return claims;
     }
 
-    TreeClients treeClients() {
-        return treeClients;
-    }
-
-    TreeClock treeClock() {
-        return treeClock;
+    List<Part> parts() {
+        return parts;
     }
 
     Levels levels() {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>send each of {@link #outgoing()} whose {@code afterSequence} is durable, keep the others until it is;
  *   frames to one peer keep their order as far as they can;
  *   <li>pass on {@link #answers()}, {@link #claimNotices()}, {@link #watchNotices()},
- *   {@link #sessionNotices()} and {@link #treeOutput()}, before the next step.
+ *   {@link #sessionNotices()} and {@link #partOutput()}, before the next step.
  * </ol>
  *
  * The driver clears and reuses one instance. A crash may come between any two of these.
@@ -162,7 +162,7 @@ public final class MemberEffects {
     private final List<ClaimNotice> claimNotices = new ArrayList<>();
     private final List<WatchNotice> watchNotices = new ArrayList<>();
     private final List<SessionNotice> sessionNotices = new ArrayList<>();
-    private final List<TreeOutput> treeOutput = new ArrayList<>();
+    private final List<Part.Output> partOutput = new ArrayList<>();
     private @Nullable WriteSnapshot writeSnapshot;
     private @Nullable String fault;
     private boolean isOutdated;
@@ -176,7 +176,7 @@ public final class MemberEffects {
         claimNotices.clear();
         watchNotices.clear();
         sessionNotices.clear();
-        treeOutput.clear();
+        partOutput.clear();
         writeSnapshot = null;
         fault = null;
         isOutdated = false;
@@ -222,9 +222,9 @@ public final class MemberEffects {
         return sessionNotices;
     }
 
-    /** Everything for clients of the tree, in the order in which they must receive it. */
-    public List<TreeOutput> treeOutput() {
-        return treeOutput;
+    /** Everything for the clients of parts, in the order in which they must receive it. */
+    public List<Part.Output> partOutput() {
+        return partOutput;
     }
 
     /**
@@ -275,8 +275,8 @@ public final class MemberEffects {
         sessionNotices.add(notice);
     }
 
-    void tell(TreeOutput output) {
-        treeOutput.add(output);
+    void tell(Part.Output output) {
+        partOutput.add(output);
     }
 
     void outdated() {

@@ -5,7 +5,6 @@ import dev.synod.paxos.Snapshot;
 import dev.synod.paxos.SnapshotRef;
 import dev.synod.state.Command;
 import dev.synod.state.StateMachine;
-import dev.synod.state.tree.AuthId;
 import java.util.List;
 import java.util.UUID;
 
@@ -141,49 +140,13 @@ public sealed interface MemberEvent {
     /** The caller of a request, candidacy or watch is gone. */
     record Cancel(long id) implements MemberEvent {}
 
-    /** A request from a client of the tree. Answered by {@link TreeOutput}, in order. */
-    sealed interface OfTree extends MemberEvent {}
-
-    /**
-     * A client of the tree has attached its session here, and sends its requests from now on.
-     *
-     * @param connection a number from 0 to 2^60 that is not used again
-     * @param session its number
-     * @param attachGeneration the attach generation of the attachment that belongs to the connection
-     * @param ttlNanos how long the session lives without a request
-     */
-    record TreeConnected(long connection, long session, long attachGeneration, long ttlNanos)
-            implements OfTree {
-        private static final long CONNECTION_MAX = 1L << 60;
-
-        /** Watches add to the number what kind they are. */
-        public TreeConnected {
-            if (connection < 0 || connection > CONNECTION_MAX) {
-                throw new IllegalArgumentException("the connection " + connection + "; allowed: 0 to 2^60");
-            }
-        }
-    }
-
-    /**
-     * A request on such a connection.
-     *
-     * @param client what the client has proved about itself
-     * @param bytes size of the request
-     */
-    record TreeAsked(long connection, List<AuthId> client, TreeRequest request, int bytes)
-            implements OfTree {}
-
-    /**
-     * Such a connection was closed by the client, or failed.
-     *
-     * @param graceNanos how long the session lives at most from now on
-     */
-    record TreeHungUp(long connection, long graceNanos) implements OfTree {}
+    /** An event for a {@link Part}. Each part defines its own. */
+    non-sealed interface OfPart extends MemberEvent {}
 
     /**
      * The time of day. It is expected once a second, and as the first event after the machine slept: some
-     * monotonic clocks stop meanwhile, so that a session would seem guaranteed for too long. It also becomes
-     * the times of nodes.
+     * monotonic clocks stop meanwhile, so that a session would seem guaranteed for too long. Parts may write
+     * it into the log.
      *
      * @param millis since 1970
      */

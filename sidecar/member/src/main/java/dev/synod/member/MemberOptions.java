@@ -75,11 +75,6 @@ public record MemberOptions(
                 waitingBytesMax, bookmarkNanos, silenceNanos, levelsMax, afterNanos, stateBytesHeld);
     }
 
-    /** Most memory for the watches of all clients of the tree: a quarter of the size of the state. */
-    public long treeWatchesBytesMax() {
-        return stateBytes / 4;
-    }
-
     /** Checks the limits, and derives from them the limit of the log in memory. */
     public MemberOptions {
         if (snapshotEntries < 1 || snapshotBytes < 1 || keepEntries < 0 || keepBytes < 0) {

@@ -21,12 +21,12 @@ public record Moment(long nanos, long aheadNanos) {
     }
 
     /** Whether the time of day is known. */
-    boolean hasTimeOfDay() {
+    public boolean hasTimeOfDay() {
         return aheadNanos != UNKNOWN;
     }
 
     /** The time of day in milliseconds since 1970; far in the past if it is unknown. */
-    long wallMillis() {
+    public long wallMillis() {
         return hasTimeOfDay()
                 ? Math.floorDiv(nanos + aheadNanos, MILLISECOND_NANOS)
                 : Long.MIN_VALUE / 2;

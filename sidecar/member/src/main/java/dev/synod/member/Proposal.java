@@ -8,9 +8,9 @@ import dev.synod.state.registry.StoreRegistry;
 import org.jspecify.annotations.Nullable;
 
 /** A command that waits to be proposed, or whose outcome is not known yet. */
-final class Proposal {
+public final class Proposal {
     /** Receives the outcome of a command, exactly once. */
-    interface Outcome {
+    public interface Outcome {
         /**
          * The command was applied, or it was refused before it was proposed; {@code index} is 0 in the second
          * case.
@@ -22,7 +22,7 @@ final class Proposal {
     }
 
     /** Where a command comes from, and whether it may be repeated. */
-    enum Kind {
+    public enum Kind {
         /** From a client; proposing it twice has the same effect as once. */
         REPEATABLE,
         /** From a client; it takes effect each time it is decided. */

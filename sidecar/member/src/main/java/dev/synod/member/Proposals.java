@@ -12,7 +12,6 @@ import dev.synod.paxos.Role;
 import dev.synod.state.Applied;
 import dev.synod.state.Reply;
 import dev.synod.state.ReplyCodec;
-import dev.synod.state.tree.TreeCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -60,9 +59,7 @@ final class Proposals {
             return;
         }
         Proposal proposal = new Proposal(body, kind, outcome);
-        if (TreeCommand.writesNodes(proposal.head)) {
-            member.treeClock().changeSubmitted();
-        }
+        member.parts().forEach(part -> part.submitted(proposal.head));
         if (kind.isBounded() && waiting.isCrowdedFor(proposal, member.options())) {
             outcome.failed(Failure.BUSY, false);
             return;
@@ -145,7 +142,7 @@ final class Proposals {
             failWaiting(Failure.DIVERGED, proposal -> true);
         }
         if (leads) {
-            member.treeClock().write();
+            member.parts().forEach(Part::beforeProposing);
             propose();
         } else {
             forward();

@@ -7,6 +7,8 @@
  * of sessions, forwarding to the leader, when a read may be served, the progress of watches, when a snapshot
  * is taken, and the comparison of digests.
  *
+ * <p>Each further protocol is a {@link dev.synod.member.Part} in a package of its own.
+ *
  * <p>It may touch {@code paxos}, {@code state} and values of {@code java.base}: no clock, thread, disk,
  * network, logger, or randomness of its own.
  */

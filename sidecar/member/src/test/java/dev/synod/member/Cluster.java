@@ -3,6 +3,7 @@ package dev.synod.member;
 import dev.synod.member.MemberEffects.ClaimNotice;
 import dev.synod.member.MemberEffects.SessionNotice;
 import dev.synod.member.MemberEffects.WatchNotice;
+import dev.synod.member.registry.PartRegistry;
 import dev.synod.paxos.Ballot;
 import dev.synod.paxos.Bytes;
 import dev.synod.paxos.Configuration;
@@ -39,26 +40,26 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Members over a perfect disk and a network that cuts links on request, in virtual time. */
-final class Cluster {
-    static final long MILLIS = 1_000_000;
+public final class Cluster {
+    public static final long MILLIS = 1_000_000;
     private static final long DELAY = MILLIS / 2;
-    static final Bytes SECRET = Bytes.of(new byte[32]);
+    public static final Bytes SECRET = Bytes.of(new byte[32]);
 
     /** A member, and its output. */
-    final class Node {
-        final UUID uuid;
+    public final class Node {
+        public final UUID uuid;
         final Map<Long, Answer> answers = new HashMap<>();
         final List<ClaimNotice> claims = new ArrayList<>();
         final List<WatchNotice> watched = new ArrayList<>();
         final List<SessionNotice> sessions = new ArrayList<>();
-        final List<TreeOutput> trees = new ArrayList<>();
+        public final List<Part.Output> partOutput = new ArrayList<>();
         private final MemberEffects effects = new MemberEffects();
         private final List<Effects.Outgoing> sent = new ArrayList<>();
         private final List<byte[]> snapshotBytes = new ArrayList<>();
         private @Nullable Snapshot snapshot;
         private byte[] staged = new byte[0];
         private long due;
-        Member member;
+        public Member member;
         boolean paused;
         /** How long writing a snapshot takes. */
         long snapshotNanos = DELAY;
@@ -74,7 +75,8 @@ final class Cluster {
             Recovered recovered = new Recovered(CLUSTER, uuid, 1, uuid.getLeastSignificantBits(), true,
                     Ballot.BOTTOM, Ballot.BOTTOM, Seal.NONE, configuration, 0, null, 0, List.of(), 0, null,
                     null);
-            member = new Member(recovered, null, options, random.child(uuid.toString()), now);
+            member = new Member(recovered, null, options, PartRegistry.ALL, random.child(uuid.toString()),
+                    now);
         }
 
         /** A new process on the same volume, which holds {@code more} entries and knows none as decided. */
@@ -91,11 +93,15 @@ final class Cluster {
             Recovered recovered = new Recovered(CLUSTER, uuid, ++incarnation, uuid.getLeastSignificantBits(),
                     true, before.promised(), before.accepted(), Seal.NONE, before.configuration(), 0, null, 0,
                     log, 0, null, null);
-            member = new Member(recovered, null, options, random.child(uuid + " " + incarnation),
-                    now);
+            member = new Member(recovered, null, options, PartRegistry.ALL,
+                    random.child(uuid + " " + incarnation), now);
         }
 
-        void step(MemberEvent... events) {
+        public PartHost host() {
+            return new PartHost(member);
+        }
+
+        public void step(MemberEvent... events) {
             if (paused) {
                 for (MemberEvent event : events) {
                     later(MILLIS, () -> step(event));
@@ -140,7 +146,7 @@ final class Cluster {
             claims.addAll(effects.claimNotices());
             watched.addAll(effects.watchNotices());
             sessions.addAll(effects.sessionNotices());
-            trees.addAll(effects.treeOutput());
+            partOutput.addAll(effects.partOutput());
         }
 
         private void write(MemberEffects.WriteSnapshot write) {
@@ -190,11 +196,11 @@ final class Cluster {
             return lastId;
         }
 
-        Reply reply(Command command) {
+        public Reply reply(Command command) {
             return replyOf(submit(command));
         }
 
-        Reply replyOf(long id) {
+        public Reply replyOf(long id) {
             awaitAnswer(id);
             return ((Answer.Replied) there(answers.get(id))).reply();
         }
@@ -271,10 +277,10 @@ final class Cluster {
         }
     }
 
-    static final long TIMEOUT = 5_000 * MILLIS;
+    public static final long TIMEOUT = 5_000 * MILLIS;
     private static final UUID CLUSTER = new UUID(7, 7);
 
-    final TreeMap<UUID, Node> nodes = new TreeMap<>();
+    public final TreeMap<UUID, Node> nodes = new TreeMap<>();
     private final SeededRandom random = new SeededRandom(1);
     private final PriorityQueue<Due> queue = new PriorityQueue<>();
     private final Set<UUID> cut = new TreeSet<>();
@@ -283,18 +289,18 @@ final class Cluster {
     private long lastId;
     /** Whether batches stay on their way to the disk. */
     boolean holdDisks;
-    long now = 1_000 * MILLIS;
+    public long now = 1_000 * MILLIS;
 
-    Cluster(int size) {
+    public Cluster(int size) {
         this(size, MemberOptions.of(Options.DEFAULT));
     }
 
-    Cluster(int size, MemberOptions options) {
+    public Cluster(int size, MemberOptions options) {
         this(size, number -> options);
     }
 
     /** @param options the options of each member, by its number from 1 */
-    Cluster(int size, IntFunction<MemberOptions> options) {
+    public Cluster(int size, IntFunction<MemberOptions> options) {
         List<UUID> uuids = new ArrayList<>();
         List<String> addresses = new ArrayList<>();
         for (int i = 1; i <= size; i++) {
@@ -319,15 +325,15 @@ final class Cluster {
     }
 
     /** An id that no request has. */
-    long nextId() {
+    public long nextId() {
         return ++lastId;
     }
 
-    Node node(int number) {
+    public Node node(int number) {
         return there(nodes.get(new UUID(1, number)));
     }
 
-    Node leader() {
+    public Node leader() {
         await(() -> leading() != null);
         return there(leading());
     }
@@ -341,7 +347,7 @@ final class Cluster {
         return null;
     }
 
-    Node follower() {
+    public Node follower() {
         Node leader = leader();
         await(() -> following(leader) != null);
         return there(following(leader));
@@ -376,11 +382,11 @@ final class Cluster {
     }
 
     /** Nothing reaches it or comes from it any more. */
-    void cut(Node node) {
+    public void cut(Node node) {
         cut.add(node.uuid);
     }
 
-    void heal(Node node) {
+    public void heal(Node node) {
         cut.remove(node.uuid);
     }
 
@@ -405,7 +411,7 @@ final class Cluster {
     }
 
     /** Lets time pass until something holds; fails after a simulated minute. */
-    void await(BooleanSupplier condition) {
+    public void await(BooleanSupplier condition) {
         long end = now + 60_000 * MILLIS;
         while (!condition.getAsBoolean()) {
             if (queue.isEmpty() || queue.peek().at() > end) {
@@ -415,7 +421,7 @@ final class Cluster {
         }
     }
 
-    void pass(long millis) {
+    public void pass(long millis) {
         long end = now + millis * MILLIS;
         while (!queue.isEmpty() && queue.peek().at() <= end) {
             next();

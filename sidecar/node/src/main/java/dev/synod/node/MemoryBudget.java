@@ -2,6 +2,7 @@ package dev.synod.node;
 
 import dev.synod.api.SidecarMemory;
 import dev.synod.member.MemberOptions;
+import dev.synod.member.tree.TreePart;
 import dev.synod.state.Limits;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,7 +75,7 @@ public final class MemoryBudget {
                         "`--peer-queue-bytes` each"),
                 new Part("connections", 6 * MIB, "the limit on their number")));
         if (zooKeeper) {
-            parts.add(new Part("watches of ZooKeeper clients", member.treeWatchesBytesMax(),
+            parts.add(new Part("watches of ZooKeeper clients", TreePart.watchesBytesMax(member),
                     "further watches are refused"));
             parts.add(new Part("requests of ZooKeeper clients", ZOOKEEPER_REQUESTS_BYTES,
                     "further requests are read later"));

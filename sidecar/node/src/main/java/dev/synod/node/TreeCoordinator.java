@@ -1,7 +1,7 @@
 package dev.synod.node;
 
-import dev.synod.member.TreeOutput;
-import dev.synod.member.TreeRequest;
+import dev.synod.member.tree.TreeOutput;
+import dev.synod.member.tree.TreeRequest;
 import dev.synod.state.tree.AuthId;
 import java.time.Duration;
 import java.util.List;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public interface TreeCoordinator {
     /**
      * A client has attached its session, and sends requests from now on; see
-     * {@link dev.synod.member.MemberEvent.TreeConnected}.
+     * {@link dev.synod.member.tree.TreeInput.Connected}.
      *
      * @param output receives what the client is sent, until {@link TreeOutput.HungUp}
      * @return the number of the connection
@@ -25,7 +25,7 @@ public interface TreeCoordinator {
     long connect(long session, long attachGeneration, Duration ttl, Consumer<TreeOutput> output);
 
     /**
-     * A request of a client; see {@link dev.synod.member.MemberEvent.TreeAsked}.
+     * A request of a client; see {@link dev.synod.member.tree.TreeInput.Asked}.
      *
      * @param client what the client has proved about itself
      * @param bytes size of the request

@@ -19,7 +19,8 @@ final class ProtocolNamesTest {
             Pattern.compile("(?i:zookeeper|znode|zxid)|Tree(?!Map|Set)|TREE|tree");
 
     static final List<Module> MODULES = List.of(
-            new Module("state", List.of("tree", "registry/StoreRegistry.java")));
+            new Module("state", List.of("tree", "registry/StoreRegistry.java")),
+            new Module("member", List.of("tree", "registry/PartRegistry.java")));
 
     /**
      * A module of the sidecar.

@@ -16,10 +16,13 @@ enum Room {
             "java.util.function"),
     STORE_REGISTRY("dev.synod.state.registry", "dev.synod.state..", "java.lang.."),
     STORAGE("dev.synod.storage", "dev.synod.paxos", "java..", "javax.crypto.."),
-    MEMBER("dev.synod.member", "dev.synod.paxos", "dev.synod.state..", "java.lang..",
-            "java.util", "java.util.function", "java.util.zip"),
+    MEMBER("dev.synod.member", "dev.synod.paxos", "dev.synod.state", "dev.synod.state.registry",
+            "java.lang..", "java.util", "java.util.function", "java.util.zip"),
+    TREE_PART("dev.synod.member.tree", "dev.synod.paxos", "dev.synod.state..", "dev.synod.member",
+            "java.lang..", "java.util", "java.util.function"),
+    PART_REGISTRY("dev.synod.member.registry", "dev.synod.member..", "java.lang..", "java.util"),
     SIMULATION("dev.synod.simulation..", "dev.synod.paxos", "dev.synod.state..",
-            "dev.synod.storage", "dev.synod.member", "java..", "javax.tools", "com.sun.management");
+            "dev.synod.storage", "dev.synod.member..", "java..", "javax.tools", "com.sun.management");
 
     /** Several tests read the classes of a room, and importing them takes most of their time. */
     private static final Map<Room, JavaClasses> IMPORTED = new ConcurrentHashMap<>();

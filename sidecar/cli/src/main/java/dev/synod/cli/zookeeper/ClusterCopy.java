@@ -4,7 +4,7 @@ import dev.synod.cli.CommandException;
 import dev.synod.cli.ExitStatus;
 import dev.synod.cli.admin.AdminPort;
 import dev.synod.cli.cluster.ReceivedBackup;
-import dev.synod.member.TreeRequest;
+import dev.synod.member.tree.TreeRequest;
 import dev.synod.node.zookeeper.ClientForms;
 import dev.synod.state.tree.Acls;
 import dev.synod.state.tree.ErrorCode;

@@ -2,8 +2,8 @@ package dev.synod.cli.zookeeper;
 
 import dev.synod.cli.CommandException;
 import dev.synod.cli.ExitStatus;
-import dev.synod.member.TreeAnswer;
-import dev.synod.member.TreeRequest;
+import dev.synod.member.tree.TreeAnswer;
+import dev.synod.member.tree.TreeRequest;
 import dev.synod.paxos.Bytes;
 import dev.synod.state.tree.Acls;
 import dev.synod.state.tree.CreateMode;

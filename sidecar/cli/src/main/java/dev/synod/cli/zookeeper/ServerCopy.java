@@ -3,7 +3,7 @@ package dev.synod.cli.zookeeper;
 import dev.synod.cli.CommandException;
 import dev.synod.cli.ExitStatus;
 import dev.synod.cli.admin.AdminPort;
-import dev.synod.member.TreeRequest;
+import dev.synod.member.tree.TreeRequest;
 import dev.synod.state.tree.Acls;
 import dev.synod.state.tree.CreateMode;
 import dev.synod.state.tree.ErrorCode;

@@ -1,7 +1,7 @@
 package dev.synod.cli.zookeeper;
 
-import dev.synod.member.TreeAnswer;
-import dev.synod.member.TreeRequest;
+import dev.synod.member.tree.TreeAnswer;
+import dev.synod.member.tree.TreeRequest;
 import dev.synod.state.tree.ErrorCode;
 import dev.synod.state.tree.Paths;
 import java.util.ArrayList;

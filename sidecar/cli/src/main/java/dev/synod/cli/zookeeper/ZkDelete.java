@@ -2,7 +2,7 @@ package dev.synod.cli.zookeeper;
 
 import dev.synod.cli.CommandException;
 import dev.synod.cli.ExitStatus;
-import dev.synod.member.TreeRequest;
+import dev.synod.member.tree.TreeRequest;
 import dev.synod.state.tree.ErrorCode;
 import dev.synod.state.tree.Paths;
 import dev.synod.state.tree.TreeOperation;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.synod.cli.CommandException;
 import dev.synod.cli.admin.AdminPort;
-import dev.synod.member.TreeAnswer;
-import dev.synod.member.TreeRequest;
+import dev.synod.member.tree.TreeAnswer;
+import dev.synod.member.tree.TreeRequest;
 import dev.synod.paxos.Bytes;
 import dev.synod.state.tree.Acl;
 import dev.synod.state.tree.Acls;

@@ -9,9 +9,11 @@ import dev.synod.member.MemberEffects.SessionNotice;
 import dev.synod.member.MemberEffects.WatchNotice;
 import dev.synod.member.MemberEvent;
 import dev.synod.member.SessionStatus;
-import dev.synod.member.TreeOutput;
-import dev.synod.member.TreeRequest;
 import dev.synod.member.WatchTarget;
+import dev.synod.member.tree.TreeInput;
+import dev.synod.member.tree.TreeOutput;
+import dev.synod.member.tree.TreePart;
+import dev.synod.member.tree.TreeRequest;
 import dev.synod.node.Coordinator;
 import dev.synod.node.RequestFailedException;
 import dev.synod.node.TreeCoordinator;
@@ -172,26 +174,26 @@ final class LoopCoordinator implements Coordinator, TreeCoordinator {
         if (loop.member() == null) {
             requests.told(new TreeOutput.HungUp(id, "there is no member yet, or no more"));
         } else {
-            loop.add(new MemberEvent.TreeConnected(id, session, attachGeneration, nanos(ttl)));
+            loop.add(new TreeInput.Connected(id, session, attachGeneration, nanos(ttl)));
         }
         return id;
     }
 
     @Override
     public void ask(long connection, List<AuthId> client, TreeRequest request, int bytes) {
-        loop.add(new MemberEvent.TreeAsked(connection, client, request, bytes));
+        loop.add(new TreeInput.Asked(connection, client, request, bytes));
     }
 
     @Override
     public void disconnect(long connection, @Nullable Duration grace) {
         requests.disconnect(connection);
-        loop.add(new MemberEvent.TreeHungUp(connection, grace == null ? Long.MAX_VALUE : nanos(grace)));
+        loop.add(new TreeInput.Disconnected(connection, grace == null ? Long.MAX_VALUE : nanos(grace)));
     }
 
     @Override
     public Map<Long, Set<String>> watchedPaths() {
         Member member = loop.member();
-        return member == null ? Map.of() : member.treePathsWatched();
+        return member == null ? Map.of() : member.part(TreePart.class).watchedPaths();
     }
 
     /** See {@link MemberEvent.Activate}. */

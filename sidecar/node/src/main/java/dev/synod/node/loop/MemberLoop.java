@@ -5,7 +5,10 @@ import dev.synod.member.Member;
 import dev.synod.member.MemberEffects;
 import dev.synod.member.MemberEvent;
 import dev.synod.member.MemberOptions;
-import dev.synod.member.TreeOutput;
+import dev.synod.member.Part;
+import dev.synod.member.registry.PartRegistry;
+import dev.synod.member.tree.TreeOutput;
+import dev.synod.member.tree.TreePart;
 import dev.synod.node.ExitCode;
 import dev.synod.node.Halt;
 import dev.synod.node.loop.NodeStatus.Phase;
@@ -123,7 +126,7 @@ public final class MemberLoop {
         }
         guarded(() -> {
             SeededRandom random = new SeededRandom(new SecureRandom().nextLong());
-            member = new Member(found, restored, options, random, System.nanoTime());
+            member = new Member(found, restored, options, PartRegistry.ALL, random, System.nanoTime());
             phase = Phase.RUNNING;
         });
         LOG.info("member {} of cluster {} begins: incarnation {}, epoch {}, {} voters, decided {}",
@@ -303,8 +306,10 @@ public final class MemberLoop {
         for (MemberEffects.SessionNotice notice : effects.sessionNotices()) {
             requests.told(notice);
         }
-        for (TreeOutput output : effects.treeOutput()) {
-            requests.told(output);
+        for (Part.Output output : effects.partOutput()) {
+            if (output instanceof TreeOutput tree) {
+                requests.told(tree);
+            }
         }
     }
 
@@ -500,7 +505,7 @@ public final class MemberLoop {
                 running == null ? 0 : running.watches(),
                 Tree.of(state).size(),
                 Tree.of(state).ephemerals(),
-                running == null ? 0 : running.treeWatches(),
+                running == null ? 0 : running.part(TreePart.class).watches(),
                 running == null ? 0 : running.requestsWaiting(),
                 diskFull,
                 fault,

@@ -6,7 +6,7 @@ import dev.synod.member.MemberEffects.ClaimNotice;
 import dev.synod.member.MemberEffects.SessionNotice;
 import dev.synod.member.MemberEffects.WatchNotice;
 import dev.synod.member.SessionStatus;
-import dev.synod.member.TreeOutput;
+import dev.synod.member.tree.TreeOutput;
 import dev.synod.node.RequestFailedException;
 import dev.synod.state.Cause;
 import dev.synod.state.Reply;

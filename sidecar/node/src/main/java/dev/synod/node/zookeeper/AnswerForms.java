@@ -1,8 +1,8 @@
 package dev.synod.node.zookeeper;
 
-import dev.synod.member.TreeAnswer;
-import dev.synod.member.TreeOutput;
-import dev.synod.member.TreeRequest;
+import dev.synod.member.tree.TreeAnswer;
+import dev.synod.member.tree.TreeOutput;
+import dev.synod.member.tree.TreeRequest;
 import dev.synod.node.zookeeper.RequestForms.Part;
 import dev.synod.state.tree.AuthId;
 import dev.synod.state.tree.ErrorCode;

@@ -1,6 +1,6 @@
 package dev.synod.node.zookeeper;
 
-import dev.synod.member.TreeRequest;
+import dev.synod.member.tree.TreeRequest;
 import dev.synod.paxos.MalformedException;
 import dev.synod.state.tree.AuthId;
 import dev.synod.state.tree.ErrorCode;

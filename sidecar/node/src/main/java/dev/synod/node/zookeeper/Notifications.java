@@ -1,6 +1,6 @@
 package dev.synod.node.zookeeper;
 
-import dev.synod.member.TreeOutput.Notified;
+import dev.synod.member.tree.TreeOutput.Notified;
 import dev.synod.node.core.ByteBudget;
 import dev.synod.state.tree.Memory;
 import java.util.ArrayList;

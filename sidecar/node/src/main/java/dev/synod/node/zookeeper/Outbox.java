@@ -1,6 +1,6 @@
 package dev.synod.node.zookeeper;
 
-import dev.synod.member.TreeOutput;
+import dev.synod.member.tree.TreeOutput;
 import dev.synod.node.core.ByteBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;

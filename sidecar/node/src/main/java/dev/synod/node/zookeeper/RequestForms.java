@@ -1,7 +1,7 @@
 package dev.synod.node.zookeeper;
 
-import dev.synod.member.TreeRequest;
-import dev.synod.member.TreeRequest.Watch;
+import dev.synod.member.tree.TreeRequest;
+import dev.synod.member.tree.TreeRequest.Watch;
 import dev.synod.paxos.Bytes;
 import dev.synod.paxos.MalformedException;
 import dev.synod.state.tree.Acl;

@@ -2,8 +2,8 @@ package dev.synod.node.zookeeper;
 
 import dev.synod.member.Answer;
 import dev.synod.member.Consistency;
-import dev.synod.member.TreeOutput;
-import dev.synod.member.TreeRequest;
+import dev.synod.member.tree.TreeOutput;
+import dev.synod.member.tree.TreeRequest;
 import dev.synod.node.api.Secrets;
 import dev.synod.node.api.Uncaught;
 import dev.synod.node.core.ByteBudget;

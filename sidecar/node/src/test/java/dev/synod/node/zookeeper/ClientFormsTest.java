@@ -3,9 +3,9 @@ package dev.synod.node.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.synod.member.TreeAnswer;
-import dev.synod.member.TreeRequest;
-import dev.synod.member.TreeRequest.Watch;
+import dev.synod.member.tree.TreeAnswer;
+import dev.synod.member.tree.TreeRequest;
+import dev.synod.member.tree.TreeRequest.Watch;
 import dev.synod.paxos.Bytes;
 import dev.synod.state.tree.Acl;
 import dev.synod.state.tree.Acls;

@@ -2,7 +2,7 @@ package dev.synod.node.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.synod.member.TreeOutput;
+import dev.synod.member.tree.TreeOutput;
 import dev.synod.node.core.ByteBudget;
 import dev.synod.paxos.Bytes;
 import io.netty.buffer.ByteBuf;

@@ -3,9 +3,9 @@ package dev.synod.node.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.synod.member.TreeAnswer;
-import dev.synod.member.TreeOutput;
-import dev.synod.member.TreeRequest;
+import dev.synod.member.tree.TreeAnswer;
+import dev.synod.member.tree.TreeOutput;
+import dev.synod.member.tree.TreeRequest;
 import dev.synod.node.InMemoryCoordinator;
 import dev.synod.node.TreeCoordinator;
 import dev.synod.node.socket.Sockets;

@@ -3,8 +3,8 @@ package dev.synod.node.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.synod.member.TreeRequest;
-import dev.synod.member.TreeRequest.Watch;
+import dev.synod.member.tree.TreeRequest;
+import dev.synod.member.tree.TreeRequest.Watch;
 import dev.synod.paxos.Bytes;
 import dev.synod.paxos.MalformedException;
 import dev.synod.paxos.SeededRandom;

@@ -1,8 +1,8 @@
 package dev.synod.simulation.check;
 
-import dev.synod.member.TreeOutput.Change;
-import dev.synod.member.TreeRequest.SetWatches;
-import dev.synod.member.TreeRequest.Watch;
+import dev.synod.member.tree.TreeOutput.Change;
+import dev.synod.member.tree.TreeRequest.SetWatches;
+import dev.synod.member.tree.TreeRequest.Watch;
 import dev.synod.state.tree.TreeEvent;
 import dev.synod.state.tree.TreeEvent.Kind;
 import java.util.ArrayDeque;

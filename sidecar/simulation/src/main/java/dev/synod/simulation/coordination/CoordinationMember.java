@@ -7,6 +7,8 @@ import dev.synod.member.Member;
 import dev.synod.member.MemberEffects;
 import dev.synod.member.MemberEvent;
 import dev.synod.member.MemberOptions;
+import dev.synod.member.registry.PartRegistry;
+import dev.synod.member.tree.TreeOutput;
 import dev.synod.paxos.Bytes;
 import dev.synod.paxos.MalformedException;
 import dev.synod.paxos.MemberRef;
@@ -99,7 +101,7 @@ final class CoordinationMember
             return;
         }
         levelMax = levelMax(recovered, restored);
-        Member started = new Member(recovered, restored, options(levelMax),
+        Member started = new Member(recovered, restored, options(levelMax), PartRegistry.ALL,
                 machine.random().child("member"), machine.nowNanos());
         member = started;
         view.running(started.replica(), this, queues(started));
@@ -360,7 +362,7 @@ final class CoordinationMember
         effects.claimNotices().forEach(applications::heard);
         effects.watchNotices().forEach(applications::heard);
         effects.sessionNotices().forEach(applications::heard);
-        effects.treeOutput().forEach(applications.trees()::heard);
+        effects.partOutput().forEach(output -> applications.trees().heard((TreeOutput) output));
     }
 
     private void noteLevel(Member running, WalRecord record) {

@@ -4,9 +4,10 @@ import dev.synod.member.Answer;
 import dev.synod.member.Consistency;
 import dev.synod.member.Member;
 import dev.synod.member.MemberEvent;
-import dev.synod.member.TreeAnswer;
-import dev.synod.member.TreeOutput;
-import dev.synod.member.TreeRequest;
+import dev.synod.member.tree.TreeAnswer;
+import dev.synod.member.tree.TreeInput;
+import dev.synod.member.tree.TreeOutput;
+import dev.synod.member.tree.TreeRequest;
 import dev.synod.paxos.SeededRandom;
 import dev.synod.simulation.check.Violation;
 import dev.synod.simulation.coordination.Applications.Given;
@@ -210,7 +211,7 @@ final class TreeConnections {
                 conversation, attached.ttlMillis() * MILLISECOND_NANOS);
         byId.put(connection.id, connection);
         byApp.put(connection.app, connection);
-        owner.happened(new MemberEvent.TreeConnected(connection.id, attached.session(),
+        owner.happened(new TreeInput.Connected(connection.id, attached.session(),
                 attached.attachGeneration(), attached.ttlMillis() * MILLISECOND_NANOS));
         replyTo(caller, told(connection.id, attached.session(), ""));
     }
@@ -278,7 +279,7 @@ final class TreeConnections {
                 connection.progressNanos = machine.nowNanos();
             }
             connection.conversation.asked.add(request);
-            events.add(new MemberEvent.TreeAsked(connection.id, List.of(), request, REQUEST_BYTES));
+            events.add(new TreeInput.Asked(connection.id, List.of(), request, REQUEST_BYTES));
         }
         owner.happened(events);
     }
@@ -412,7 +413,7 @@ final class TreeConnections {
         if (byId.containsKey(connection.id)) {
             forget(connection);
             connection.conversation.left = true;
-            owner.happened(new MemberEvent.TreeHungUp(connection.id, Long.MAX_VALUE));
+            owner.happened(new TreeInput.Disconnected(connection.id, Long.MAX_VALUE));
         }
     }
 

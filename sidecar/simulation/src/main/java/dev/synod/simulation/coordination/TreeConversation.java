@@ -1,7 +1,7 @@
 package dev.synod.simulation.coordination;
 
-import dev.synod.member.TreeOutput;
-import dev.synod.member.TreeRequest;
+import dev.synod.member.tree.TreeOutput;
+import dev.synod.member.tree.TreeRequest;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,9 +1,9 @@
 package dev.synod.simulation.coordination;
 
-import dev.synod.member.TreeAnswer;
-import dev.synod.member.TreeOutput;
-import dev.synod.member.TreeRequest;
-import dev.synod.member.TreeRequest.Watch;
+import dev.synod.member.tree.TreeAnswer;
+import dev.synod.member.tree.TreeOutput;
+import dev.synod.member.tree.TreeRequest;
+import dev.synod.member.tree.TreeRequest.Watch;
 import dev.synod.simulation.check.TreeStream;
 import dev.synod.simulation.check.Violation;
 import dev.synod.simulation.coordination.TreeLog.Effect;

@@ -1,8 +1,8 @@
 package dev.synod.simulation.coordination;
 
-import dev.synod.member.TreeAnswer;
-import dev.synod.member.TreeOutput;
-import dev.synod.member.TreeRequest;
+import dev.synod.member.tree.TreeAnswer;
+import dev.synod.member.tree.TreeOutput;
+import dev.synod.member.tree.TreeRequest;
 import dev.synod.state.tree.Acls;
 import dev.synod.state.tree.ErrorCode;
 import dev.synod.state.tree.TreeOperation;

@@ -1,7 +1,7 @@
-package dev.synod.member;
+package dev.synod.member.tree;
 
-import dev.synod.member.TreeOutput.Change;
-import dev.synod.member.TreeRequest.Watch;
+import dev.synod.member.tree.TreeOutput.Change;
+import dev.synod.member.tree.TreeRequest.Watch;
 import dev.synod.state.tree.Acl;
 import dev.synod.state.tree.Memory;
 import dev.synod.state.tree.Paths;

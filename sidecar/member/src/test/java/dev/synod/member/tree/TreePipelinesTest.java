@@ -1,9 +1,10 @@
-package dev.synod.member;
+package dev.synod.member.tree;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.synod.member.TreeOutput.Answered;
-import dev.synod.member.TreeOutput.HungUp;
+import dev.synod.member.Cluster;
+import dev.synod.member.tree.TreeOutput.Answered;
+import dev.synod.member.tree.TreeOutput.HungUp;
 import dev.synod.paxos.SeededRandom;
 import dev.synod.state.StateMachine;
 import dev.synod.state.tree.Tree;

@@ -1,4 +1,4 @@
-package dev.synod.member;
+package dev.synod.member.tree;
 
 import dev.synod.paxos.Bytes;
 import dev.synod.state.tree.Acl;

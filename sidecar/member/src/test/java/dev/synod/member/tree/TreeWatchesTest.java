@@ -1,8 +1,8 @@
-package dev.synod.member;
+package dev.synod.member.tree;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.synod.member.TreeRequest.Watch;
+import dev.synod.member.tree.TreeRequest.Watch;
 import dev.synod.state.tree.Acls;
 import dev.synod.state.tree.TreeEvent;
 import java.lang.management.ManagementFactory;

@@ -1,5 +1,8 @@
-package dev.synod.member;
+package dev.synod.member.tree;
 
+import dev.synod.member.Failure;
+import dev.synod.member.PartHost;
+import dev.synod.member.Proposal;
 import dev.synod.state.Command;
 import dev.synod.state.CommandCodec;
 import dev.synod.state.Reply;
@@ -18,27 +21,27 @@ final class TreePruner {
     /** Most nodes of one minute; the others are found in the next. */
     private static final int NODES_MAX = 10_000;
 
-    private final Member member;
+    private final PartHost host;
     private long nextNanos;
 
-    TreePruner(Member member) {
-        this.member = member;
+    TreePruner(PartHost host) {
+        this.host = host;
     }
 
     /** Called in every step; the heartbeats of a leader are often enough. */
     void tick() {
-        if (!member.established()) {
-            nextNanos = member.nowNanos() + INTERVAL_NANOS; // a new leader first learns the time
-        } else if (member.nowNanos() >= nextNanos) {
-            nextNanos = member.nowNanos() + INTERVAL_NANOS;
+        if (!host.established()) {
+            nextNanos = host.nowNanos() + INTERVAL_NANOS; // a new leader first learns the time
+        } else if (host.nowNanos() >= nextNanos) {
+            nextNanos = host.nowNanos() + INTERVAL_NANOS;
             prune();
         }
     }
 
     private void prune() {
-        long nowMillis = member.attachments().now().wallMillis();
+        long nowMillis = host.now().wallMillis();
         int count = 0;
-        for (TreeNode node : Tree.of(member.state()).prunable()) {
+        for (TreeNode node : Tree.of(host.state()).prunable()) {
             boolean isOver =
                     node.ttlMillis() == 0 || nowMillis - node.stat().mtimeMillis() > node.ttlMillis();
             if (isOver && ++count <= NODES_MAX) {
@@ -48,7 +51,7 @@ final class TreePruner {
     }
 
     private void submit(Command command) {
-        member.proposals().submit(CommandCodec.encode(command), Proposal.Kind.OF_THIS_LEADER, Long.MAX_VALUE,
+        host.submit(CommandCodec.encode(command), Proposal.Kind.OF_THIS_LEADER, Long.MAX_VALUE,
                 new Proposal.Outcome() {
                     @Override
                     public void replied(long index, long revision, Reply reply) {

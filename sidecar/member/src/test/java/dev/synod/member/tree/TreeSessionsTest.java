@@ -1,12 +1,13 @@
-package dev.synod.member;
+package dev.synod.member.tree;
 
-import static dev.synod.member.TreeClient.TTL_MILLIS;
-import static dev.synod.member.TreeClient.createNode;
+import static dev.synod.member.tree.TreeClient.TTL_MILLIS;
+import static dev.synod.member.tree.TreeClient.createNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.synod.member.TreeOutput.Answered;
-import dev.synod.member.TreeOutput.Held;
-import dev.synod.member.TreeOutput.HungUp;
+import dev.synod.member.Cluster;
+import dev.synod.member.tree.TreeOutput.Answered;
+import dev.synod.member.tree.TreeOutput.Held;
+import dev.synod.member.tree.TreeOutput.HungUp;
 import dev.synod.state.tree.ErrorCode;
 import dev.synod.state.tree.Tree;
 import java.util.List;
@@ -89,7 +90,7 @@ final class TreeSessionsTest {
         var modest = new TreeClient(cluster, node);
         modest.ask(new TreeRequest.Exists("/a", true));
         setTooManyWatches();
-        assertThat(node.member.treeWatches()).isEqualTo(1);
+        assertThat(node.member.part(TreePart.class).watches()).isEqualTo(1);
         modest.ask(createNode("/a"));
         assertThat(modest.output(3).get(1)).isInstanceOf(TreeOutput.Notified.class);
     }

@@ -1,4 +1,4 @@
-package dev.synod.member;
+package dev.synod.member.tree;
 
 import dev.synod.state.tree.ErrorCode;
 import dev.synod.state.tree.TreeOperation;

@@ -1,5 +1,9 @@
-package dev.synod.member;
+package dev.synod.member.tree;
 
+import dev.synod.member.Failure;
+import dev.synod.member.Moment;
+import dev.synod.member.PartHost;
+import dev.synod.member.Proposal;
 import dev.synod.state.CommandCodec;
 import dev.synod.state.Reply;
 import dev.synod.state.tree.TreeCommand;
@@ -9,12 +13,12 @@ import dev.synod.state.tree.TreeCommand;
  * same times on all members. It does so at most once a millisecond, and only if something changes.
  */
 final class TreeClock {
-    private final Member member;
+    private final PartHost host;
     private long writtenMillis;
     private boolean due;
 
-    TreeClock(Member member) {
-        this.member = member;
+    TreeClock(PartHost host) {
+        this.host = host;
     }
 
     /** A change of the tree is going to be proposed, here or by another leader. */
@@ -24,7 +28,7 @@ final class TreeClock {
 
     /** Called by a leader before it proposes what waits. */
     void write() {
-        Moment now = member.attachments().now();
+        Moment now = host.now();
         if (!due || !now.hasTimeOfDay()) {
             return;
         }
@@ -34,7 +38,7 @@ final class TreeClock {
             return;
         }
         writtenMillis = millis;
-        member.proposals().submitFirst(CommandCodec.encode(new TreeCommand.SetTreeClock(millis).asCommand()),
+        host.submitFirst(CommandCodec.encode(new TreeCommand.SetTreeClock(millis).asCommand()),
                 new Proposal.Outcome() {
                     @Override
                     public void replied(long index, long revision, Reply reply) {

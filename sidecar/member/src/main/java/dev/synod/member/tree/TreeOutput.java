@@ -1,11 +1,13 @@
-package dev.synod.member;
+package dev.synod.member.tree;
+
+import dev.synod.member.Part;
 
 /**
  * A message to a client of the tree. The order of all messages matters: a client must be notified of a change
  * before it gets an answer that contains the change.
  */
-public sealed interface TreeOutput {
-    /** The connection, as {@link MemberEvent.TreeConnected} named it. */
+public sealed interface TreeOutput extends Part.Output {
+    /** The connection, as {@link TreeInput.Connected} named it. */
     long connection();
 
     /**

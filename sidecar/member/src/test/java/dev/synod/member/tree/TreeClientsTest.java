@@ -1,13 +1,17 @@
-package dev.synod.member;
+package dev.synod.member.tree;
 
-import static dev.synod.member.TreeClient.createNode;
-import static dev.synod.member.TreeClient.setData;
+import static dev.synod.member.tree.TreeClient.createNode;
+import static dev.synod.member.tree.TreeClient.setData;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.synod.member.TreeOutput.Answered;
-import dev.synod.member.TreeOutput.Change;
-import dev.synod.member.TreeOutput.HungUp;
-import dev.synod.member.TreeOutput.Notified;
+import dev.synod.member.Cluster;
+import dev.synod.member.MemberEvent;
+import dev.synod.member.MemberOptions;
+import dev.synod.member.SessionStatus;
+import dev.synod.member.tree.TreeOutput.Answered;
+import dev.synod.member.tree.TreeOutput.Change;
+import dev.synod.member.tree.TreeOutput.HungUp;
+import dev.synod.member.tree.TreeOutput.Notified;
 import dev.synod.state.Limits;
 import dev.synod.state.Reply;
 import dev.synod.state.tree.Acls;
@@ -126,7 +130,7 @@ final class TreeClientsTest {
         client.ask(createNode("/mine", 1));
         client.output(1);
         client.moveTo(cluster.leader());
-        cluster.await(() -> first.trees.getLast() instanceof HungUp);
+        cluster.await(() -> first.partOutput.getLast() instanceof HungUp);
         client.ask(new TreeRequest.GetEphemerals("/"));
         assertThat(((Answered) client.output(1).getFirst()).answer())
                 .isEqualTo(new TreeAnswer.OfPaths(List.of("/mine")));
@@ -223,9 +227,9 @@ final class TreeClientsTest {
     void nothingIsKeptOfAConnectionThatHasEnded() {
         Cluster.Node node = cluster.follower();
         var client = new TreeClient(cluster, node);
-        assertThat(node.member.treeClients().nextDeadlineNanos()).isLessThan(Long.MAX_VALUE);
+        assertThat(node.member.part(TreePart.class).nextDeadlineNanos()).isLessThan(Long.MAX_VALUE);
         client.hangUp(TreeClient.TTL_MILLIS);
-        assertThat(node.member.treeClients().nextDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
+        assertThat(node.member.part(TreePart.class).nextDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test

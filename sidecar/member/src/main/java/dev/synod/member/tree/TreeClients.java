@@ -1,7 +1,11 @@
-package dev.synod.member;
+package dev.synod.member.tree;
 
-import dev.synod.member.TreeOutput.Change;
-import dev.synod.member.TreeRequest.Watch;
+import dev.synod.member.Deadlines;
+import dev.synod.member.Failure;
+import dev.synod.member.PartHost;
+import dev.synod.member.Proposal;
+import dev.synod.member.tree.TreeOutput.Change;
+import dev.synod.member.tree.TreeRequest.Watch;
 import dev.synod.state.Applied;
 import dev.synod.state.Command;
 import dev.synod.state.CommandCodec;
@@ -71,7 +75,7 @@ final class TreeClients implements TreeWatches.Listener {
         /** Whether such a request has arrived, which may have to wait for others. */
         boolean isLast;
 
-        Connection(MemberEvent.TreeConnected event, long heardNanos, TreeWrites<Asked> writes) {
+        Connection(TreeInput.Connected event, long heardNanos, TreeWrites<Asked> writes) {
             this.writes = writes;
             this.id = event.connection();
             this.session = event.session();
@@ -101,7 +105,7 @@ final class TreeClients implements TreeWatches.Listener {
     /** Output is held for at most this part of a timeout. */
     private static final int HELD_PART = 6;
 
-    private final Member member;
+    private final PartHost host;
     private final TreeMap<Long, Connection> connections = new TreeMap<>();
     private final TreeMap<Long, Connection> bySession = new TreeMap<>();
     private final TreeWatches watches;
@@ -115,20 +119,15 @@ final class TreeClients implements TreeWatches.Listener {
     /** Revision of the change whose watches fire. */
     private long firing;
 
-    TreeClients(Member member) {
-        this.member = member;
-        this.watches = new TreeWatches(member.options().treeWatchesBytesMax());
-    }
-
-    int size() {
-        return connections.size();
+    TreeClients(PartHost host) {
+        this.host = host;
+        this.watches = new TreeWatches(TreePart.watchesBytesMax(host.options()));
     }
 
     int watches() {
         return watches.size();
     }
 
-    /** The watched paths of each session, as they are now: they change with the next step. */
     Map<Long, Set<String>> watchedPaths() {
         Map<Long, Set<String>> paths = new TreeMap<>();
         for (Connection connection : connections.values()) {
@@ -143,7 +142,7 @@ final class TreeClients implements TreeWatches.Listener {
     long nextDeadlineNanos() {
         for (Connection connection : held.values()) {
             if (maySendForNanos(connection) > 0) {
-                return member.nowNanos(); // its session was confirmed at the end of the step
+                return host.nowNanos(); // its session was confirmed at the end of the step
             }
         }
         return checks.nextNanos();
@@ -151,29 +150,29 @@ final class TreeClients implements TreeWatches.Listener {
 
     // ---- connections --------------------------------------------------------------------------------------
 
-    void take(MemberEvent.OfTree event) {
+    void take(TreeInput event) {
         switch (event) {
-            case MemberEvent.TreeConnected e -> connected(e);
-            case MemberEvent.TreeAsked e -> asked(e);
-            case MemberEvent.TreeHungUp e -> disconnected(e.connection(), e.graceNanos());
+            case TreeInput.Connected e -> connected(e);
+            case TreeInput.Asked e -> asked(e);
+            case TreeInput.Disconnected e -> disconnected(e.connection(), e.graceNanos());
         }
     }
 
-    private void connected(MemberEvent.TreeConnected event) {
+    private void connected(TreeInput.Connected event) {
         Connection before = bySession.get(event.session());
         if (before != null) {
             hangUp(before, "the client has connected again");
         }
-        Connection connection = new Connection(event, member.nowNanos(),
-                new TreeWrites<>(member, event, why -> hangUp(event.connection(), why),
+        Connection connection = new Connection(event, host.nowNanos(),
+                new TreeWrites<>(host, event, why -> hangUp(event.connection(), why),
                         () -> repeating.add(event.connection())));
         connections.put(connection.id, connection);
         bySession.put(connection.session, connection);
-        if (member.state().level() < TreeLevel.NODES) {
+        if (host.state().level() < TreeLevel.NODES) {
             String why = """
                     the cluster is at level %s and has no tree before level %s: upgrade all members, and \
                     remove spec.upgrade.level or run synodctl upgrade --finish"""
-                    .formatted(member.state().level(), TreeLevel.NODES);
+                    .formatted(host.state().level(), TreeLevel.NODES);
             hangUp(connection, new TreeOutput.HungUp(connection.id, why, true));
         } else if (!isCurrent(connection)) {
             hangUp(connection, "the session is not attached here any more");
@@ -203,8 +202,8 @@ final class TreeClients implements TreeWatches.Listener {
         if (connection.check != null) {
             checks.remove(connection.check); // or its requests would take memory until then
         }
-        member.attachments().detach(connection.session, connection.generation,
-                Math.clamp(connection.silentAtNanos() - member.nowNanos(), 0,
+        host.detach(connection.session, connection.generation,
+                Math.clamp(connection.silentAtNanos() - host.nowNanos(), 0,
                         connection.isLast ? 0 : graceNanos));
     }
 
@@ -215,7 +214,7 @@ final class TreeClients implements TreeWatches.Listener {
     private void hangUp(Connection connection, TreeOutput.HungUp output) {
         if (connections.containsKey(connection.id)) {
             forget(connection, Long.MAX_VALUE);
-            member.out().tell(output);
+            host.send(output);
         }
     }
 
@@ -237,8 +236,8 @@ final class TreeClients implements TreeWatches.Listener {
     }
 
     private boolean isGuaranteed(Connection connection) {
-        return member.attachments().generation(connection.session) == connection.generation
-                && member.attachments().guaranteedForNanos(connection.session, member.nowNanos()) > 0;
+        return host.generation(connection.session) == connection.generation
+                && host.guaranteedForNanos(connection.session) > 0;
     }
 
     /** The session is suspended, in jeopardy, attached elsewhere, or has ended. */
@@ -253,7 +252,7 @@ final class TreeClients implements TreeWatches.Listener {
     private long maySendForNanos(Connection connection) {
         return connection.closes
                 ? Long.MAX_VALUE // the client has given up its session
-                : member.attachments().guaranteedForNanos(connection.session, member.nowNanos())
+                : host.guaranteedForNanos(connection.session)
                         - connection.ttlNanos / 100 * TRUSTED_PERCENT;
     }
 
@@ -263,19 +262,19 @@ final class TreeClients implements TreeWatches.Listener {
             return;
         }
         if (holds) {
-            connection.heldUntilNanos = member.nowNanos() + connection.ttlNanos / HELD_PART;
+            connection.heldUntilNanos = host.nowNanos() + connection.ttlNanos / HELD_PART;
             held.put(connection.id, connection);
         } else {
             connection.heldUntilNanos = Long.MAX_VALUE;
             held.remove(connection.id);
         }
-        member.out().tell(new TreeOutput.Held(connection.id, holds));
+        host.send(new TreeOutput.Held(connection.id, holds));
         scheduleCheck(connection);
     }
 
     private void send(Connection connection, TreeOutput output) {
         updateHold(connection);
-        member.out().tell(output);
+        host.send(output);
     }
 
     private void scheduleCheck(Connection connection) {
@@ -284,15 +283,15 @@ final class TreeClients implements TreeWatches.Listener {
         }
         long changesAtNanos = connection.isHeld()
                 ? connection.heldUntilNanos
-                : Deadlines.after(member.nowNanos(), maySendForNanos(connection));
+                : Deadlines.after(host.nowNanos(), maySendForNanos(connection));
         connection.check = checks.add(Math.min(connection.silentAtNanos(), changesAtNanos), connection);
     }
 
     private void check(Connection connection) {
         updateHold(connection);
-        if (connection.silentAtNanos() <= member.nowNanos()) {
+        if (connection.silentAtNanos() <= host.nowNanos()) {
             hangUp(connection, "the client was silent for as long as its session lives");
-        } else if (connection.heldUntilNanos <= member.nowNanos()) {
+        } else if (connection.heldUntilNanos <= host.nowNanos()) {
             hangUp(connection, "the leader does not confirm the session");
         } else {
             scheduleCheck(connection);
@@ -311,8 +310,8 @@ final class TreeClients implements TreeWatches.Listener {
         if (!held.isEmpty()) {
             List.copyOf(held.values()).forEach(this::updateHold);
         }
-        for (Connection due = checks.takeDue(member.nowNanos()); due != null;
-                due = checks.takeDue(member.nowNanos())) {
+        for (Connection due = checks.takeDue(host.nowNanos()); due != null;
+                due = checks.takeDue(host.nowNanos())) {
             check(due);
         }
         for (long id : takeAll(repeating)) {
@@ -340,10 +339,10 @@ final class TreeClients implements TreeWatches.Listener {
 
     // ---- requests -----------------------------------------------------------------------------------------
 
-    private void asked(MemberEvent.TreeAsked event) {
+    private void asked(TreeInput.Asked event) {
         Connection connection = connections.get(event.connection());
         if (connection != null && !connection.isMuted) {
-            connection.heardNanos = member.nowNanos();
+            connection.heardNanos = host.nowNanos();
             connection.queue.add(new Asked(event.request(), event.client(), event.bytes()));
             connection.isLast |= event.request() instanceof TreeRequest.CloseSession;
             ready.add(connection.id); // once all requests of this step are here, they go together
@@ -390,7 +389,7 @@ final class TreeClients implements TreeWatches.Listener {
             case TreeRequest.Change r -> throw new IllegalArgumentException("several at once");
             case TreeRequest.Read r -> read(connection, r);
             case TreeRequest.ReadAll r -> answer(connection,
-                    TreeReads.answerAll(member.state(), connection.session, connection.client, r.reads()));
+                    TreeReads.answerAll(host.state(), connection.session, connection.client, r.reads()));
             case TreeRequest.Sync r -> sync(connection);
             case TreeRequest.SetWatches r -> setWatches(connection, r);
             case TreeRequest.AddWatch r ->
@@ -410,7 +409,7 @@ final class TreeClients implements TreeWatches.Listener {
 
     private void read(Connection connection, TreeRequest.Read read) {
         TreeAnswer answer =
-                TreeReads.answer(member.state(), connection.session, connection.client, read);
+                TreeReads.answer(host.state(), connection.session, connection.client, read);
         boolean missing =
                 answer instanceof TreeAnswer.Nothing nothing && nothing.error() == ErrorCode.NO_NODE;
         boolean found = !(answer instanceof TreeAnswer.Nothing);
@@ -431,10 +430,10 @@ final class TreeClients implements TreeWatches.Listener {
     }
 
     private TreeAnswer refuseWatch(Connection connection, String consequence) {
-        member.out().tell(new TreeOutput.Limited(connection.id, """
+        host.send(new TreeOutput.Limited(connection.id, """
                 %s, because the watches of all clients of this member may use only %s bytes: watch fewer \
                 paths, connect some of the clients to other members, or raise --state-size"""
-                .formatted(consequence, member.options().treeWatchesBytesMax())));
+                .formatted(consequence, TreePart.watchesBytesMax(host.options()))));
         return new TreeAnswer.Nothing(ErrorCode.SYSTEM_ERROR);
     }
 
@@ -444,7 +443,7 @@ final class TreeClients implements TreeWatches.Listener {
      */
     private void setWatches(Connection connection, TreeRequest.SetWatches request) {
         firing = -1;
-        if (watches.setAgain(connection.id, request, Tree.of(member.state()), this)) {
+        if (watches.setAgain(connection.id, request, Tree.of(host.state()), this)) {
             answer(connection, TreeAnswer.Nothing.OK);
             return;
         }
@@ -452,31 +451,23 @@ final class TreeClients implements TreeWatches.Listener {
         watches.forget(connection.id);
         connection.queue.clear();
         connection.isMuted = true;
-        connection.heardNanos = member.nowNanos(); // the session outlasts the client's trust in this answer
-        member.out().tell(new TreeOutput.Muted(connection.id));
+        connection.heardNanos = host.nowNanos(); // the session outlasts the client's trust in this answer
+        host.send(new TreeOutput.Muted(connection.id));
     }
 
     private void answer(Connection connection, TreeAnswer answer) {
-        send(connection, new TreeOutput.Answered(connection.id, member.state().revision(), answer));
+        send(connection, new TreeOutput.Answered(connection.id, host.state().revision(), answer));
     }
 
     private void sync(Connection connection) {
         connection.waits = true;
-        member.reads().linearizable(connection.ttlNanos, new Reads.Reader() {
-            @Override
-            public void readable() {
-                connection.waits = false;
-                if (isCurrent(connection)) {
-                    answer(connection, TreeAnswer.Nothing.OK);
-                    run(connection);
-                }
+        host.awaitCurrent(connection.ttlNanos, () -> {
+            connection.waits = false;
+            if (isCurrent(connection)) {
+                answer(connection, TreeAnswer.Nothing.OK);
+                run(connection);
             }
-
-            @Override
-            public void failed(Failure reason) {
-                hangUp(connection, "no quorum confirms what is current: " + reason);
-            }
-        });
+        }, reason -> hangUp(connection, "no quorum confirms what is current: " + reason));
     }
 
     /** The answer follows when this member sees the session end, so that its nodes are gone by then. */
@@ -484,7 +475,7 @@ final class TreeClients implements TreeWatches.Listener {
         connection.waits = true;
         connection.closes = true;
         Command command = new Command.CloseSession(connection.session);
-        member.proposals().submit(CommandCodec.encode(command), Proposal.Kind.REPEATABLE, connection.ttlNanos,
+        host.submit(CommandCodec.encode(command), Proposal.Kind.REPEATABLE, connection.ttlNanos,
                 new Proposal.Outcome() {
                     @Override
                     public void replied(long index, long revision, Reply reply) {

@@ -1,5 +1,8 @@
-package dev.synod.member;
+package dev.synod.member.tree;
 
+import dev.synod.member.Failure;
+import dev.synod.member.PartHost;
+import dev.synod.member.Proposal;
 import dev.synod.paxos.Bytes;
 import dev.synod.state.Command;
 import dev.synod.state.CommandCodec;
@@ -66,7 +69,7 @@ final class TreeWrites<R> {
         }
     }
 
-    private final Member member;
+    private final PartHost host;
     private final long session;
     private final long generation;
     private final long ttlNanos;
@@ -80,9 +83,9 @@ final class TreeWrites<R> {
      * @param wantsToRepeat is notified when {@link #repeat} has to be called, until no command is ignored any
      *     more
      */
-    TreeWrites(Member member, MemberEvent.TreeConnected connection, Consumer<String> hangUp,
+    TreeWrites(PartHost host, TreeInput.Connected connection, Consumer<String> hangUp,
             Runnable wantsToRepeat) {
-        this.member = member;
+        this.host = host;
         this.session = connection.session();
         this.generation = connection.attachGeneration();
         this.ttlNanos = connection.ttlNanos();
@@ -120,7 +123,7 @@ final class TreeWrites<R> {
     /** The outcome comes with the events of the command, when this member applies it. */
     private void submit(Batch<R> batch) {
         batch.ignored = false;
-        member.proposals().submit(batch.command, Proposal.Kind.REPEATABLE, ttlNanos, new Proposal.Outcome() {
+        host.submit(batch.command, Proposal.Kind.REPEATABLE, ttlNanos, new Proposal.Outcome() {
             @Override
             public void replied(long index, long revision, Reply reply) {
                 switch (reply) {
@@ -193,7 +196,7 @@ final class TreeWrites<R> {
     /** Proposes the ignored commands again, from the oldest one on. */
     void repeat() {
         Batch<R> oldest = batches.peek();
-        if (oldest == null || !oldest.ignored || member.state().appliedIndex() < oldest.ignoredAt) {
+        if (oldest == null || !oldest.ignored || host.state().appliedIndex() < oldest.ignoredAt) {
             return;
         }
         for (Batch<R> batch : List.copyOf(batches)) {

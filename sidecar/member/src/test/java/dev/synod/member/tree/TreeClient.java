@@ -1,6 +1,8 @@
-package dev.synod.member;
+package dev.synod.member.tree;
 
+import dev.synod.member.Cluster;
 import dev.synod.member.Cluster.Node;
+import dev.synod.member.MemberEvent;
 import dev.synod.paxos.Bytes;
 import dev.synod.state.Command;
 import dev.synod.state.Reply;
@@ -36,24 +38,25 @@ final class TreeClient {
         Reply.Attached attached = (Reply.Attached) next.replyOf(id);
         node = next;
         connection = cluster.nextId();
-        next.step(new MemberEvent.TreeConnected(connection, attached.session(), attached.attachGeneration(),
+        next.step(new TreeInput.Connected(connection, attached.session(), attached.attachGeneration(),
                 TTL_MILLIS * Cluster.MILLIS));
         return attached.session();
     }
 
     void ask(TreeRequest... requests) {
         for (TreeRequest request : requests) {
-            node.step(new MemberEvent.TreeAsked(connection, List.of(), request, 100));
+            node.step(new TreeInput.Asked(connection, List.of(), request, 100));
         }
     }
 
     void hangUp(long graceMillis) {
-        node.step(new MemberEvent.TreeHungUp(connection, graceMillis * Cluster.MILLIS));
+        node.step(new TreeInput.Disconnected(connection, graceMillis * Cluster.MILLIS));
     }
 
     /** All that the current connection was sent. */
     List<TreeOutput> output() {
-        return node.trees.stream().filter(output -> output.connection() == connection).toList();
+        return node.partOutput.stream().map(TreeOutput.class::cast)
+                .filter(output -> output.connection() == connection).toList();
     }
 
     /** Waits until the member has sent {@code count} outputs to the connection. */

@@ -1,7 +1,9 @@
-package dev.synod.member;
+package dev.synod.member.tree;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.member.Cluster;
+import dev.synod.member.MemberEvent;
 import dev.synod.paxos.Bytes;
 import dev.synod.state.tree.Acls;
 import dev.synod.state.tree.ErrorCode;
@@ -22,8 +24,8 @@ final class TreeWritesTest {
 
     private final Cluster cluster = new Cluster(1);
     private final List<String> hungUp = new ArrayList<>();
-    private final TreeWrites<String> writes = new TreeWrites<>(cluster.leader().member,
-            new MemberEvent.TreeConnected(cluster.nextId(), SESSION, GENERATION, Cluster.TIMEOUT),
+    private final TreeWrites<String> writes = new TreeWrites<>(cluster.leader().host(),
+            new TreeInput.Connected(cluster.nextId(), SESSION, GENERATION, Cluster.TIMEOUT),
             hungUp::add, () -> {});
 
     private @Nullable TreeOutcome answerTo(TreeOutcome outcome) {
