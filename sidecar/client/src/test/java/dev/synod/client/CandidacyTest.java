@@ -441,7 +441,7 @@ class CandidacyTest {
         Candidacy first = started();
         campaign().onNext(elected(41));
         first.await(LONG);
-        var _ = first.resign();
+        first.resign();
         StreamObserver<ResignResponse> resignation = resignations.take();
 
         started().resign().get(20, TimeUnit.SECONDS); // it sends nothing
