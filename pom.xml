@@ -184,6 +184,11 @@
             </dependency>
             <dependency>
                 <groupId>dev.synod</groupId>
+                <artifactId>synod-agent</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.synod</groupId>
                 <artifactId>synod-simulation</artifactId>
                 <version>${project.version}</version>
             </dependency>

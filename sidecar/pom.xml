@@ -20,6 +20,7 @@
         <module>state</module>
         <module>storage</module>
         <module>member</module>
+        <module>agent</module>
         <module>simulation</module>
         <module>api</module>
         <module>log</module>

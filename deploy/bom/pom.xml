@@ -71,6 +71,11 @@
             </dependency>
             <dependency>
                 <groupId>dev.synod</groupId>
+                <artifactId>synod-agent</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.synod</groupId>
                 <artifactId>synod-storage</artifactId>
                 <version>${project.version}</version>
             </dependency>

@@ -19,6 +19,11 @@
             <groupId>dev.synod</groupId>
             <artifactId>synod-member</artifactId>
         </dependency>
+        <!-- What decides in an agent. -->
+        <dependency>
+            <groupId>dev.synod</groupId>
+            <artifactId>synod-agent</artifactId>
+        </dependency>
         <!-- The volume. -->
         <dependency>
             <groupId>dev.synod</groupId>

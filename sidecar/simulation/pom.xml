@@ -38,6 +38,11 @@
         <!-- Under test. -->
         <dependency>
             <groupId>dev.synod</groupId>
+            <artifactId>synod-agent</artifactId>
+        </dependency>
+        <!-- Under test. -->
+        <dependency>
+            <groupId>dev.synod</groupId>
             <artifactId>synod-storage</artifactId>
         </dependency>
         <!-- Nullness annotations, compile time only. -->

@@ -85,7 +85,7 @@ final class OneHolderTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = "member")
+    @ValueSource(strings = {"member", "agent"})
     void aHolderBehindABrokenProxyStopsBeforeTheNextOneStarts(String sidecar) throws Exception {
         var proxy = new LinkProxy(0, port(sidecar), (from, to) -> null);
         try (Coordination first = client(proxy.port()).ttl(Duration.ofSeconds(3))

@@ -1,7 +1,7 @@
 package dev.synod.member;
 
 /**
- * How long the locks and leaderships of one session are guaranteed on this member.
+ * How long the locks and leaderships of one session are guaranteed on this member or agent.
  *
  * <ol>
  *   <li>A guarantee counts from when the acknowledged renewal was <em>sent</em>. The leader counts from its
@@ -12,9 +12,9 @@ package dev.synod.member;
  *   intervals only shortens the guarantee.
  * </ol>
  *
- * <p>{@code dev.synod.api.SessionClock} applies the same rules to the answers of this member, for agents and
- * clients. It belongs to the published API and needs gRPC, which this module must not use. A test of
- * {@code sidecar/node} compares both.
+ * <p>{@code dev.synod.api.SessionClock} applies the same rules to the answers of a sidecar, for clients. It
+ * belongs to the published API and needs gRPC, which this module must not use. A test of {@code sidecar/node}
+ * compares both.
  */
 public final class Guarantee {
     private static final long MILLISECOND_NANOS = 1_000_000;
@@ -44,6 +44,11 @@ public final class Guarantee {
 
     /** A renewal that was sent at this moment, or the request to attach the session, was acknowledged. */
     public void acknowledged(Moment sent, Moment now) {
+        acknowledged(sent, now, lengthNanos);
+    }
+
+    /** A member answered the heartbeat that an agent sent at this moment, and guaranteed this much time. */
+    public void acknowledged(Moment sent, Moment now, long guaranteedNanos) {
         if (isLong(now.sleptNanosSince(sent))) {
             return;
         }
@@ -51,7 +56,12 @@ public final class Guarantee {
         if (since.nanos() >= renewed.seenFrom(now).nanos()) {
             renewed = since;
         }
-        untilNanos = Math.max(untilNanos, since.nanos() + lengthNanos);
+        untilNanos = Math.max(untilNanos, since.nanos() + guaranteedNanos);
+    }
+
+    /** Shortens the guarantee to this time, if it is longer. */
+    public void endBy(long nanos) {
+        untilNanos = Math.min(untilNanos, nanos);
     }
 
     /** Ends or shortens the guarantee if the machine slept, and returns whether it has ended. */
@@ -80,11 +90,12 @@ public final class Guarantee {
     }
 
     /** When everything is guaranteed until, unless another renewal is acknowledged. */
-    long untilNanos() {
+    public long untilNanos() {
         return untilNanos;
     }
 
-    long suspendedAtNanos() {
+    /** When the session is suspended, unless another renewal is acknowledged. */
+    public long suspendedAtNanos() {
         return renewed.nanos() + INTERVALS_UNTIL_SUSPENDED * intervalNanos;
     }
 }

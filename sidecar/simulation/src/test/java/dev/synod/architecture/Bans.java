@@ -1,5 +1,6 @@
 package dev.synod.architecture;
 
+import static dev.synod.architecture.Room.AGENT;
 import static dev.synod.architecture.Room.MEMBER;
 import static dev.synod.architecture.Room.PAXOS;
 import static dev.synod.architecture.Room.SIMULATION;
@@ -17,8 +18,8 @@ import java.util.List;
 final class Bans {
 
     private static final EnumSet<Room> EVERYWHERE =
-            EnumSet.of(PAXOS, TREE, STATE, STORAGE, MEMBER, SIMULATION);
-    private static final EnumSet<Room> WHAT_DECIDES = EnumSet.of(PAXOS, TREE, STATE, STORAGE, MEMBER);
+            EnumSet.of(PAXOS, TREE, STATE, STORAGE, MEMBER, AGENT, SIMULATION);
+    private static final EnumSet<Room> WHAT_DECIDES = EnumSet.of(PAXOS, TREE, STATE, STORAGE, MEMBER, AGENT);
 
     /**
      * The command line of the simulator, and the class that distributes a walk over several threads. They
@@ -99,8 +100,8 @@ final class Bans {
             Ban.in(WHAT_DECIDES, "java.util.stream.Collectors", HASHED).of("toSet", "toMap", "groupingBy"),
 
             // The world outside.
-            Ban.in(EnumSet.of(PAXOS, TREE, STATE, MEMBER), "java.io.*", NO_IO),
-            Ban.in(EnumSet.of(PAXOS, TREE, STATE, MEMBER), "java.nio.*", NO_IO).except(LITTLE_ENDIAN),
+            Ban.in(EnumSet.of(PAXOS, TREE, STATE, MEMBER, AGENT), "java.io.*", NO_IO),
+            Ban.in(EnumSet.of(PAXOS, TREE, STATE, MEMBER, AGENT), "java.nio.*", NO_IO).except(LITTLE_ENDIAN),
             Ban.in(EVERYWHERE, "java.net.*", NO_IO).except(MUTANT_COMPILER),
             Ban.in(EnumSet.of(STORAGE), "java.nio.file.*", DISK_PORT).except(REAL_DISK),
             Ban.in(EnumSet.of(STORAGE), "java.nio.channels.*", DISK_PORT).except(REAL_DISK),

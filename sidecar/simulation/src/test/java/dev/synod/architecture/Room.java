@@ -21,8 +21,11 @@ enum Room {
     TREE_PART("dev.synod.member.tree", "dev.synod.paxos", "dev.synod.state..", "dev.synod.member",
             "java.lang..", "java.util", "java.util.function"),
     PART_REGISTRY("dev.synod.member.registry", "dev.synod.member..", "java.lang..", "java.util"),
+    AGENT("dev.synod.agent", "dev.synod.paxos", "dev.synod.member", "java.lang..", "java.util",
+            "java.util.function", "java.security"), // secrets are compared in constant time
     SIMULATION("dev.synod.simulation..", "dev.synod.paxos", "dev.synod.state..",
-            "dev.synod.storage", "dev.synod.member..", "java..", "javax.tools", "com.sun.management");
+            "dev.synod.storage", "dev.synod.member..", "dev.synod.agent", "java..",
+            "javax.tools", "com.sun.management");
 
     /** Several tests read the classes of a room, and importing them takes most of their time. */
     private static final Map<Room, JavaClasses> IMPORTED = new ConcurrentHashMap<>();

@@ -1,5 +1,6 @@
 package dev.synod.node.agent;
 
+import dev.synod.agent.AgentEvent;
 import dev.synod.coordination.v1.AccessServiceGrpc;
 import dev.synod.coordination.v1.AttachSessionRequest;
 import dev.synod.coordination.v1.AttachSessionResponse;
@@ -40,7 +41,7 @@ public final class Agent implements ServedApi, AutoCloseable {
     private final ApiSettings settings;
     private final Upstream upstream;
     private final Tunnels tunnels;
-    private final AgentSessions sessions;
+    private final CoreDriver driver;
     private final CommonApi common;
     private final Backlog backlog;
     private final List<ServerServiceDefinition> services;
@@ -60,11 +61,10 @@ public final class Agent implements ServedApi, AutoCloseable {
         this.upstream = new Upstream(
                 agent.members(), InetAddress::getAllByName, tls, eventLoop, this::linkChanged);
         this.tunnels = new Tunnels(upstream);
-        this.sessions = new AgentSessions(upstream, eventLoop);
+        this.driver = new CoreDriver(upstream, eventLoop, settings.unaryTimeout());
         this.common = new CommonApi(settings, this::connected, eventLoop);
         this.backlog = common.backlog();
-        var forwarding = new Forwarding(
-                upstream, sessions, common::viewer, eventLoop, settings.unaryTimeout(), backlog);
+        var forwarding = new Forwarding(driver, common::viewer, backlog);
         List<ServerServiceDefinition> all = new ArrayList<>(common.services());
         all.add(forwarding.service(SessionServiceGrpc.getServiceDescriptor(), attachSession()));
         all.add(forwarding.service(LockServiceGrpc.getServiceDescriptor()));
@@ -81,13 +81,13 @@ public final class Agent implements ServedApi, AutoCloseable {
     }
 
     private StreamObserver<AttachSessionRequest> attach(StreamObserver<AttachSessionResponse> out) {
-        return new AppStream((ServerCallStreamObserver<AttachSessionResponse>) out, backlog, sessions,
+        return new AppStream((ServerCallStreamObserver<AttachSessionResponse>) out, backlog, driver,
                 common.viewer());
     }
 
     private void linkChanged() {
         common.readinessChanged();
-        sessions.linkChanged();
+        driver.linkChanged();
     }
 
     /** Listens for clients of ZooKeeper, and connects each with a member. */
@@ -138,13 +138,13 @@ public final class Agent implements ServedApi, AutoCloseable {
 
     @Override
     public LocalSessions sessions() {
-        return sessions;
+        return driver;
     }
 
     @Override
     public CompletableFuture<SidecarStatus> status() {
         return CompletableFuture.completedFuture(new SidecarStatus("agent", settings.clusterName(),
-                settings.memberName(), common.isReady(), common.isDraining(), sessions.count(),
+                settings.memberName(), common.isReady(), common.isDraining(), driver.sessionCount(),
                 common.openCalls(), 0));
     }
 
@@ -158,7 +158,7 @@ public final class Agent implements ServedApi, AutoCloseable {
         boolean first = !common.isDraining();
         CompletableFuture<Void> empty = common.drain();
         if (first) {
-            sessions.drain(stopsWithin);
+            driver.drain(stopsWithin);
         }
         return empty;
     }
@@ -167,7 +167,7 @@ public final class Agent implements ServedApi, AutoCloseable {
     @Override
     public void close() {
         common.ending();
-        sessions.close();
+        driver.happened(new AgentEvent.Stop());
         upstream.close();
     }
 }

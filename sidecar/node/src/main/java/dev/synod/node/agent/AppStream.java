@@ -1,34 +1,51 @@
 package dev.synod.node.agent;
 
+import com.google.protobuf.util.Durations;
+import dev.synod.agent.AgentEffect;
+import dev.synod.agent.AgentEvent;
+import dev.synod.agent.SessionMessage;
 import dev.synod.coordination.v1.AttachSessionRequest;
 import dev.synod.coordination.v1.AttachSessionResponse;
 import dev.synod.node.api.Backlog;
 import dev.synod.node.api.Errors;
 import dev.synod.node.api.Feed;
+import dev.synod.node.api.Presence;
 import dev.synod.node.api.Viewer;
+import dev.synod.paxos.Bytes;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import org.jspecify.annotations.Nullable;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 
-/** The stream between an application and its agent. */
+/** The stream of a session between an application and its agent. */
 final class AppStream implements StreamObserver<AttachSessionRequest> {
-    private final AgentSessions sessions;
+    private static final Duration GRACE_DEFAULT = Duration.ofMillis(500);
+    private static final long GRACE_SECONDS_MAX = 3_600;
+
+    private final CoreDriver driver;
     private final Viewer application;
+    private final Presence presence;
     private final ServerCallStreamObserver<AttachSessionResponse> out;
     private final Feed<AttachSessionResponse> feed;
-    private @Nullable AgentSession session;
+    /** 0 before the first message. */
+    private long number;
+    private long revision;
+    private boolean attached;
     private boolean gone;
 
-    AppStream(ServerCallStreamObserver<AttachSessionResponse> out, Backlog backlog,
-            AgentSessions sessions, Viewer application) {
+    AppStream(ServerCallStreamObserver<AttachSessionResponse> out, Backlog backlog, CoreDriver driver,
+            Viewer application) {
         this.out = out;
-        this.sessions = sessions;
+        this.driver = driver;
         this.application = application;
+        this.presence = new Presence(application);
         this.feed = new Feed<>(out, backlog, this::leave);
         out.disableAutoRequest();
         out.request(1);
     }
+
+    // From the application.
 
     @Override
     public void onNext(AttachSessionRequest request) {
@@ -36,27 +53,38 @@ final class AppStream implements StreamObserver<AttachSessionRequest> {
             return;
         }
         switch (request.getMessageCase()) {
-            case ATTACH -> {
-                if (session != null) {
-                    fail(Errors.malformed("""
-                            the stream has a second attach; open a separate stream for each session"""));
-                    return;
-                }
-                session = sessions.attach(request.getAttach(), this);
-            }
-            case HEARTBEAT -> {
-                if (session == null) {
-                    fail(Errors.malformed(
-                            "the stream has a heartbeat before attach; set attach in the first message"));
-                    return;
-                }
-                session.heartbeat(request.getHeartbeat().getSequence());
-                out.request(1);
-            }
+            case ATTACH -> attach(request.getAttach());
+            case HEARTBEAT -> heartbeat(request.getHeartbeat());
             case MESSAGE_NOT_SET -> fail(Errors.malformed("""
                     a message of AttachSession is empty; set attach in the first message, and heartbeat in \
                     later ones"""));
         }
+    }
+
+    private void attach(AttachSessionRequest.Attach attach) {
+        if (number != 0) {
+            fail(Errors.malformed("the stream has a second attach; open a separate stream for each session"));
+            return;
+        }
+        Duration grace = attach.hasOnDisconnectGrace()
+                ? Duration.ofSeconds(
+                        Math.clamp(attach.getOnDisconnectGrace().getSeconds(), 0, GRACE_SECONDS_MAX),
+                        Math.max(0, attach.getOnDisconnectGrace().getNanos()))
+                : GRACE_DEFAULT;
+        number = driver.add(this);
+        driver.happened(new AgentEvent.Attach(number, attach.getSessionId(),
+                Bytes.of(attach.getSecret().toByteArray()), grace.toNanos(), application.name()));
+    }
+
+    private void heartbeat(AttachSessionRequest.Heartbeat heartbeat) {
+        if (number == 0) {
+            fail(Errors.malformed(
+                    "the stream has a heartbeat before attach; set attach in the first message"));
+            return;
+        }
+        presence.heartbeat(heartbeat);
+        driver.happened(new AgentEvent.Heartbeat(number, heartbeat.getSequence()));
+        out.request(1);
     }
 
     @Override
@@ -66,41 +94,50 @@ final class AppStream implements StreamObserver<AttachSessionRequest> {
 
     @Override
     public void onCompleted() {
+        presence.saysGoodbye();
         leave();
         feed.complete();
-    }
-
-    /** The application that uses the stream. */
-    Viewer application() {
-        return application;
-    }
-
-    /** The session is attached, and heartbeats are received from now on. */
-    void listen() {
-        out.request(1);
-    }
-
-    void say(AttachSessionResponse response) {
-        feed.add(response, 1, response.getRevision());
-    }
-
-    /** Sends the last message. */
-    void end(AttachSessionResponse last) {
-        gone = true;
-        say(last);
-        feed.complete();
-    }
-
-    void fail(StatusRuntimeException why) {
-        feed.fail(why);
     }
 
     private void leave() {
         if (!gone) {
             gone = true;
-            if (session != null) {
-                session.leave(this);
-            }
+            driver.left(number, presence.hasLeft());
         }
+    }
+
+    // To the application.
+
+    void tell(AgentEffect.Tell tell) {
+        revision = tell.revision();
+        feed.add(SessionRequests.response(tell.message(), revision), 1, revision);
+        if (tell.message() instanceof SessionMessage.StateChange change && change.isLast()) {
+            feed.complete();
+        } else if (!attached && tell.message() instanceof SessionMessage.Attached) {
+            attached = true;
+            application.rename(tell.application());
+            out.request(1);
+        }
+    }
+
+    void draining(Duration stopsWithin) {
+        AttachSessionResponse.Builder response = AttachSessionResponse.newBuilder().setRevision(revision);
+        response.getDrainingBuilder().setStopsWithin(Durations.fromNanos(stopsWithin.toNanos()));
+        feed.add(response.build(), 1, revision);
+    }
+
+    void fail(AgentEffect.FailStream failure) {
+        fail(switch (failure.problem()) {
+            case SECRET_WRONG -> Errors.secretWrong(failure.number());
+            case SILENT -> Errors.abandoned("""
+                    no heartbeat of session %s came for its TTL of %s ms, so its sidecar ended it; send one \
+                    every tenth of the TTL"""
+                    .formatted(failure.number(), TimeUnit.NANOSECONDS.toMillis(failure.ttlNanos())));
+            default -> driver.noMember();
+        });
+    }
+
+    void fail(StatusRuntimeException why) {
+        feed.fail(why);
     }
 }

@@ -1,11 +1,6 @@
 package dev.synod.node.agent;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
-import dev.synod.coordination.v1.AcquireLockResponse;
-import dev.synod.coordination.v1.CampaignResponse;
-import dev.synod.coordination.v1.ElectionServiceGrpc;
-import dev.synod.coordination.v1.LockServiceGrpc;
 import dev.synod.member.Answer;
 import dev.synod.member.Failure;
 import dev.synod.node.api.Backlog;
@@ -25,23 +20,19 @@ import io.grpc.ServiceDescriptor;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
-import io.netty.channel.EventLoop;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** Services whose methods are forwarded to a member without decoding. */
 final class Forwarding {
-    private static final Marshaller<byte[]> BYTES = new Marshaller<>() {
+    static final Marshaller<byte[]> BYTES = new Marshaller<>() {
         @Override
         public InputStream stream(byte[] value) {
             return new ByteArrayInputStream(value);
@@ -57,40 +48,20 @@ final class Forwarding {
         }
     };
 
-    /** The methods whose answers contain a grant. */
-    interface Grants {
-        boolean isGrant(byte[] answer) throws InvalidProtocolBufferException;
-    }
-
-    /** The methods that need a session that is attached to the same member. Each may return a grant. */
-    private static final Map<String, Grants> OF_ATTACHED = Map.of(
-            LockServiceGrpc.getAcquireLockMethod().getFullMethodName(),
-            answer -> AcquireLockResponse.parseFrom(answer).getAcquired(),
-            ElectionServiceGrpc.getCampaignMethod().getFullMethodName(),
-            answer -> CampaignResponse.parseFrom(answer).hasElected());
-
-    private final Upstream upstream;
-    private final AgentSessions sessions;
+    private final CoreDriver driver;
     private final Supplier<Viewer> application;
-    private final EventLoop eventLoop;
-    private final Duration patience;
     private final Backlog backlog;
     private final HeldRequests requests = new HeldRequests();
     private final StreamAnswers.Copies copies = new StreamAnswers.Copies();
 
     /**
-     * Forwards calls over {@code upstream}.
+     * Forwards calls as the core of {@code driver} decides.
      *
      * @param application returns the application of the current call
-     * @param patience how long a call without a deadline waits for a member
      */
-    Forwarding(Upstream upstream, AgentSessions sessions, Supplier<Viewer> application, EventLoop eventLoop,
-            Duration patience, Backlog backlog) {
-        this.upstream = upstream;
-        this.sessions = sessions;
+    Forwarding(CoreDriver driver, Supplier<Viewer> application, Backlog backlog) {
+        this.driver = driver;
         this.application = application;
-        this.eventLoop = eventLoop;
-        this.patience = patience;
         this.backlog = backlog;
     }
 
@@ -123,37 +94,19 @@ final class Forwarding {
         return one.getFullMethodName().equals(other.getFullMethodName());
     }
 
-    Upstream upstream() {
-        return upstream;
-    }
-
-    AgentSessions sessions() {
-        return sessions;
-    }
-
-    EventLoop eventLoop() {
-        return eventLoop;
-    }
-
-    Duration patience() {
-        return patience;
-    }
-
     /** Starts a call to a member. */
     private final class Handler implements ServerCallHandler<byte[], byte[]> {
-        private final MethodDescriptor<byte[], byte[]> method;
-        private final @Nullable Grants grants;
+        private final ForwardedMethod method;
         private final Function<byte[], Message> parser;
 
         Handler(MethodDescriptor<byte[], byte[]> method, MethodDescriptor<?, ?> typed) {
             this.parser = answer -> (Message) typed.parseResponse(new ByteArrayInputStream(answer));
-            this.method = method;
-            this.grants = OF_ATTACHED.get(method.getFullMethodName());
+            this.method = new ForwardedMethod(method);
         }
 
         @Override
         public ServerCall.Listener<byte[]> startCall(ServerCall<byte[], byte[]> call, Metadata headers) {
-            ServerCallHandler<byte[], byte[]> handler = method.getType() == MethodType.UNARY
+            ServerCallHandler<byte[], byte[]> handler = method.descriptor().getType() == MethodType.UNARY
                     ? ServerCalls.asyncUnaryCall((request, out) -> forward(call, request, out))
                     : ServerCalls.asyncServerStreamingCall((request, out) -> forward(call, request, out));
             return handler.startCall(call, headers);
@@ -169,14 +122,14 @@ final class Forwarding {
             }
             var ended = new CompletableFuture<Boolean>();
             ServerCall<byte[], byte[]> app;
-            if (method.getType() == MethodType.UNARY) {
+            if (method.descriptor().getType() == MethodType.UNARY) {
                 out.setOnCancelHandler(() -> ended.complete(true));
                 app = new UnaryAnswer(call, release);
             } else {
                 var feed = new Feed<>(out, backlog, () -> ended.complete(true));
                 app = new StreamAnswers(call, feed, parser, copies, release);
             }
-            var forwarded = new ForwardedCall(Forwarding.this, app, method, grants, application.get());
+            var forwarded = new ForwardedCall(driver, app, method, application.get());
             Uncaught.then(ended, over -> {
                 release.run();
                 forwarded.onCancel();

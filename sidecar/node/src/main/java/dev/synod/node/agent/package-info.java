@@ -1,9 +1,9 @@
 /**
  * The agent: the same API without a volume or membership, forwarded to members.
  *
- * <p>In: calls of the applications of one pod. Out: the same calls, to one member at a time. It decides only
- * where to send them, and what an application may rely on while no member answers. May touch: grpc, the
- * stubs, and the classes of {@code api} for calls and errors. It runs on the event loop.
+ * <p>In: calls of the applications of one pod. Out: the same calls, to one member at a time. It chooses the
+ * member and moves bytes; {@link dev.synod.agent.AgentCore} decides about sessions and calls. May touch:
+ * grpc, the stubs, and the classes of {@code api} for calls and errors. It runs on the event loop.
  */
 @NullMarked
 package dev.synod.node.agent;

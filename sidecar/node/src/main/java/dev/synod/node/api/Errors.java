@@ -273,6 +273,31 @@ public final class Errors {
         return problem.retryable().raise();
     }
 
+    /** The error of an agent's last attempt, if an earlier attempt of the call may have taken effect. */
+    public static StatusRuntimeException afterUnknownAttempt(StatusRuntimeException last) {
+        String text = """
+                %s; an earlier attempt of the agent may have been applied: repeat the request only with \
+                the same request id"""
+                .formatted(last.getStatus().getDescription());
+        ErrorInfo info = info(last);
+        com.google.rpc.Status status = StatusProto.fromThrowable(last);
+        if (info == null || status == null) {
+            // gRPC itself defines that the outcome is unknown after a deadline.
+            return last.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED
+                    ? last
+                    : unreachable(text, true);
+        }
+        if (info.containsMetadata("maybe_applied")) {
+            return last;
+        }
+        Any marked = Any.pack(info.toBuilder().putMetadata("maybe_applied", "true").build());
+        var changed = status.toBuilder().setMessage(text).clearDetails();
+        for (Any detail : status.getDetailsList()) {
+            changed.addDetails(detail.is(ErrorInfo.class) ? marked : detail);
+        }
+        return StatusProto.toStatusRuntimeException(changed.build());
+    }
+
     /** The connection has reached one of its limits. */
     static StatusRuntimeException connectionLimit(String what, int bound) {
         String text =

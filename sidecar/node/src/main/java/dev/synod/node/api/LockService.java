@@ -141,7 +141,7 @@ final class LockService extends LockServiceGrpc.LockServiceImplBase {
         if (request.hasWaitFor() && asked != null && asked.isZero()) {
             fields.invalid("wait_for", "is 0 s; use a longer time, or no_wait");
         }
-        Duration left = calls.remaining();
+        Duration left = UnaryCalls.remaining();
         boolean waits = asked == null || asked.isPositive();
         return waits && left != null && (asked == null || left.compareTo(asked) < 0)
                 ? left.plusNanos(1)

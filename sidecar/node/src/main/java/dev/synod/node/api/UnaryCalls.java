@@ -24,7 +24,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Passes unary calls to the coordinator, and turns its answers into responses and errors. */
-final class UnaryCalls {
+public final class UnaryCalls {
     /**
      * An answer is sent this long before the deadline, so that it arrives in time; at most a tenth of the
      * remaining time.
@@ -149,8 +149,7 @@ final class UnaryCalls {
      * The time until the deadline of the current call, less the time to send the answer; null if it has no
      * deadline.
      */
-    @Nullable
-    Duration remaining() {
+    public static @Nullable Duration remaining() {
         Deadline deadline = Context.current().getDeadline();
         if (deadline == null) {
             return null;

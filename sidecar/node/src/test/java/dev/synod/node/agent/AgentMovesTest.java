@@ -7,9 +7,11 @@ import dev.synod.coordination.v1.AcquireLockResponse;
 import dev.synod.coordination.v1.AttachSessionResponse;
 import dev.synod.coordination.v1.CreateSessionResponse;
 import dev.synod.coordination.v1.LockServiceGrpc;
+import dev.synod.coordination.v1.Request;
 import dev.synod.coordination.v1.SessionState;
 import dev.synod.node.api.ApiSettings;
 import dev.synod.node.api.AttachedSession;
+import dev.synod.node.api.Errors;
 import dev.synod.node.api.Received;
 import dev.synod.node.api.ServedCoordinator;
 import dev.synod.node.api.Shown;
@@ -156,31 +158,26 @@ class AgentMovesTest {
         asked.end();
     }
 
-    // Attachments that were given up.
+    // Retries.
 
     @Test
-    void anAbandonedAttachThatSucceedsLateDoesNotAffectTheApplication() {
+    void anErrorAfterARetrySaysThatTheCallMayHaveBeenApplied() {
         first.becomeReady();
-        AttachedSession session = session();
-        ScriptedMember.Attaching leftBehind = first.attaching();
-        first.becomeUnready();
-        second.becomeReady();
-        ScriptedMember.Attaching member = second.attaching();
-        member.attached(2);
-        assertThat(session.received().next().getAttached().getAttachGeneration()).isEqualTo(2);
+        var asked = new Received<AcquireLockResponse>();
+        LockServiceGrpc.newStub(channel).acquireLock(AcquireLockRequest.newBuilder().setSessionId(7)
+                .setRequest(Request.newBuilder().setRequestId(1)).build(), asked);
+        first.acquiring();
 
-        leftBehind.attached(3);
-        member.end(SessionState.SESSION_STATE_MOVED);
-        member = second.attaching();
-        member.attached(4);
+        moveTo(second);
+        second.acquiring().onError(Errors.draining());
 
-        assertThat(session.received().next().getAttached().getAttachGeneration()).isEqualTo(4);
-
-        // The next attachment is for another session.
-        member.end(SessionState.SESSION_STATE_MOVED);
-        assertThat(stateOf(session.received().next())).isEqualTo(SessionState.SESSION_STATE_MOVED);
-        session.received().end();
+        Shown shown = Shown.of(asked.error());
+        assertThat(shown.reason()).isEqualTo("DRAINING");
+        assertThat(shown.metadata()).containsEntry("maybe_applied", "true");
+        assertThat(shown.retryable()).isTrue();
     }
+
+    // Moves.
 
     @Test
     void aSessionThatItsApplicationAttachedElsewhereIsNotAttachedAgain() {

@@ -141,7 +141,7 @@ class AgentTest {
     }
 
     private boolean lives(long session) {
-        return first.coordinator.look(state -> state.session(session)) != null;
+        return first.coordinator.look(state -> state.session(session) != null);
     }
 
     // Calls.
@@ -378,17 +378,18 @@ class AgentTest {
     }
 
     @Test
-    void aSessionWhoseApplicationIsGoneIsClosedAfterItsGrace() {
-        AttachedSession session = session();
+    void aSessionWhoseApplicationHasLeftEndsAfterItsGrace() {
+        AttachedSession session = first.attach(channel, create(CreateSessionRequest.newBuilder()
+                .setTtl(Duration.newBuilder().setSeconds(3_600))));
         session.received().next();
 
-        session.received().cancel();
+        session.requests().onCompleted();
 
         await().until(() -> !lives(session.id()));
     }
 
     @Test
-    void anApplicationComesBackToItsSessionWithinTheGrace() {
+    void anApplicationThatComesBackGetsANewAttachment() {
         AttachedSession session = session();
         long generation = session.received().next().getAttached().getAttachGeneration();
         session.received().cancel();
@@ -396,7 +397,7 @@ class AgentTest {
 
         AttachedSession again = first.attach(channel, session.created());
 
-        assertThat(again.received().next().getAttached().getAttachGeneration()).isEqualTo(generation);
+        assertThat(again.received().next().getAttached().getAttachGeneration()).isGreaterThan(generation);
         again.heartbeat(1);
         assertThat(again.received().next().getHeartbeatReply().getState())
                 .isEqualTo(SessionState.SESSION_STATE_ACTIVE);

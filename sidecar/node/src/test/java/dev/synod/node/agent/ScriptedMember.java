@@ -4,6 +4,8 @@ import dev.synod.coordination.v1.AcquireLockRequest;
 import dev.synod.coordination.v1.AcquireLockResponse;
 import dev.synod.coordination.v1.AttachSessionRequest;
 import dev.synod.coordination.v1.AttachSessionResponse;
+import dev.synod.coordination.v1.GetSessionRequest;
+import dev.synod.coordination.v1.GetSessionResponse;
 import dev.synod.coordination.v1.LockServiceGrpc;
 import dev.synod.coordination.v1.SessionServiceGrpc;
 import dev.synod.coordination.v1.SessionState;
@@ -120,6 +122,13 @@ final class ScriptedMember implements AutoCloseable {
 
     private SessionServiceGrpc.SessionServiceImplBase sessions() {
         return new SessionServiceGrpc.SessionServiceImplBase() {
+            // Nobody else has attached the session.
+            @Override
+            public void getSession(GetSessionRequest request, StreamObserver<GetSessionResponse> out) {
+                out.onNext(GetSessionResponse.getDefaultInstance());
+                out.onCompleted();
+            }
+
             @Override
             public StreamObserver<AttachSessionRequest> attachSession(
                     StreamObserver<AttachSessionResponse> out) {

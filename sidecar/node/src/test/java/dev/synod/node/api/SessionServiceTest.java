@@ -67,11 +67,6 @@ class SessionServiceTest {
         assertThat(Durations.toNanos(reported)).isBetween(form == Form.MEMBER ? nanos : 1, nanos);
     }
 
-    /** An application that returns to its agent continues with the same attachment. */
-    private long generationOfSecondStream() {
-        return form == Form.MEMBER ? 2 : 1;
-    }
-
     private static Duration seconds(long seconds) {
         return Duration.newBuilder().setSeconds(seconds).build();
     }
@@ -204,8 +199,7 @@ class SessionServiceTest {
 
         AttachedSession second = served.attach(served.channel, created);
 
-        assertThat(second.received().next().getAttached().getAttachGeneration())
-                .isEqualTo(generationOfSecondStream());
+        assertThat(second.received().next().getAttached().getAttachGeneration()).isEqualTo(2);
         assertThat(lives(created.getSessionId())).isTrue();
     }
 
@@ -255,8 +249,7 @@ class SessionServiceTest {
 
         AttachedSession second = served.attach(served.connect(), first.created());
 
-        assertThat(second.received().next().getAttached().getAttachGeneration())
-                .isEqualTo(generationOfSecondStream());
+        assertThat(second.received().next().getAttached().getAttachGeneration()).isEqualTo(2);
         assertThat(first.received().next().getStateChange().getState())
                 .isEqualTo(SessionState.SESSION_STATE_MOVED);
         first.received().end();
@@ -266,7 +259,7 @@ class SessionServiceTest {
     @Test
     void anApplicationThatLeftBeforeItWasAttachedKeepsItsSessionForTheTtl() {
         served.close();
-        served = new ServedCoordinator(); // an agent attaches a second stream without asking its member
+        served = new ServedCoordinator(); // an agent passes the end of the stream on to its member
         AttachedSession first = served.session("a");
         first.received().next();
         served.coordinator.holdAttachments(true);

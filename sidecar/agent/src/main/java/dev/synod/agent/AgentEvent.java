@@ -1,0 +1,101 @@
+package dev.synod.agent;
+
+import dev.synod.paxos.Bytes;
+
+/**
+ * An event for an agent. The caller numbers the <em>streams</em> and <em>calls</em> of applications from 1,
+ * and uses no number twice. The agent numbers its <em>requests</em> to members. Events about a stream, call
+ * or request that has ended are ignored.
+ */
+public sealed interface AgentEvent {
+    /** Time passed; due at {@link AgentCore#nextDeadlineNanos()}. */
+    record Tick() implements AgentEvent {}
+
+    /**
+     * The agent uses another connection from now on.
+     *
+     * @param link the number of a connection to a member that is ready; 0 if there is none
+     */
+    record LinkChanged(long link) implements AgentEvent {}
+
+    /** The process stops. Its sessions end after their TTL, unless they are attached elsewhere. */
+    record Stop() implements AgentEvent {}
+
+    // Applications.
+
+    /**
+     * The first message of a stream.
+     *
+     * @param session the key of the session, or its number if it has no key
+     * @param graceNanos how long the session lives after the client has closed the connection
+     * @param application the name by which members recognize the application
+     */
+    record Attach(long stream, long session, Bytes secret, long graceNanos, long application)
+            implements AgentEvent {}
+
+    /** A later message of a stream. */
+    record Heartbeat(long stream, long sequence) implements AgentEvent {}
+
+    /**
+     * A stream has ended.
+     *
+     * @param closedByClient whether it is known that the client ended it, and so no longer relies on its
+     *     guarantee
+     */
+    record ApplicationLeft(long stream, boolean closedByClient) implements AgentEvent {}
+
+    /**
+     * A call with one request has arrived.
+     *
+     * @param claimant the session for which it asks for a lock or a leadership; 0 for other calls
+     * @param timeoutNanos how long it may wait for a member; {@link Long#MAX_VALUE} if it has no deadline
+     */
+    record Called(long call, Repetition repetition, long claimant, long timeoutNanos) implements AgentEvent {}
+
+    /** What happens if a call is made twice. */
+    enum Repetition {
+        /** Nothing, because it only reads. */
+        READS,
+        /** It takes effect once, because its session remembers its request id. */
+        REMEMBERED,
+        /** It may take effect twice. */
+        HARMFUL
+    }
+
+    /** The application no longer waits for a call. */
+    record Cancelled(long call) implements AgentEvent {}
+
+    // Members.
+
+    /** The answer to {@link AgentEffect.ReadGeneration}, which ends that request. */
+    record GenerationRead(long request, long generation) implements AgentEvent {}
+
+    /** A message on the stream of {@link AgentEffect.AttachSession}. */
+    record Heard(long request, long revision, SessionMessage message) implements AgentEvent {}
+
+    /**
+     * A message for {@link AgentEffect.Forward}.
+     *
+     * @param isGrant whether it says that the session holds a lock or leads
+     */
+    record Answered(long request, Opaque answer, boolean isGrant) implements AgentEvent {}
+
+    /** A request of any kind has ended with this {@code status}. */
+    record Ended(long request, Ending ending, Opaque status) implements AgentEvent {}
+
+    /** How a request to a member ended. */
+    enum Ending {
+        /** Without an error. */
+        COMPLETED,
+        /** With a refusal of the state machine, which a session remembers like any other reply. */
+        REFUSED,
+        /** With the error that the session does not exist. */
+        SESSION_GONE,
+        /** With any other error of the member. */
+        FAILED,
+        /** With its connection, after it may have reached the member. */
+        LOST,
+        /** With its connection, before it was sent. */
+        NOT_SENT
+    }
+}

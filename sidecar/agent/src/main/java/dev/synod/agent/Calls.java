@@ -1,0 +1,240 @@
+package dev.synod.agent;
+
+import dev.synod.agent.AgentEvent.Ending;
+import dev.synod.agent.AgentEvent.Repetition;
+import dev.synod.member.Deadlines;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The calls that the agent forwards.
+ *
+ * <ol>
+ *   <li>A call waits for a member. A claim also waits until its session is attached to that member.
+ *   <li>If the connection ends before the first answer, the call is repeated if it was not sent, or if a
+ *   repetition is harmless.
+ *   <li>A member's error is about one attempt. After an attempt with an unknown outcome, every error says
+ *   that the call may have taken effect, unless it is the reply that the session remembers.
+ *   <li>A grant is reported only while the session is ACTIVE by the clock of this agent, because the answer
+ *   may have taken longer than the TTL. If the session was attached again meanwhile, the grant may have been
+ *   lost without a notice, so the call is repeated.
+ * </ol>
+ */
+final class Calls {
+    private static final int ATTEMPTS_MAX = 5;
+    private static final long RETRY_NANOS = 50_000_000;
+
+    private final AgentCore agent;
+    private final TreeMap<Long, Call> open = new TreeMap<>();
+    /** The calls that wait for a member or a session, in the order of their arrival. */
+    private final TreeMap<Long, Call> blocked = new TreeMap<>();
+
+    Calls(AgentCore agent) {
+        this.agent = agent;
+    }
+
+    void called(AgentEvent.Called event) {
+        Call call = new Call(event);
+        open.put(call.id, call);
+        call.begin();
+    }
+
+    void cancelled(long id) {
+        Call call = open.get(id);
+        if (call != null) {
+            call.forget();
+        }
+    }
+
+    /** The member or a session has changed. */
+    void resume() {
+        if (!blocked.isEmpty()) {
+            List.copyOf(blocked.values()).forEach(Call::resume);
+        }
+    }
+
+    private final class Call {
+        final long id;
+        final Repetition repetition;
+        final long claimant;
+        final long deadlineNanos;
+        final Timer timer = agent.timer(this::due);
+        int attempts;
+        /** Whether an earlier attempt may have taken effect. */
+        boolean mayLive;
+        /** Whether a member has granted it, so that a later refusal is not the whole truth. */
+        boolean granted;
+        /** Whether the application has received a message. */
+        boolean answered;
+
+        // The current attempt.
+
+        /** 0 between attempts. */
+        long request;
+        @Nullable Session session;
+        long generation;
+        /** A grant and the messages after it. The caller reads on only when the grant is passed on. */
+        final List<Opaque> held = new ArrayList<>(0);
+        /** The end of an attempt whose grant is held back. */
+        @Nullable Opaque completion;
+
+        Call(AgentEvent.Called event) {
+            id = event.call();
+            repetition = event.repetition();
+            claimant = event.claimant();
+            deadlineNanos = Deadlines.after(agent.now().nanos(), event.timeoutNanos());
+        }
+
+        void begin() {
+            attempts++;
+            if (!send()) {
+                blocked.put(id, this);
+                timer.set(deadlineNanos == Long.MAX_VALUE ? agent.patientUntilNanos() : deadlineNanos);
+            }
+        }
+
+        /** The time to wait for a member, or the delay of a retry, has passed. */
+        void due() {
+            if (blocked.containsKey(id)) {
+                fail(Problem.NO_MEMBER);
+            } else {
+                begin();
+            }
+        }
+
+        void resume() {
+            if (request == 0) {
+                boolean _ = send();
+            } else {
+                report();
+            }
+        }
+
+        /** Returns false if the call has to wait. */
+        boolean send() {
+            if (agent.isStopped()) {
+                fail(Problem.STOPPED);
+                return true;
+            }
+            Session here = claimant == 0 ? null : agent.session(claimant);
+            if (agent.link() == 0 || here != null && !here.isAttached()) {
+                return false;
+            }
+            blocked.remove(id);
+            timer.clear();
+            session = here;
+            generation = here == null ? 0 : here.generation();
+            request = agent.request(this::hear);
+            agent.emit(new AgentEffect.Forward(request, id));
+            return true;
+        }
+
+        void hear(AgentEvent event) {
+            switch (event) {
+                case AgentEvent.Answered answer -> answered(answer);
+                case AgentEvent.Ended ended -> ended(ended.ending(), ended.status());
+                default -> throw new IllegalArgumentException(event + " is not about a call");
+            }
+        }
+
+        void answered(AgentEvent.Answered answer) {
+            held.add(answer.answer());
+            if (answer.isGrant()) {
+                granted = true;
+                mayLive = true;
+                session = session == null ? agent.session(claimant) : session;
+                report();
+            } else if (held.size() == 1) {
+                pass();
+            }
+        }
+
+        /** Reports the grant that is held back, if that is allowed now. */
+        void report() {
+            Session of = session;
+            Problem over = of == null ? null : of.whyOver();
+            if (over != null) {
+                // The end of a session undoes its grants.
+                mayLive = over != Problem.SESSION_EXPIRED && over != Problem.SESSION_CLOSED;
+                fail(over);
+            } else if (of != null && !of.isActive()) {
+                blocked.put(id, this);
+            } else if (of != null && generation != 0 && of.generation() != generation) {
+                retryOr(Problem.OUTDATED);
+            } else {
+                blocked.remove(id);
+                pass();
+                if (completion != null) {
+                    end(completion, false);
+                }
+            }
+        }
+
+        void pass() {
+            answered = true;
+            for (Opaque message : held) {
+                agent.emit(new AgentEffect.Answer(id, message));
+            }
+            held.clear();
+        }
+
+        void ended(Ending ending, Opaque status) {
+            switch (ending) {
+                case COMPLETED -> {
+                    if (held.isEmpty()) {
+                        end(status, false);
+                    } else {
+                        completion = status;
+                    }
+                }
+                case REFUSED -> end(status, granted || mayLive && repetition != Repetition.REMEMBERED);
+                case SESSION_GONE, FAILED -> end(status, mayLive);
+                case NOT_SENT -> retryOr(Problem.MEMBER_LOST);
+                case LOST -> {
+                    mayLive = repetition != Repetition.READS;
+                    if (repetition == Repetition.HARMFUL) {
+                        fail(Problem.MEMBER_LOST);
+                    } else {
+                        retryOr(Problem.MEMBER_LOST);
+                    }
+                }
+            }
+        }
+
+        void retryOr(Problem problem) {
+            if (answered || attempts == ATTEMPTS_MAX || agent.isStopped()
+                    || agent.now().nanos() >= deadlineNanos) {
+                fail(problem);
+                return;
+            }
+            endAttempt();
+            timer.set(agent.afterAbout(RETRY_NANOS));
+        }
+
+        void end(Opaque status, boolean maybeApplied) {
+            forget();
+            agent.emit(new AgentEffect.EndCall(id, status, maybeApplied));
+        }
+
+        void fail(Problem problem) {
+            forget();
+            agent.emit(new AgentEffect.FailCall(id, problem, mayLive));
+        }
+
+        void endAttempt() {
+            agent.cancel(request);
+            request = 0;
+            held.clear();
+            completion = null;
+            blocked.remove(id);
+        }
+
+        void forget() {
+            endAttempt();
+            timer.clear();
+            open.remove(id);
+        }
+    }
+}

@@ -1,0 +1,95 @@
+package dev.synod.agent;
+
+import dev.synod.member.Moment;
+import dev.synod.member.SessionStatus;
+import dev.synod.paxos.Bytes;
+import dev.synod.paxos.SeededRandom;
+import java.util.ArrayList;
+import java.util.List;
+
+/** An agent with a member, in virtual time. The test plays its applications and members. */
+final class ScriptedAgent {
+    static final long SECOND = 1_000_000_000;
+    static final long TTL = 10 * SECOND;
+    static final long GRACE = SECOND / 2;
+    static final long PATIENCE = 5 * SECOND;
+    static final long SESSION = 7;
+    static final long STREAM = 1;
+
+    record Text(String text) implements Opaque {}
+
+    final AgentCore core = new AgentCore(PATIENCE, new SeededRandom(1));
+    private final List<AgentEffect> effects = new ArrayList<>();
+    private long nowNanos;
+    private long sleptNanos;
+    private long link;
+
+    ScriptedAgent() {
+        changeMember();
+    }
+
+    Moment now() {
+        return new Moment(nowNanos, sleptNanos);
+    }
+
+    void happens(AgentEvent event) {
+        effects.addAll(core.step(now(), event));
+    }
+
+    void changeMember() {
+        happens(new AgentEvent.LinkChanged(++link));
+    }
+
+    void pass(long nanos) {
+        long endNanos = nowNanos + nanos;
+        while (core.nextDeadlineNanos() <= endNanos) {
+            nowNanos = core.nextDeadlineNanos();
+            happens(new AgentEvent.Tick());
+        }
+        nowNanos = endNanos;
+    }
+
+    /** Only the time of day advances. */
+    void sleep(long nanos) {
+        sleptNanos += nanos;
+    }
+
+    void join(long stream) {
+        happens(new AgentEvent.Attach(stream, SESSION, Bytes.of(new byte[32]), GRACE, 1));
+    }
+
+    /** The application attaches, and the member confirms it with generation 1. */
+    void open() {
+        join(STREAM);
+        confirm(1);
+    }
+
+    void confirm(long generation) {
+        memberSays(new SessionMessage.Attached(SESSION, generation, TTL, SessionStatus.ACTIVE, TTL - SECOND));
+    }
+
+    void memberSays(SessionMessage message) {
+        happens(new AgentEvent.Heard(last(AgentEffect.AttachSession.class).request(), 0, message));
+    }
+
+    void memberReports(SessionStatus status) {
+        memberSays(new SessionMessage.StateChange(status, 0, false));
+    }
+
+    void answerRead(long generation) {
+        happens(new AgentEvent.GenerationRead(last(AgentEffect.ReadGeneration.class).request(), generation));
+    }
+
+    <T extends AgentEffect> List<T> all(Class<T> type) {
+        return effects.stream().filter(type::isInstance).map(type::cast).toList();
+    }
+
+    <T extends AgentEffect> T last(Class<T> type) {
+        return all(type).getLast();
+    }
+
+    /** The last message to an application. */
+    SessionMessage told() {
+        return last(AgentEffect.Tell.class).message();
+    }
+}

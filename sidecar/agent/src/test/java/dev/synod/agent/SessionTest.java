@@ -1,0 +1,197 @@
+package dev.synod.agent;
+
+import static dev.synod.agent.ScriptedAgent.GRACE;
+import static dev.synod.agent.ScriptedAgent.PATIENCE;
+import static dev.synod.agent.ScriptedAgent.SECOND;
+import static dev.synod.agent.ScriptedAgent.SESSION;
+import static dev.synod.agent.ScriptedAgent.STREAM;
+import static dev.synod.agent.ScriptedAgent.TTL;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.synod.agent.AgentEffect.AttachSession;
+import dev.synod.agent.AgentEffect.EndSession;
+import dev.synod.agent.AgentEffect.FailStream;
+import dev.synod.agent.AgentEffect.ReadGeneration;
+import dev.synod.agent.AgentEvent.ApplicationLeft;
+import dev.synod.member.SessionStatus;
+import org.junit.jupiter.api.Test;
+
+/** Checks where an agent attaches a session, what it guarantees, and when it ends the session. */
+final class SessionTest {
+    private static final SessionMessage MOVED = new SessionMessage.StateChange(SessionStatus.MOVED, 0, false);
+
+    private final ScriptedAgent agent = new ScriptedAgent();
+
+    private void assertEndsAfter(long nanos) {
+        agent.pass(nanos - 1);
+        assertThat(agent.all(EndSession.class)).isEmpty();
+        agent.pass(1);
+        assertThat(agent.all(EndSession.class))
+                .containsExactly(new EndSession(agent.last(AttachSession.class).request()));
+        assertThat(agent.core.sessionCount()).isZero();
+    }
+
+    // The end.
+
+    @Test
+    void theSessionOfAClientThatHasClosedItsConnectionEndsAfterTheGrace() {
+        agent.open();
+        agent.happens(new ApplicationLeft(STREAM, true));
+        assertEndsAfter(GRACE);
+    }
+
+    @Test
+    void aSessionWhoseStreamBrokeEndsOneTtlAfterTheLastHeartbeat() {
+        agent.open();
+        agent.pass(SECOND);
+        agent.happens(new AgentEvent.Heartbeat(STREAM, 1));
+        agent.pass(SECOND);
+        agent.happens(new ApplicationLeft(STREAM, false));
+        assertEndsAfter(TTL - SECOND);
+    }
+
+    @Test
+    void aSilentApplicationLosesItsSessionAfterTheTtl() {
+        agent.open();
+        assertEndsAfter(TTL);
+        assertThat(agent.last(FailStream.class).problem()).isEqualTo(Problem.SILENT);
+    }
+
+    @Test
+    void anApplicationThatComesBackWithinTheGraceKeepsItsSession() {
+        agent.open();
+        agent.happens(new ApplicationLeft(STREAM, true));
+        agent.join(2);
+        agent.confirm(2);
+        assertEndsAfter(TTL);
+    }
+
+    @Test
+    void aClientThatLeavesWhileTheAgentHasNoMemberIsEndedAtTheNextOne() {
+        agent.open();
+        agent.changeMember();
+        agent.happens(new ApplicationLeft(STREAM, true));
+        agent.answerRead(1);
+        agent.confirm(2);
+        assertEndsAfter(GRACE);
+    }
+
+    @Test
+    void aSessionThatWasTakenFromAnotherSidecarLivesForItsTtl() {
+        agent.open();
+        agent.changeMember();
+        agent.answerRead(1);
+        agent.pass(SECOND);
+        agent.confirm(3);
+        agent.happens(new ApplicationLeft(STREAM, true));
+        assertEndsAfter(TTL);
+    }
+
+    // Moves.
+
+    @Test
+    void aSessionThatHasMovedIsNeitherAttachedAgainNorEnded() {
+        agent.open();
+        agent.changeMember();
+        agent.answerRead(2);
+
+        assertThat(agent.told()).isEqualTo(MOVED);
+        agent.pass(2 * TTL);
+        assertThat(agent.all(AttachSession.class)).hasSize(1);
+        assertThat(agent.all(EndSession.class)).isEmpty();
+    }
+
+    @Test
+    void aSessionWithoutAStreamDoesNotFollowTheAgent() {
+        agent.open();
+        agent.happens(new ApplicationLeft(STREAM, false));
+        agent.changeMember();
+
+        assertThat(agent.all(ReadGeneration.class)).isEmpty();
+        assertThat(agent.all(AttachSession.class)).hasSize(1);
+    }
+
+    @Test
+    void aSessionThatAStrayRequestHasMovedIsAttachedAgainAtTheNextHeartbeat() {
+        agent.join(STREAM);
+        agent.changeMember();
+        agent.confirm(2);
+
+        agent.memberReports(SessionStatus.MOVED);
+        agent.pass(SECOND);
+        assertThat(agent.all(AttachSession.class)).hasSize(2);
+        agent.happens(new AgentEvent.Heartbeat(STREAM, 1));
+        agent.confirm(4);
+        assertThat(agent.told()).isInstanceOf(SessionMessage.Attached.class);
+
+        agent.memberReports(SessionStatus.MOVED); // there was only one such request
+        assertThat(agent.told()).isEqualTo(MOVED);
+    }
+
+    @Test
+    void aHeartbeatReplacesAReadThatTheMemberRefuses() {
+        agent.open();
+        agent.changeMember();
+        agent.happens(new AgentEvent.Ended(agent.last(ReadGeneration.class).request(),
+                AgentEvent.Ending.FAILED, new ScriptedAgent.Text("permission denied")));
+        assertThat(agent.all(AttachSession.class)).hasSize(1);
+
+        agent.happens(new AgentEvent.Heartbeat(STREAM, 1));
+
+        assertThat(agent.all(AttachSession.class)).hasSize(2);
+    }
+
+    @Test
+    void aNewStreamIsNotAnsweredWithTheOldAttachment() {
+        agent.open();
+        agent.happens(new AgentEvent.LinkChanged(0));
+        agent.join(2);
+        agent.pass(PATIENCE);
+
+        assertThat(agent.all(AgentEffect.Tell.class)).noneMatch(tell -> tell.stream() == 2);
+        assertThat(agent.all(FailStream.class))
+                .containsExactly(new FailStream(2, Problem.NO_MEMBER, SESSION, TTL));
+    }
+
+    // Guarantees.
+
+    @Test
+    void aGuaranteeCountsFromWhenTheHeartbeatWasSent() {
+        agent.open();
+        agent.pass(3 * SECOND / 2);
+        agent.memberSays(new SessionMessage.HeartbeatReply(1, SessionStatus.ACTIVE, 9 * SECOND));
+        agent.happens(new AgentEvent.Heartbeat(STREAM, 5));
+
+        assertThat(agent.told())
+                .isEqualTo(new SessionMessage.HeartbeatReply(5, SessionStatus.ACTIVE, 17 * SECOND / 2));
+    }
+
+    @Test
+    void aNoticeDoesNotExtendTheGuarantee() {
+        agent.open();
+        agent.memberSays(new SessionMessage.StateChange(SessionStatus.ACTIVE, 2 * TTL, false));
+        agent.pass(TTL - SECOND);
+
+        assertThat(agent.told()).isEqualTo(new SessionMessage.StateChange(SessionStatus.JEOPARDY, 0, false));
+    }
+
+    @Test
+    void aSessionThatIsActiveAgainAtAnotherMemberGetsAStateChange() {
+        agent.open();
+        agent.memberReports(SessionStatus.JEOPARDY);
+        agent.changeMember();
+        agent.answerRead(1);
+        agent.confirm(2);
+
+        assertThat(agent.told())
+                .isEqualTo(new SessionMessage.StateChange(SessionStatus.ACTIVE, TTL - SECOND, false));
+    }
+
+    @Test
+    void nothingIsGuaranteedAfterTheMachineSlept() {
+        agent.open();
+        assertThat(agent.core.guarantees(SESSION, agent.now())).isTrue();
+        agent.sleep(3 * SECOND);
+        assertThat(agent.core.guarantees(SESSION, agent.now())).isFalse();
+    }
+}

@@ -1,0 +1,85 @@
+package dev.synod.node.agent;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.WireFormat;
+import dev.synod.agent.AgentEvent;
+import dev.synod.agent.AgentEvent.Repetition;
+import dev.synod.coordination.v1.AcquireLockResponse;
+import dev.synod.coordination.v1.CampaignResponse;
+import dev.synod.coordination.v1.ElectionServiceGrpc;
+import dev.synod.coordination.v1.LockServiceGrpc;
+import dev.synod.coordination.v1.Request;
+import io.grpc.MethodDescriptor;
+import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
+import java.io.IOException;
+
+/** Reads from the bytes of a method's messages the few facts that the core needs. */
+final class ForwardedMethod {
+    private static final String READS = "(Get|List|Check|Watch|Observe|WhoAmI).*";
+
+    private final MethodDescriptor<byte[], byte[]> descriptor;
+    private final boolean reads;
+    private final boolean acquires;
+    private final boolean campaigns;
+    /** The tags of two fields of the request; 0 if the core does not need them. */
+    private final int sessionTag;
+    private final int requestTag;
+
+    ForwardedMethod(MethodDescriptor<byte[], byte[]> descriptor) {
+        String name = descriptor.getFullMethodName();
+        this.descriptor = descriptor;
+        this.reads = String.valueOf(descriptor.getBareMethodName()).matches(READS);
+        this.acquires = name.equals(LockServiceGrpc.getAcquireLockMethod().getFullMethodName());
+        this.campaigns = name.equals(ElectionServiceGrpc.getCampaignMethod().getFullMethodName());
+        this.sessionTag = acquires || campaigns ? tag("session_id", WireFormat.WIRETYPE_VARINT) : 0;
+        this.requestTag = tag("request", WireFormat.WIRETYPE_LENGTH_DELIMITED);
+    }
+
+    private int tag(String name, int wireType) {
+        FieldDescriptor field = descriptor.getSchemaDescriptor() instanceof ProtoMethodDescriptorSupplier p
+                ? p.getMethodDescriptor().getInputType().findFieldByName(name)
+                : null;
+        return field == null ? 0 : field.getNumber() << 3 | wireType;
+    }
+
+    MethodDescriptor<byte[], byte[]> descriptor() {
+        return descriptor;
+    }
+
+    /** The event for a call with this request. */
+    AgentEvent.Called called(long call, byte[] request, long timeoutNanos) {
+        if (reads) {
+            return new AgentEvent.Called(call, Repetition.READS, 0, timeoutNanos);
+        }
+        long claimant = 0;
+        Request.Builder id = Request.newBuilder();
+        try {
+            CodedInputStream in = CodedInputStream.newInstance(request);
+            for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+                if (tag == sessionTag) {
+                    claimant = in.readInt64();
+                } else if (tag == requestTag) {
+                    id.mergeFrom(in.readBytes());
+                } else if (!in.skipField(tag)) {
+                    break;
+                }
+            }
+        } catch (IOException e) {
+            // The member reports the error with its details.
+            return new AgentEvent.Called(call, Repetition.HARMFUL, 0, timeoutNanos);
+        }
+        return new AgentEvent.Called(call,
+                id.getRequestId() == 0 ? Repetition.HARMFUL : Repetition.REMEMBERED, claimant, timeoutNanos);
+    }
+
+    boolean isGrant(byte[] answer) {
+        try {
+            return acquires && AcquireLockResponse.parseFrom(answer).getAcquired()
+                    || campaigns && CampaignResponse.parseFrom(answer).hasElected();
+        } catch (InvalidProtocolBufferException e) {
+            return false; // the client cannot read it either
+        }
+    }
+}

@@ -1,0 +1,132 @@
+package dev.synod.node.agent;
+
+import com.google.rpc.ErrorInfo;
+import dev.synod.agent.AgentEvent;
+import dev.synod.agent.AgentEvent.Ending;
+import dev.synod.agent.Opaque;
+import dev.synod.node.api.Errors;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ClientStreamTracer;
+import io.grpc.Deadline;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One call to a member. It reports its end to the core.
+ *
+ * @param <R> the type of the answers
+ */
+final class MemberRequest<R> extends ClientCall.Listener<R> {
+    /** The status with which a member, or the connection to it, ended a call. */
+    record End(Status status, Metadata trailers) implements Opaque {
+        StatusRuntimeException error() {
+            return status.asRuntimeException(trailers);
+        }
+    }
+
+    private final CoreDriver driver;
+    private final long number;
+    private final Link link;
+    private final Consumer<R> answers;
+    private final ClientCall<byte[], R> call;
+    private final boolean unary;
+    private boolean sent;
+    private Status status = Status.OK;
+
+    /** @param answers receives the first answer, and one more after each {@link #readOn} */
+    MemberRequest(CoreDriver driver, long number, Link link, MethodDescriptor<byte[], R> method,
+            @Nullable Deadline deadline, Consumer<R> answers) {
+        this.driver = driver;
+        this.number = number;
+        this.link = link;
+        this.answers = answers;
+        this.unary = method.getType() == MethodType.UNARY;
+        this.call = link.channel().newCall(method,
+                CallOptions.DEFAULT.withDeadline(deadline).withStreamTracerFactory(new Tracers()));
+    }
+
+    void start(Metadata headers, byte[] request) {
+        call.start(this, headers);
+        call.sendMessage(request);
+        // A unary call needs one message more than it has, because its end comes with the second one.
+        call.request(unary ? 2 : 1);
+    }
+
+    void send(byte[] message) {
+        call.sendMessage(message);
+    }
+
+    void readOn(int messages) {
+        if (!unary) {
+            call.request(messages);
+        }
+    }
+
+    void halfClose() {
+        call.halfClose();
+    }
+
+    void cancel() {
+        call.cancel("the agent no longer needs the call", null);
+    }
+
+    /** The address of the member, for errors. */
+    Upstream.Target member() {
+        return link.address();
+    }
+
+    /** How the call ended; OK until then. */
+    Status status() {
+        return status;
+    }
+
+    @Override
+    public void onMessage(R answer) {
+        answers.accept(answer);
+    }
+
+    @Override
+    public void onClose(Status last, Metadata trailers) {
+        status = last;
+        var end = new End(last, trailers);
+        driver.ended(new AgentEvent.Ended(number, last.isOk() ? Ending.COMPLETED : ending(end), end));
+    }
+
+    /** Errors of a member have a reason, and those of the connection have none. */
+    private Ending ending(End end) {
+        ErrorInfo info = Errors.info(end.error());
+        if (info == null) {
+            return switch (end.status.getCode()) {
+                case UNAVAILABLE, CANCELLED, INTERNAL, UNKNOWN -> sent ? Ending.LOST : Ending.NOT_SENT;
+                default -> Ending.FAILED;
+            };
+        }
+        return switch (info.getReason()) {
+            case "SESSION_EXPIRED", "SESSION_NOT_FOUND" -> Ending.SESSION_GONE;
+            case "REVISION_MISMATCH", "LOCK_KIND_MISMATCH", "LOCK_MODE_MISMATCH", "LOCK_NOT_HELD",
+                    "FENCING_TOKEN_STALE", "FENCING_TOKEN_UNKNOWN", "NOT_LEADER", "CANDIDATE_NOT_FOUND" ->
+                    Ending.REFUSED;
+            default -> Ending.FAILED;
+        };
+    }
+
+    /** Notes when the call leaves this process. */
+    private final class Tracers extends ClientStreamTracer.Factory {
+        @Override
+        public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info,
+                Metadata headers) {
+            return new ClientStreamTracer() {
+                @Override
+                public void outboundHeaders() {
+                    sent = true;
+                }
+            };
+        }
+    }
+}
