@@ -111,18 +111,21 @@ final class Batch {
                 figures.seeds() >= HitTable.GATE_SEEDS && line.knobs().isEmpty() && nothingFailed;
         PrintStream text = outputs.text();
         String of = "subject " + kind.text() + ": ";
-        List<String> missed = new HitTable(figures.counters(), false).missed();
+        // The other subjects test the members and their faults, so agents must only show their own effects.
+        boolean ofMembers = kind != SubjectKind.AGENTS;
+        List<String> missed = new HitTable(figures.counters(), false).missed().stream()
+                .filter(name -> ofMembers || name.startsWith("effect ")).toList();
         long broken = 0;
         if (!missed.isEmpty()) {
             text.println((judged ? "FAILED " : "") + of + "never hit: " + String.join(", ", missed));
             broken += judged ? 1 : 0;
         }
-        if (judged && figures.unrecoverable() * UNRECOVERABLE_ONE_IN > figures.seeds()) {
+        if (judged && ofMembers && figures.unrecoverable() * UNRECOVERABLE_ONE_IN > figures.seeds()) {
             text.println("FAILED " + of + "more than one seed in " + UNRECOVERABLE_ONE_IN
                     + " was unrecoverable by design: " + figures.unrecoverable() + " of " + figures.seeds());
             broken++;
         }
-        for (String gentle : judged ? figures.tooGentle() : List.<String>of()) {
+        for (String gentle : judged && ofMembers ? figures.tooGentle() : List.<String>of()) {
             text.println("FAILED " + of + gentle);
             broken++;
         }

@@ -38,8 +38,8 @@ final class CommandLine {
               --help               this text
 
             Options:
-              --subject WHAT       register (only the consensus core) or coordination (the whole member).
-                                   By default, even seeds use the first one and odd seeds the second one
+              --subject WHAT       register (only the consensus core), coordination (the whole member) or
+                                   agents (agents in front of members). By default, the seed decides
               --from X             first seed of a batch (default: random, with --mutants 1)
               --knobs 'K=V ...'    use these parameters instead of those of the seed
               --faults FILE        with --seed: use the faults in FILE, one per line, instead of random ones
@@ -208,7 +208,7 @@ final class CommandLine {
     private static SubjectKind subject(String text) throws UsageException {
         SubjectKind kind = SubjectKind.named(text);
         if (kind == null) {
-            throw new UsageException("--subject is '" + text + "'; use register or coordination");
+            throw new UsageException("--subject is '" + text + "'; use register, coordination or agents");
         }
         return kind;
     }

@@ -16,10 +16,19 @@ import org.jspecify.annotations.Nullable;
  * @param faults the faults; null for random ones
  */
 record Setup(@Nullable SubjectKind subject, String knobs, @Nullable List<Fault> faults) {
-    /** The subject of a seed: by default the core for even seeds, and the whole member for odd ones. */
+    /**
+     * The subject of a seed: by default the whole member for odd seeds, agents for every fourth even one, and
+     * the core for the others.
+     */
     SubjectKind kind(long seed) {
         SubjectKind told = subject;
-        return told == null ? SubjectKind.ALL.get((int) (seed & 1)) : told;
+        if (told != null) {
+            return told;
+        }
+        if ((seed & 1) == 1) {
+            return SubjectKind.COORDINATION;
+        }
+        return (seed & 7) == 6 ? SubjectKind.AGENTS : SubjectKind.REGISTER;
     }
 
     /** All subjects that the seeds may have. */

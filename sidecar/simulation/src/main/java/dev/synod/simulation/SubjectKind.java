@@ -1,5 +1,6 @@
 package dev.synod.simulation;
 
+import dev.synod.simulation.agents.AgentsSubject;
 import dev.synod.simulation.coordination.CoordinationSubject;
 import dev.synod.simulation.coordination.CoordinationText;
 import dev.synod.simulation.port.Subject;
@@ -15,7 +16,9 @@ enum SubjectKind {
     /** The consensus core alone, with registers. */
     REGISTER,
     /** The whole member. */
-    COORDINATION;
+    COORDINATION,
+    /** Applications and agents in front of whole members. */
+    AGENTS;
 
     /** All subjects, for a batch without {@code --subject}. */
     static final List<SubjectKind> ALL = List.of(values());
@@ -35,6 +38,7 @@ enum SubjectKind {
         return switch (this) {
             case REGISTER -> new RegisterSubject();
             case COORDINATION -> new CoordinationSubject();
+            case AGENTS -> new AgentsSubject();
         };
     }
 
@@ -42,7 +46,7 @@ enum SubjectKind {
     String clientText(byte[] request) {
         return switch (this) {
             case REGISTER -> RegisterCodec.decodeRequest(request).input().toString();
-            case COORDINATION -> CoordinationText.of(request);
+            case COORDINATION, AGENTS -> CoordinationText.of(request);
         };
     }
 }

@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * The process of a member: {@link Member} with its volume and the applications of its machine. It makes no
  * decisions, and carries out the effects of each step in the order that {@link MemberEffects} requires.
  */
-final class CoordinationMember
+public final class CoordinationMember
         implements
             Program,
             VolumeDriver.Owner,
@@ -68,6 +68,7 @@ final class CoordinationMember
     private final List<MemberEvent> inbox = new ArrayList<>();
     private final TreeMap<Long, OfOperator> operators = new TreeMap<>();
     private @Nullable Member member;
+    private @Nullable Frontend frontend;
     private int levelMax = Level.KNOWN;
     private int levelProposed = Level.FIRST;
     private long lastId;
@@ -78,7 +79,7 @@ final class CoordinationMember
     private record OfOperator(long id, Admin command) {}
 
     /** Creates a process that has not started yet. */
-    CoordinationMember(Machine machine, Knobs knobs) {
+    public CoordinationMember(Machine machine, Knobs knobs) {
         this.machine = machine;
         this.knobs = knobs;
         this.driver = new VolumeDriver(machine, knobs, view, this, this);
@@ -269,7 +270,7 @@ final class CoordinationMember
     // ---- one step -----------------------------------------------------------------------------------------
 
     /** Passes an event to the member, at once or together with the next ones. */
-    void happened(MemberEvent event) {
+    public void happened(MemberEvent event) {
         if (member == null) {
             return;
         }
@@ -355,13 +356,16 @@ final class CoordinationMember
             OfOperator operator = operators.remove(answered.id());
             if (operator != null) {
                 machine.answer(operator.id(), outcome(running, operator.command(), answered.answer()));
-            } else {
+            } else if (frontend == null || !frontend.answered(answered.id(), answered.answer())) {
                 applications.answered(answered.id(), answered.answer());
             }
         }
         effects.claimNotices().forEach(applications::heard);
         effects.watchNotices().forEach(applications::heard);
         effects.sessionNotices().forEach(applications::heard);
+        if (frontend != null) {
+            effects.sessionNotices().forEach(frontend::heard);
+        }
         effects.partOutput().forEach(output -> applications.trees().heard((TreeOutput) output));
     }
 
@@ -405,9 +409,13 @@ final class CoordinationMember
         }
     }
 
+    /** Serves the clients of {@code further} too. */
+    public void serve(Frontend further) {
+        frontend = further;
+    }
+
     /** The member; null while none runs. */
-    @Nullable
-    Member member() {
+    public @Nullable Member member() {
         return member;
     }
 
@@ -431,7 +439,7 @@ final class CoordinationMember
     }
 
     /** A new id for a request, a claim or a watch. */
-    long newId() {
+    public long newId() {
         return ++lastId;
     }
 

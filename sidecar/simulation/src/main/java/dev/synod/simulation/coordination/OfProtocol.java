@@ -9,10 +9,11 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Passes only the frames of the protocol to an oracle, and not those that members add. */
-final class OfProtocol implements Oracle {
+public final class OfProtocol implements Oracle {
     private final Oracle oracle;
 
-    OfProtocol(Oracle oracle) {
+    /** Passes only the frames of the protocol to {@code oracle}. */
+    public OfProtocol(Oracle oracle) {
         this.oracle = oracle;
     }
 

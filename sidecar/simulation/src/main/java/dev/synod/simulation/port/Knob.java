@@ -177,6 +177,9 @@ public enum Knob {
     /** How long all members must support a higher level before it is proposed. */
     LEVEL_AFTER("levelAfter", Unit.DURATION, (r, k) -> Draw.milliseconds(r, 100, 20_000)),
 
+    /** Faults of applications, agents and their connections per minute. Only for subjects with agents. */
+    POD_FAULTS("podFaults", Unit.RATE, (r, k) -> Draw.logarithmic(r, 30_000, 240_000)),
+
     /** The share of places named by {@link Machine#buggify} that are enabled. */
     FAILPOINTS("failpoints", Unit.CHANCE, (r, k) -> 250_000),
 

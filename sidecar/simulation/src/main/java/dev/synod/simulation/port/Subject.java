@@ -10,6 +10,9 @@ public interface Subject {
         return Knobs.draw(seed);
     }
 
+    /** Starts the processes that the subject has outside the machines. Called before {@link #program}. */
+    default void begin(Outside outside) {}
+
     /** Creates a new process for {@code machine}. {@link Program#start} is called next. */
     Program program(Machine machine, Knobs knobs);
 

@@ -45,5 +45,7 @@ public enum TraceKind {
     /** The next phase of the run began; detail names it. */
     PHASE,
     /** An invariant was violated; detail names it. */
-    FAILED
+    FAILED,
+    /** Something has happened to a process outside the machines. */
+    OUTSIDE
 }

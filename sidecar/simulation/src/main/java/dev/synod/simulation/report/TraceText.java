@@ -89,6 +89,7 @@ public final class TraceText implements TraceSink {
             case REPLY, COMPLETED -> event.kind() + " " + client + suffix(detail);
             case FAULT -> "!! " + detail;
             case FAULT_ENDED -> "!! ended: " + detail;
+            case OUTSIDE -> detail;
             case FAILED -> "FAILED " + detail;
             case WOKEN, DISK, ADMIN, ANSWER, OPERATOR, STEPPED, STARTED, CRASHED, PAUSED, RESUMED, PHASE ->
                     event.kind().name() + suffix(detail);

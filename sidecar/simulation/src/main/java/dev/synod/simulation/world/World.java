@@ -202,6 +202,7 @@ final class World implements WorldFacts {
             oracle.begin(this);
         }
         demand();
+        subject.begin(new SimOutside(this, root.child("outside")));
         for (SimMachine machine : new ArrayList<>(machines)) {
             lifecycle.start(machine);
         }

@@ -1,0 +1,296 @@
+package dev.synod.simulation.agents;
+
+import dev.synod.agent.AgentCore;
+import dev.synod.agent.AgentEffect;
+import dev.synod.agent.AgentEvent;
+import dev.synod.agent.AgentEvent.Ending;
+import dev.synod.agent.AgentEvent.Repetition;
+import dev.synod.agent.SessionMessage;
+import dev.synod.member.Moment;
+import dev.synod.member.SessionStatus;
+import dev.synod.simulation.check.Violation;
+import dev.synod.state.Command;
+import dev.synod.state.Reply;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The process of an agent: the production {@link AgentCore}, and a model of {@code dev.synod.node.agent},
+ * which chooses a member and carries out the effects.
+ */
+final class AgentProcess implements Sidecar {
+    static final String READS_GENERATION = "agent reads a generation";
+    static final String ENDS_SESSION = "agent ends a session";
+    static final String GRANTS = "agent reports a grant";
+    static final String ADMITS_EFFECT = "agent adds maybe_applied";
+
+    private static final long MILLISECOND_NANOS = 1_000_000;
+    private static final long PING_NANOS = 200 * MILLISECOND_NANOS;
+    private static final int UNANSWERED_MAX = 5;
+    /** How long the calls on a connection may continue after the agent has chosen another one. */
+    private static final long LINGER_NANOS = 2_000 * MILLISECOND_NANOS;
+    private static final long PATIENCE_NANOS = 1_500 * MILLISECOND_NANOS;
+
+    /** A stream or a call of an application, with the id that it has on its connection. */
+    private record Served(Client client, long id, @Nullable Command command) {}
+
+    private final Pods pods;
+    private final Pod pod;
+    private final AgentCore core;
+    private final TreeMap<Long, Served> served = new TreeMap<>();
+    private final TreeMap<Long, Link> requests = new TreeMap<>();
+    /** The connection of the last {@link AgentEvent.LinkChanged} that named one. */
+    private @Nullable Link used;
+    private long lastNumber;
+    private long timerNanos = Long.MAX_VALUE;
+
+    AgentProcess(Pods pods, Pod pod) {
+        this.pods = pods;
+        this.pod = pod;
+        this.core = new AgentCore(PATIENCE_NANOS, pods.random().child(pod.toString()));
+        connectSoon();
+    }
+
+    @Override
+    public Pod host() {
+        return pod;
+    }
+
+    @Override
+    public Consumer<Frame> accept(Socket socket, boolean direct) {
+        return new Client(socket, direct)::receive;
+    }
+
+    private void happened(AgentEvent event) {
+        core.step(new Moment(pod.nowNanos(), 0), event).forEach(this::carryOut);
+        long dueNanos = core.nextDeadlineNanos();
+        if (dueNanos < timerNanos) {
+            timerNanos = dueNanos;
+            pod.after(dueNanos - pod.nowNanos(), () -> {
+                if (timerNanos == dueNanos) {
+                    timerNanos = Long.MAX_VALUE;
+                    happened(new AgentEvent.Tick());
+                }
+            });
+        }
+    }
+
+    private void carryOut(AgentEffect effect) {
+        switch (effect) {
+            case AgentEffect.ReadGeneration e -> {
+                pods.count(READS_GENERATION);
+                begin(e.request(), new Frame.ReadGeneration(e.request(), e.session()));
+            }
+            // A member applies no grace to the goodbye of an agent.
+            case AgentEffect.AttachSession e ->
+                    begin(e.request(), new Frame.Attach(e.request(), e.session(), e.secret(), 0));
+            case AgentEffect.Forward e -> begin(e.request(), new Frame.Call(e.request(),
+                    Objects.requireNonNull(Objects.requireNonNull(served.get(e.call())).command())));
+            case AgentEffect.SendHeartbeat e ->
+                    send(requests.get(e.request()), new Frame.Heartbeat(e.request(), e.sequence()));
+            case AgentEffect.EndSession e -> {
+                pods.count(ENDS_SESSION);
+                send(requests.remove(e.request()), new Frame.Goodbye(e.request()));
+            }
+            case AgentEffect.Cancel e -> send(requests.remove(e.request()), new Frame.Cancel(e.request()));
+            case AgentEffect.Tell e -> tell(Objects.requireNonNull(served.get(e.stream())), e.message());
+            case AgentEffect.RefuseStream e -> end(e.stream(), ((Frame.End) e.status()).ending(), false);
+            case AgentEffect.FailStream e -> end(e.stream(), Ending.FAILED, false);
+            case AgentEffect.Answer e ->
+                    answer(Objects.requireNonNull(served.get(e.call())), ((Frame.Answer) e.answer()).reply());
+            case AgentEffect.EndCall e -> {
+                Frame.End status = (Frame.End) e.status();
+                if (e.maybeApplied() && !status.maybeApplied()) {
+                    pods.count(ADMITS_EFFECT);
+                }
+                end(e.call(), status.ending(), status.maybeApplied() || e.maybeApplied());
+            }
+            case AgentEffect.FailCall e -> end(e.call(), Ending.FAILED, e.maybeApplied());
+        }
+    }
+
+    // ---- applications -------------------------------------------------------------------------------------
+
+    private static void tell(Served stream, SessionMessage message) {
+        stream.client.status = switch (message) {
+            case SessionMessage.Attached m -> m.status();
+            case SessionMessage.StateChange m -> m.isLast() ? null : m.status();
+            default -> stream.client.status;
+        };
+        stream.client.socket.send(new Frame.Message(stream.id, message));
+    }
+
+    private void answer(Served call, Reply reply) {
+        if (reply instanceof Reply.Granted && call.client.status != null) {
+            pods.count(GRANTS);
+            if (call.client.status != SessionStatus.ACTIVE) {
+                throw new Violation("guarantee", pod + " reported " + reply + " for " + call.command
+                        + " after it had reported that the session is " + call.client.status);
+            }
+        }
+        call.client.socket.send(new Frame.Answer(call.id, reply));
+    }
+
+    private void end(long number, Ending ending, boolean maybeApplied) {
+        Served ended = Objects.requireNonNull(served.remove(number));
+        ended.client.numbers.remove(ended.id);
+        ended.client.status = ended.command == null ? null : ended.client.status;
+        ended.client.socket.send(new Frame.End(ended.id, ending, maybeApplied));
+    }
+
+    /** The connection of an application, which has at most one stream. */
+    private final class Client {
+        final Socket socket;
+        final boolean direct;
+        /** The numbers of its stream and its calls in the core, by their ids. */
+        final TreeMap<Long, Long> numbers = new TreeMap<>();
+        /** What its stream was told last; null while it is not attached. */
+        @Nullable SessionStatus status;
+        boolean hasHeartbeat;
+
+        Client(Socket socket, boolean direct) {
+            this.socket = socket;
+            this.direct = direct;
+        }
+
+        void receive(Frame frame) {
+            switch (frame) {
+                case Frame.Attach f -> happened(new AgentEvent.Attach(
+                        serve(f.id(), null), f.session(), f.secret(), f.graceNanos(), 1));
+                case Frame.Heartbeat f -> {
+                    hasHeartbeat = true;
+                    happened(new AgentEvent.Heartbeat(numbers.getOrDefault(f.id(), 0L), f.sequence()));
+                }
+                case Frame.Call f -> happened(new AgentEvent.Called(serve(f.id(), f.command()),
+                        f.command() instanceof Command.OfClient c && c.request().isRemembered()
+                                ? Repetition.REMEMBERED
+                                : Repetition.HARMFUL,
+                        f.command() instanceof Command.AcquireLock c ? c.request().session() : 0,
+                        Long.MAX_VALUE));
+                case Frame.Goodbye f -> leave(f.id(), true);
+                case Frame.Cancel f -> leave(f.id(), false);
+                case Frame.Closed f -> List.copyOf(numbers.keySet())
+                        .forEach(id -> leave(id, direct && f.byPeer() && hasHeartbeat));
+                default -> throw new IllegalArgumentException("an agent received " + frame);
+            }
+        }
+
+        long serve(long id, @Nullable Command command) {
+            numbers.put(id, ++lastNumber);
+            served.put(lastNumber, new Served(this, id, command));
+            return lastNumber;
+        }
+
+        void leave(long id, boolean closedByClient) {
+            Long number = numbers.remove(id);
+            Served left = number == null ? null : served.remove(number);
+            if (number != null && left != null) {
+                status = left.command == null ? null : status;
+                happened(left.command == null
+                        ? new AgentEvent.ApplicationLeft(number, closedByClient)
+                        : new AgentEvent.Cancelled(number));
+            }
+        }
+    }
+
+    // ---- members ------------------------------------------------------------------------------------------
+
+    private void begin(long request, Frame frame) {
+        requests.put(request, Objects.requireNonNull(used));
+        send(used, frame);
+    }
+
+    private static void send(@Nullable Link link, Frame frame) {
+        if (link != null) {
+            link.socket.send(frame);
+        }
+    }
+
+    private void connectSoon() {
+        pod.after(pods.random().between(10, 60) * MILLISECOND_NANOS, () -> {
+            Sidecar member = pods.anyMember();
+            if (member == null) {
+                connectSoon();
+            } else {
+                new Link(pods.connect(pod, member, false)).ping();
+            }
+        });
+    }
+
+    /** A connection to a member. The agent uses it from when the member is ready until it is not. */
+    private final class Link {
+        final Socket socket;
+        int unanswered;
+        boolean retired;
+
+        Link(Socket socket) {
+            this.socket = socket;
+            socket.receiveBy(this::receive);
+        }
+
+        void ping() {
+            if (retired) {
+                return;
+            }
+            if (unanswered++ == UNANSWERED_MAX) {
+                close();
+            } else {
+                socket.send(new Frame.Ping());
+                pod.after(PING_NANOS, this::ping);
+            }
+        }
+
+        void receive(Frame frame) {
+            switch (frame) {
+                case Frame.Pong f -> pong(f.ready());
+                case Frame.Message f -> happened(new AgentEvent.Heard(f.id(), 0, f.message()));
+                case Frame.Generation f -> {
+                    requests.remove(f.id());
+                    happened(new AgentEvent.GenerationRead(f.id(), f.generation()));
+                }
+                case Frame.Answer f ->
+                        happened(new AgentEvent.Answered(f.id(), f, f.reply() instanceof Reply.Granted));
+                case Frame.End f -> ended(f);
+                case Frame.Closed f -> close();
+                default -> throw new IllegalArgumentException("an agent received " + frame);
+            }
+        }
+
+        void pong(boolean ready) {
+            unanswered = 0;
+            if (!retired && !ready) {
+                retire();
+                pod.after(used == this ? LINGER_NANOS : 0, this::close);
+            } else if (!retired && used != this) {
+                used = this;
+                happened(new AgentEvent.LinkChanged(++lastNumber));
+            }
+        }
+
+        void ended(Frame.End end) {
+            requests.remove(end.id());
+            happened(new AgentEvent.Ended(end.id(), end.ending(), end));
+        }
+
+        void retire() {
+            if (!retired) {
+                retired = true;
+                happened(new AgentEvent.LinkChanged(0));
+                connectSoon();
+            }
+        }
+
+        void close() {
+            socket.close();
+            retire();
+            for (long request : List.copyOf(requests.keySet())) {
+                if (requests.get(request) == this) {
+                    ended(new Frame.End(request, Ending.LOST, false));
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,111 @@
+package dev.synod.simulation.agents;
+
+import dev.synod.paxos.SeededRandom;
+import dev.synod.simulation.check.ConsensusOracle;
+import dev.synod.simulation.check.FrameOracle;
+import dev.synod.simulation.coordination.CoordinationMember;
+import dev.synod.simulation.coordination.CoordinationSubject;
+import dev.synod.simulation.coordination.OfProtocol;
+import dev.synod.simulation.port.Knob;
+import dev.synod.simulation.port.Knobs;
+import dev.synod.simulation.port.Machine;
+import dev.synod.simulation.port.Oracle;
+import dev.synod.simulation.port.Outside;
+import dev.synod.simulation.port.Program;
+import dev.synod.simulation.port.Subject;
+import dev.synod.simulation.port.Workload;
+import dev.synod.state.Limits;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tests the way between applications and members. The members and their faults are those of
+ * {@link CoordinationSubject}, of whose clients one remains, to show progress in the second phase.
+ */
+public final class AgentsSubject implements Subject {
+    private static final long MILLISECOND_NANOS = 1_000_000;
+
+    private final Subject members = new CoordinationSubject();
+    private final ConsensusOracle consensus = new ConsensusOracle();
+    private final PromiseOracle promises = new PromiseOracle(consensus.chosen());
+    private @Nullable Pods pods;
+
+    /** Clocks stay within the tolerance, and times are short, so that many sessions end in a run. */
+    @Override
+    public Knobs draw(long seed) {
+        Knobs knobs = Knobs.draw(seed)
+                .with("clients=1 offered=2 trees=0 valueBytes=0 oldStarts=0 wildClocks=0 clocks=0 safety=40s")
+                .with(Knob.STATE_BYTES, Limits.STATE_BYTES_MAX);
+        knobs = atMost(knobs, Knob.SESSION_TTL, 4_000);
+        knobs = atMost(knobs, Knob.GRACE, 500);
+        knobs = atMost(knobs, Knob.ELECTION_TIMEOUT, 1_000);
+        knobs = atMost(knobs, Knob.HEARTBEAT, 200);
+        return atMost(knobs, Knob.DELAY, 20);
+    }
+
+    private static Knobs atMost(Knobs knobs, Knob knob, long millis) {
+        return knobs.with(knob, Math.min(knobs.get(knob), millis * MILLISECOND_NANOS));
+    }
+
+    @Override
+    public void begin(Outside outside) {
+        pods = new Pods(outside, promises);
+        pods.begin();
+    }
+
+    @Override
+    public Program program(Machine machine, Knobs knobs) {
+        Pods all = Objects.requireNonNull(pods);
+        var process = new CoordinationMember(machine, knobs);
+        var frontend = new MemberFrontend(all.outside(), machine, process);
+        process.serve(frontend);
+        all.add(frontend);
+        return process;
+    }
+
+    @Override
+    public List<Oracle> oracles(Knobs knobs) {
+        return List.of(consensus, new OfProtocol(new FrameOracle(consensus)), promises);
+    }
+
+    @Override
+    public List<String> effects() {
+        List<String> effects = new ArrayList<>(Pods.faults());
+        effects.addAll(List.of(AgentProcess.READS_GENERATION, AgentProcess.ENDS_SESSION, AgentProcess.GRANTS,
+                AgentProcess.ADMITS_EFFECT, Application.MOVES, Application.ATTACHED_AGAIN,
+                PromiseOracle.DENIED));
+        return effects;
+    }
+
+    @Override
+    public Workload workload(Knobs knobs, SeededRandom random) {
+        return members.workload(knobs, random);
+    }
+
+    @Override
+    public String frameType(byte[] frame) {
+        return members.frameType(frame);
+    }
+
+    @Override
+    public List<String> frameTypes() {
+        return List.of();
+    }
+
+    @Override
+    public List<String> failpoints() {
+        return List.of();
+    }
+
+    @Override
+    public boolean introduces(byte[] frame) {
+        return members.introduces(frame);
+    }
+
+    @Override
+    public boolean vouches(byte[] frame) {
+        return members.vouches(frame);
+    }
+}

@@ -1,0 +1,48 @@
+package dev.synod.simulation.agents;
+
+import dev.synod.agent.AgentEvent.Ending;
+import dev.synod.agent.Opaque;
+import dev.synod.agent.SessionMessage;
+import dev.synod.paxos.Bytes;
+import dev.synod.state.Command;
+import dev.synod.state.Reply;
+
+/** The native API as values, between any client and its sidecar. The client chooses the ids. */
+sealed interface Frame {
+    /**
+     * The connection has ended.
+     *
+     * @param byPeer whether the process at the other end closed it
+     */
+    record Closed(boolean byPeer) implements Frame {}
+
+    // From clients.
+
+    /** Asks whether a member is ready. */
+    record Ping() implements Frame {}
+
+    record Attach(long id, long session, Bytes secret, long graceNanos) implements Frame {}
+
+    record Heartbeat(long id, long sequence) implements Frame {}
+
+    /** The client completes the stream of a session. */
+    record Goodbye(long id) implements Frame {}
+
+    record ReadGeneration(long id, long session) implements Frame {}
+
+    record Call(long id, Command command) implements Frame {}
+
+    record Cancel(long id) implements Frame {}
+
+    // From sidecars.
+
+    record Pong(boolean ready) implements Frame {}
+
+    record Message(long id, SessionMessage message) implements Frame {}
+
+    record Generation(long id, long generation) implements Frame {}
+
+    record Answer(long id, Reply reply) implements Frame, Opaque {}
+
+    record End(long id, Ending ending, boolean maybeApplied) implements Frame, Opaque {}
+}

@@ -1,0 +1,333 @@
+package dev.synod.simulation.agents;
+
+import dev.synod.agent.AgentEvent.Ending;
+import dev.synod.agent.SessionMessage;
+import dev.synod.member.Answer;
+import dev.synod.member.Consistency;
+import dev.synod.member.Failure;
+import dev.synod.member.Member;
+import dev.synod.member.MemberEffects.SessionNotice;
+import dev.synod.member.MemberEvent;
+import dev.synod.member.SessionStatus;
+import dev.synod.simulation.coordination.CoordinationMember;
+import dev.synod.simulation.coordination.Frontend;
+import dev.synod.simulation.port.Knob;
+import dev.synod.simulation.port.Machine;
+import dev.synod.simulation.port.Outside;
+import dev.synod.state.Command;
+import dev.synod.state.Reply;
+import dev.synod.state.Session;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+
+/** A model of the native API of one member's process, as {@code dev.synod.node.api} serves it. */
+final class MemberFrontend implements Frontend, Sidecar, Host {
+    private static final long MILLISECOND_NANOS = 1_000_000;
+    private static final long LOCK_WAIT_NANOS = 2_000 * MILLISECOND_NANOS;
+
+    private final Outside outside;
+    private final Machine machine;
+    private final CoordinationMember process;
+    private final TreeMap<Long, Consumer<Answer>> asked = new TreeMap<>();
+    private final TreeMap<Long, Stream> bySession = new TreeMap<>();
+    private int index = -1;
+
+    MemberFrontend(Outside outside, Machine machine, CoordinationMember process) {
+        this.outside = outside;
+        this.machine = machine;
+        this.process = process;
+    }
+
+    /** Whether this process runs on that machine. A process does not know the index of its machine before. */
+    boolean isOn(int machineIndex) {
+        boolean here = outside.facts().running(machineIndex) == process.view();
+        index = here ? machineIndex : index;
+        return here;
+    }
+
+    @Override
+    public boolean isAlive() {
+        return isOn(index);
+    }
+
+    @Override
+    public long pausedUntilNanos() {
+        return 0; // the world keeps what arrives during a pause
+    }
+
+    @Override
+    public void run(Runnable action) {
+        if (isAlive()) {
+            outside.enter(index, action);
+        }
+    }
+
+    @Override
+    public Host host() {
+        return this;
+    }
+
+    @Override
+    public Consumer<Frame> accept(Socket socket, boolean direct) {
+        return new Client(socket, direct)::receive;
+    }
+
+    @Override
+    public boolean answered(long id, Answer answer) {
+        Consumer<Answer> receiver = asked.remove(id);
+        if (receiver != null) {
+            receiver.accept(answer);
+        }
+        return receiver != null;
+    }
+
+    @Override
+    public void heard(SessionNotice notice) {
+        Stream stream = bySession.get(notice.session());
+        if (stream != null && notice instanceof SessionNotice.Status status
+                && status.attachGeneration() == stream.generation) {
+            stream.changed(status.status());
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "m" + index;
+    }
+
+    private Member member() {
+        return Objects.requireNonNull(process.member());
+    }
+
+    private long timeoutNanos() {
+        return outside.facts().knobs().get(Knob.CLIENT_TIMEOUT);
+    }
+
+    /** Passes a request to the member under a new id. */
+    private void ask(LongFunction<MemberEvent> event, Consumer<Answer> receiver) {
+        long id = process.newId();
+        if (process.member() == null) {
+            receiver.accept(new Answer.Failed(Failure.UNAVAILABLE, false, null, 0));
+        } else {
+            asked.put(id, receiver);
+            process.happened(event.apply(id));
+        }
+    }
+
+    private static Frame.End error(long id, Answer answer) {
+        return switch (answer) {
+            case Answer.Failed failed -> new Frame.End(id,
+                    failed.reason() == Failure.SESSION_OVER ? Ending.SESSION_GONE : Ending.FAILED,
+                    failed.maybeApplied());
+            case Answer.Replied(long _, Reply.Refused no) -> new Frame.End(id, switch (no.reason()) {
+                case SESSION_ENDED, SESSION_NOT_FOUND -> Ending.SESSION_GONE;
+                case LOCK_NOT_HELD, FENCING_TOKEN_STALE -> Ending.REFUSED;
+                default -> Ending.FAILED;
+            }, false);
+            default -> throw new IllegalArgumentException(answer + " is no error");
+        };
+    }
+
+    /** One connection. */
+    private final class Client {
+        final Socket socket;
+        final boolean direct;
+        final TreeMap<Long, Stream> streams = new TreeMap<>();
+        /** The open calls that ask for a lock. */
+        final TreeMap<Long, MemberEvent.GiveBack> claims = new TreeMap<>();
+
+        Client(Socket socket, boolean direct) {
+            this.socket = socket;
+            this.direct = direct;
+        }
+
+        void receive(Frame frame) {
+            switch (frame) {
+                case Frame.Ping f ->
+                        socket.send(new Frame.Pong(process.member() != null && member().ready()));
+                case Frame.Attach f -> new Stream(this, f).attach();
+                case Frame.Heartbeat f -> ofStream(f.id(), stream -> stream.heartbeat(f.sequence()));
+                case Frame.Goodbye f -> ofStream(f.id(), stream -> stream.ended(true));
+                case Frame.ReadGeneration f -> ask(
+                        id -> new MemberEvent.Read(id, Consistency.linearizable(), timeoutNanos()),
+                        answer -> read(f, answer));
+                case Frame.Call f -> call(f);
+                case Frame.Cancel f -> cancel(f.id());
+                case Frame.Closed f -> {
+                    List.copyOf(streams.values())
+                            .forEach(stream -> stream.ended(direct && f.byPeer() && stream.hasHeartbeat));
+                    List.copyOf(claims.keySet()).forEach(this::cancel);
+                }
+                default -> throw new IllegalArgumentException("a member received " + frame);
+            }
+        }
+
+        void ofStream(long id, Consumer<Stream> action) {
+            Stream stream = streams.get(id);
+            if (stream != null && process.member() != null) {
+                action.accept(stream);
+            }
+        }
+
+        void cancel(long id) {
+            ofStream(id, stream -> stream.ended(false));
+            MemberEvent.GiveBack claim = claims.remove(id);
+            if (claim != null) {
+                process.happened(claim);
+            }
+        }
+
+        void read(Frame.ReadGeneration read, Answer answer) {
+            if (!(answer instanceof Answer.MayRead)) {
+                socket.send(error(read.id(), answer));
+                return;
+            }
+            Session session = member().state().session(read.session());
+            socket.send(session == null
+                    ? new Frame.End(read.id(), Ending.SESSION_GONE, false)
+                    : new Frame.Generation(read.id(), session.attachGeneration()));
+        }
+
+        void call(Frame.Call call) {
+            ask(id -> switch (call.command()) {
+                case Command.OpenSession open -> new MemberEvent.Attach(id, open, timeoutNanos());
+                case Command.AcquireLock acquire -> {
+                    claims.put(call.id(), new MemberEvent.GiveBack(id, acquire));
+                    yield new MemberEvent.Acquire(id, acquire, LOCK_WAIT_NANOS, timeoutNanos());
+                }
+                default -> new MemberEvent.Submit(id, call.command(), timeoutNanos());
+            }, answer -> answer(call.id(), answer));
+        }
+
+        void answer(long id, Answer answer) {
+            claims.remove(id);
+            if (!(answer instanceof Answer.Replied(long _, Reply reply)) || reply instanceof Reply.Refused) {
+                socket.send(error(id, answer));
+                return;
+            }
+            socket.send(new Frame.Answer(id, reply));
+            socket.send(new Frame.End(id, Ending.COMPLETED, false));
+            if (reply instanceof Reply.Attached opened) {
+                process.happened(new MemberEvent.Detach(
+                        opened.session(), opened.attachGeneration(), opened.ttlMillis() * MILLISECOND_NANOS));
+            }
+        }
+    }
+
+    /** The stream of a session. */
+    private final class Stream {
+        final Client client;
+        final Frame.Attach request;
+        final long session;
+        long generation;
+        long ttlNanos;
+        long heardNanos;
+        boolean hasHeartbeat;
+        boolean over;
+
+        Stream(Client client, Frame.Attach request) {
+            this.client = client;
+            this.request = request;
+            this.session = request.session();
+        }
+
+        void attach() {
+            client.streams.put(request.id(), this);
+            var command = new Command.AttachSession(session, request.secret());
+            ask(id -> new MemberEvent.Attach(id, command, timeoutNanos()), answer -> {
+                if (answer instanceof Answer.Replied(long _, Reply.Attached reply)) {
+                    attached(reply);
+                } else {
+                    forget();
+                    client.socket.send(error(request.id(), answer));
+                }
+            });
+        }
+
+        void attached(Reply.Attached reply) {
+            generation = reply.attachGeneration();
+            ttlNanos = reply.ttlMillis() * MILLISECOND_NANOS;
+            heardNanos = machine.nowNanos();
+            Stream before = bySession.get(session);
+            if (over) {
+                detach(ttlNanos);
+            } else if (before != null && before.generation > generation) {
+                changed(SessionStatus.MOVED);
+            } else {
+                if (before != null) {
+                    before.changed(SessionStatus.MOVED);
+                }
+                bySession.put(session, this);
+                say(new SessionMessage.Attached(session, generation, ttlNanos, status(), guaranteedNanos()));
+                checkSilence();
+            }
+        }
+
+        void heartbeat(long sequence) {
+            heardNanos = machine.nowNanos();
+            hasHeartbeat = true;
+            say(new SessionMessage.HeartbeatReply(sequence, status(), guaranteedNanos()));
+        }
+
+        void changed(SessionStatus status) {
+            var change = new SessionMessage.StateChange(status, guaranteedNanos(), false);
+            say(change);
+            if (change.isLast()) {
+                forget();
+                client.socket.send(new Frame.End(request.id(), Ending.COMPLETED, false));
+            }
+        }
+
+        void checkSilence() {
+            if (over) {
+                return;
+            }
+            if (untilSilentNanos() > 0) {
+                outside.at(outside.facts().nowNanos() + untilSilentNanos() + MILLISECOND_NANOS,
+                        () -> run(this::checkSilence));
+            } else {
+                ended(false);
+                client.socket.send(new Frame.End(request.id(), Ending.FAILED, false));
+            }
+        }
+
+        long untilSilentNanos() {
+            return heardNanos + ttlNanos - machine.nowNanos();
+        }
+
+        /** @param left whether it is known that the client has left */
+        void ended(boolean left) {
+            if (!over) {
+                forget();
+                if (generation != 0) {
+                    detach(left ? request.graceNanos() : untilSilentNanos());
+                }
+            }
+        }
+
+        void detach(long graceNanos) {
+            process.happened(new MemberEvent.Detach(session, generation, graceNanos));
+        }
+
+        void forget() {
+            over = true;
+            client.streams.remove(request.id());
+            bySession.remove(session, this);
+        }
+
+        SessionStatus status() {
+            return Objects.requireNonNullElse(member().sessionStatus(session), SessionStatus.JEOPARDY);
+        }
+
+        long guaranteedNanos() {
+            return Math.max(0, member().guaranteedForNanos(session, machine.nowNanos()));
+        }
+
+        void say(SessionMessage message) {
+            client.socket.send(new Frame.Message(request.id(), message));
+        }
+    }
+}

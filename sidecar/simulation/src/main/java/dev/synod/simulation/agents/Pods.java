@@ -1,0 +1,206 @@
+package dev.synod.simulation.agents;
+
+import dev.synod.paxos.SeededRandom;
+import dev.synod.simulation.port.Knob;
+import dev.synod.simulation.port.Knobs;
+import dev.synod.simulation.port.Outside;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/** The applications and agents of a run, their connections, and their faults. */
+final class Pods {
+    private static final int AGENTS = 2;
+    private static final int APPLICATIONS = 4;
+    private static final long MILLISECOND_NANOS = 1_000_000;
+    /** A minute, in the unit of a rate. */
+    private static final long RATE_NANOS = 1_000 * 60_000 * MILLISECOND_NANOS;
+
+    private enum PodFault {
+        CONNECTION_BREAKS,
+        CONNECTION_CLOSES_AT_ONE_END,
+        CONNECTION_HANGS,
+        CONNECTION_HANGS_ONE_WAY,
+        AGENT_PAUSED,
+        AGENT_KILLED,
+        /** An agent loses its member, and its applications move at about the same time. */
+        AGENT_ABANDONED,
+        APPLICATION_PAUSED,
+        APPLICATION_KILLED,
+        APPLICATION_LEAVES,
+        APPLICATION_TRIES_ANOTHER;
+
+        String text() {
+            return name().toLowerCase(Locale.ROOT).replace('_', ' ');
+        }
+    }
+
+    private final Outside outside;
+    private final PromiseOracle oracle;
+    private final List<MemberFrontend> members = new ArrayList<>();
+    private final List<AgentProcess> agents = new ArrayList<>();
+    private final List<Application> applications = new ArrayList<>();
+    /** The clients' ends of the connections. */
+    private final List<Socket> sockets = new ArrayList<>();
+    private long lastNumber;
+
+    Pods(Outside outside, PromiseOracle oracle) {
+        this.outside = outside;
+        this.oracle = oracle;
+    }
+
+    /** The names under which the faults are counted. */
+    static List<String> faults() {
+        return Arrays.stream(PodFault.values()).map(PodFault::text).toList();
+    }
+
+    void begin() {
+        for (int i = 0; i < AGENTS; i++) {
+            startAgent();
+        }
+        for (int i = 0; i < APPLICATIONS; i++) {
+            startApplication();
+        }
+        planFault();
+    }
+
+    Outside outside() {
+        return outside;
+    }
+
+    Knobs knobs() {
+        return outside.facts().knobs();
+    }
+
+    SeededRandom random() {
+        return outside.random();
+    }
+
+    void count(String effect) {
+        outside.facts().count(effect);
+    }
+
+    // ---- processes and connections ------------------------------------------------------------------------
+
+    void add(MemberFrontend member) {
+        members.add(member);
+    }
+
+    private void startAgent() {
+        agents.add(new AgentProcess(this, new Pod(outside, "agent-" + ++lastNumber)));
+    }
+
+    private void startApplication() {
+        applications.add(new Application(this, new Pod(outside, "app-" + ++lastNumber), oracle));
+    }
+
+    /** Ends an application, and starts another one. */
+    void replace(Application application) {
+        kill(application.pod());
+        applications.remove(application);
+        startApplication();
+    }
+
+    /** The kernel closes the sockets of a process that ends. */
+    private void kill(Pod pod) {
+        pod.kill();
+        for (Socket socket : sockets) {
+            if (socket.host() == pod) {
+                socket.close();
+            } else if (socket.peer().host() == pod) {
+                socket.peer().close();
+            }
+        }
+    }
+
+    /** The member on a random machine; null if no process runs there. */
+    @Nullable
+    Sidecar anyMember() {
+        int machine = outside.anyMachine();
+        return machine < 0
+                ? null
+                : members.stream().filter(member -> member.isOn(machine)).findFirst().orElse(null);
+    }
+
+    /** Mostly an agent. */
+    Sidecar anySidecar() {
+        Sidecar member = random().chance(0.2) ? anyMember() : null;
+        return member == null ? any(agents) : member;
+    }
+
+    Socket connect(Host client, Sidecar sidecar, boolean direct) {
+        sockets.removeIf(socket -> !socket.isOpen());
+        Socket socket = Socket.connect(outside, ++lastNumber, client, sidecar, direct);
+        sockets.add(socket);
+        return socket;
+    }
+
+    private <T> T any(List<T> list) {
+        return list.get(random().below(list.size()));
+    }
+
+    // ---- faults -------------------------------------------------------------------------------------------
+
+    private void planFault() {
+        long rate = knobs().get(Knob.POD_FAULTS);
+        if (rate > 0) {
+            outside.at(outside.facts().nowNanos() + random().below(2 * RATE_NANOS / rate + 1), () -> {
+                if (!sockets.isEmpty()) {
+                    strike(any(List.of(PodFault.values())));
+                }
+                planFault();
+            });
+        }
+    }
+
+    private void strike(PodFault fault) {
+        Socket socket = random().chance(0.5) ? any(sockets) : any(sockets).peer();
+        AgentProcess agent = any(agents);
+        Application application = any(applications);
+        long ttlNanos = knobs().get(Knob.SESSION_TTL);
+        long nanos = random().below(random().chance(0.6) ? ttlNanos / 2 : 2 * ttlNanos);
+        count(fault.text());
+        outside.note(fault.ordinal(), () -> "!! " + fault.text() + ": one of " + agent.host() + ", "
+                + application.pod() + ", " + socket.host() + " <- " + socket.peer().host()
+                + "; " + nanos + " ns");
+        switch (fault) {
+            case CONNECTION_BREAKS -> cut(socket, true);
+            case CONNECTION_CLOSES_AT_ONE_END -> cut(socket, false);
+            case CONNECTION_HANGS -> {
+                socket.hang(nanos);
+                socket.peer().hang(nanos);
+            }
+            case CONNECTION_HANGS_ONE_WAY -> socket.hang(nanos);
+            case AGENT_PAUSED -> agent.host().pause(nanos);
+            case AGENT_KILLED -> {
+                kill(agent.host());
+                agents.remove(agent);
+                startAgent();
+            }
+            case AGENT_ABANDONED -> abandon(agent.host());
+            case APPLICATION_PAUSED -> application.pod().pause(nanos);
+            case APPLICATION_KILLED -> replace(application);
+            case APPLICATION_LEAVES -> {
+                application.sayGoodbye();
+                replace(application);
+            }
+            case APPLICATION_TRIES_ANOTHER -> application.pod().after(0, application::move);
+        }
+    }
+
+    private static void cut(Socket socket, boolean peerNotices) {
+        socket.cut(true);
+        socket.peer().cut(peerNotices);
+    }
+
+    private void abandon(Pod agent) {
+        sockets.stream().filter(socket -> socket.host() == agent).forEach(socket -> cut(socket, true));
+        for (Application application : applications) {
+            if (application.uses(agent)) {
+                application.pod().after(random().between(10, 100) * MILLISECOND_NANOS, application::move);
+            }
+        }
+    }
+}

@@ -1,0 +1,126 @@
+package dev.synod.simulation.agents;
+
+import dev.synod.simulation.port.Knob;
+import dev.synod.simulation.port.Outside;
+import java.util.ArrayDeque;
+import java.util.function.Consumer;
+
+/** One end of a connection. Frames arrive in order, until the connection is cut. */
+final class Socket {
+    private static final long MILLISECOND_NANOS = 1_000_000;
+
+    private record Arrival(long atNanos, Frame frame) {}
+
+    private final Outside outside;
+    private final Host host;
+    private final long number;
+    private final ArrayDeque<Arrival> inbound = new ArrayDeque<>();
+    private Socket peer = this;
+    private Consumer<Frame> receiver = frame -> {};
+    private long hangsUntilNanos;
+    private boolean open = true;
+    private boolean cut;
+    private boolean scheduled;
+
+    private Socket(Outside outside, Host host, long number) {
+        this.outside = outside;
+        this.host = host;
+        this.number = number;
+    }
+
+    /** Returns the client's end of a new connection. */
+    static Socket connect(Outside outside, long number, Host client, Sidecar sidecar, boolean direct) {
+        Socket near = new Socket(outside, client, number);
+        Socket far = new Socket(outside, sidecar.host(), number);
+        near.peer = far;
+        far.peer = near;
+        far.receiver = sidecar.accept(far, direct);
+        return near;
+    }
+
+    void receiveBy(Consumer<Frame> frames) {
+        receiver = frames;
+    }
+
+    Host host() {
+        return host;
+    }
+
+    Socket peer() {
+        return peer;
+    }
+
+    boolean isOpen() {
+        return open;
+    }
+
+    void send(Frame frame) {
+        if (open) {
+            peer.add(frame);
+        }
+    }
+
+    /** The other end learns of it after all frames that were sent before. */
+    void close() {
+        send(new Frame.Closed(true));
+        open = false;
+    }
+
+    /** Nothing arrives at this end for some time. */
+    void hang(long nanos) {
+        hangsUntilNanos = Math.max(hangsUntilNanos, outside.facts().nowNanos() + nanos);
+    }
+
+    /** Nothing arrives at this end any more, except for the end if it is {@code noticed}. */
+    void cut(boolean noticed) {
+        if (!cut) {
+            inbound.clear();
+            if (noticed) {
+                add(new Frame.Closed(false));
+            }
+            cut = true;
+        }
+    }
+
+    private void add(Frame frame) {
+        if (!cut && open) {
+            long delayNanos =
+                    outside.random().below(outside.facts().knobs().get(Knob.DELAY) + MILLISECOND_NANOS);
+            inbound.add(new Arrival(outside.facts().nowNanos() + delayNanos, frame));
+            schedule();
+        }
+    }
+
+    private long nextNanos() {
+        return Math.max(inbound.element().atNanos(), Math.max(hangsUntilNanos, host.pausedUntilNanos()));
+    }
+
+    /** After a pause, a process reads its connections and timers in any order. */
+    private void schedule() {
+        if (!scheduled && !inbound.isEmpty()) {
+            scheduled = true;
+            outside.at(nextNanos() + outside.random().below(MILLISECOND_NANOS), this::read);
+        }
+    }
+
+    private void read() {
+        scheduled = false;
+        while (!inbound.isEmpty() && nextNanos() <= outside.facts().nowNanos()) {
+            Frame frame = inbound.remove().frame();
+            if (host.isAlive()) {
+                host.run(() -> deliver(frame));
+            } else {
+                close();
+            }
+        }
+        schedule();
+    }
+
+    private void deliver(Frame frame) {
+        if (open) {
+            outside.note(number, () -> host + " <- " + peer.host + " #" + number + "  " + frame);
+            open = !(frame instanceof Frame.Closed);
+            receiver.accept(frame);
+        }
+    }
+}

@@ -1,0 +1,13 @@
+package dev.synod.simulation.coordination;
+
+import dev.synod.member.Answer;
+import dev.synod.member.MemberEffects.SessionNotice;
+
+/** Serves further clients in the process of a {@link CoordinationMember}. */
+public interface Frontend {
+    /** The member has answered a request. Returns whether it was a request of this frontend. */
+    boolean answered(long id, Answer answer);
+
+    /** The member reports something about a session, which may belong to another client. */
+    void heard(SessionNotice notice);
+}
