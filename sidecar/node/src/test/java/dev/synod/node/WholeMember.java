@@ -85,6 +85,11 @@ public final class WholeMember implements AutoCloseable {
         return ports().ofZooKeeper();
     }
 
+    /** See {@link Node#standStill}. */
+    public ThreadPause standStill() throws InterruptedException {
+        return node.standStill();
+    }
+
     /** Starts an agent that uses this member alone. */
     public AgentNode agent() throws StartException {
         return agent(Map.of());

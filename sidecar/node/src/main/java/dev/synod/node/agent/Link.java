@@ -10,12 +10,16 @@ import io.netty.channel.EventLoop;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A connection to one member, which reports whether the member is ready. Its own heartbeats detect a member
  * that disappears without closing the connection, for example with its machine. The keep-alive of gRPC needs
  * more than 10 s for that, which is the default TTL of a session.
+ *
+ * <p>Tunnels have a second connection, which outlives the link. Their clients decide by their own timeouts
+ * whether a member is gone, and would lose their leaderships if a short pause of the member ended them.
  */
 final class Link {
     private static final String READY = "ready";
@@ -26,15 +30,18 @@ final class Link {
 
     private final Upstream.Target address;
     private final ManagedChannel channel;
+    private final Supplier<ManagedChannel> channels;
     private final EventLoop eventLoop;
+    private @Nullable ManagedChannel tunnels;
     private @Nullable Future<?> heartbeats;
     private int unanswered;
     private boolean closed;
     private LinkFailure failure = LinkFailure.NO_ANSWER;
 
-    Link(Upstream.Target address, ManagedChannel channel, EventLoop eventLoop) {
+    Link(Upstream.Target address, Supplier<ManagedChannel> channels, EventLoop eventLoop) {
         this.address = address;
-        this.channel = channel;
+        this.channel = channels.get();
+        this.channels = channels;
         this.eventLoop = eventLoop;
     }
 
@@ -84,6 +91,10 @@ final class Link {
             return;
         }
         unanswered++;
+        if (tunnels != null) {
+            // The member pings only idle connections, and closes them if this agent is paused just then.
+            var _ = HealthGrpc.newFutureStub(tunnels).check(HealthCheckRequest.getDefaultInstance());
+        }
         HealthGrpc.newStub(channel).check(HealthCheckRequest.newBuilder().setService(READY).build(),
                 new StreamObserver<>() {
                     @Override
@@ -114,6 +125,14 @@ final class Link {
         return channel;
     }
 
+    /** The connection for tunnels. It is closed when the link and the last tunnel have ended. */
+    ManagedChannel tunnels() {
+        if (tunnels == null) {
+            tunnels = closed ? channel : channels.get();
+        }
+        return tunnels;
+    }
+
     /** Accepts no new calls; current calls get some time to end. */
     void retire() {
         if (!closed) {
@@ -123,7 +142,7 @@ final class Link {
         }
     }
 
-    /** Ends every call. */
+    /** Ends every call except tunnels. */
     void close() {
         end();
         channel.shutdownNow();
@@ -133,6 +152,9 @@ final class Link {
         closed = true;
         if (heartbeats != null) {
             heartbeats.cancel(false);
+        }
+        if (tunnels != null) {
+            tunnels.shutdown();
         }
     }
 }

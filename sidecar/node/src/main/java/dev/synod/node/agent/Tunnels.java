@@ -128,7 +128,7 @@ final class Tunnels {
                 return;
             }
             ClientCall<TunnelRequest, TunnelResponse> begun =
-                    member.channel().newCall(TunnelServiceGrpc.getTunnelMethod(), CallOptions.DEFAULT);
+                    member.tunnels().newCall(TunnelServiceGrpc.getTunnelMethod(), CallOptions.DEFAULT);
             call = begun;
             begun.start(new Answers(), TunnelFlow.headers());
             receive();

@@ -47,6 +47,9 @@ final class Upstream {
     private static final long DELAY_MILLIS_MIN = 50;
     private static final long DELAY_MILLIS_MAX = 2_000;
     private static final long REST_MILLIS = 300;
+    // Tunnels to a member that has disappeared end after both times, when their clients have given up.
+    private static final int KEEP_ALIVE_SECONDS = 10;
+    private static final int KEEP_ALIVE_ANSWER_SECONDS = 30;
     private static final int MESSAGE_BYTES_MAX = 20 << 20;
 
     private final List<InetSocketAddress> members;
@@ -207,7 +210,7 @@ final class Upstream {
             after(jittered(delayMillis), this::lookUp);
             return;
         }
-        var link = new Link(target, channel(target), eventLoop);
+        var link = new Link(target, () -> channel(target), eventLoop);
         trying = link;
         after(CONNECT_MILLIS, () -> giveUp(link));
         link.open(this::hear);
@@ -231,6 +234,8 @@ final class Upstream {
                 .executor(eventLoop)
                 .offloadExecutor(Runnable::run)
                 .maxInboundMessageSize(MESSAGE_BYTES_MAX)
+                .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
+                .keepAliveTimeout(KEEP_ALIVE_ANSWER_SECONDS, TimeUnit.SECONDS)
                 .disableRetry();
         SslContext security = tls.get();
         return (security == null ? builder.usePlaintext() : builder.sslContext(security)).build();

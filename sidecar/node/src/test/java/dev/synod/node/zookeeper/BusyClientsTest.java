@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.synod.node.AgentNode;
 import dev.synod.node.Setting;
 import dev.synod.node.StartException;
+import dev.synod.node.ThreadPause;
 import dev.synod.node.WholeMember;
 import dev.synod.state.tree.ErrorCode;
 import java.io.IOException;
@@ -30,11 +31,15 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Clients that need much memory at once are slowed down or refused, and keep their connections. */
+/**
+ * Clients that meet a pause, or need much memory at once, are slowed down or refused, and keep their
+ * connections.
+ */
 @Tag("whole")
 final class BusyClientsTest {
     private static final List<ACL> OPEN = Collections.singletonList(new ACL(31, new Id("world", "anyone")));
@@ -82,6 +87,23 @@ final class BusyClientsTest {
 
     private static int watch(RawClient client, String path) throws IOException {
         return client.ask(Opcode.EXISTS, new ExistsRequest(path, true)).header().getErr();
+    }
+
+    @Test
+    void clientsKeepTheirConnectionsThroughAPauseAfterWhichTheAgentLeavesItsMember() throws Exception {
+        for (Sidecar sidecar : Sidecar.values()) {
+            connect(sidecar);
+        }
+        ThreadPause pause = member.standStill();
+        try {
+            await().atMost(Duration.ofMinutes(1)).until(() -> !agent.connected());
+        } finally {
+            pause.end();
+        }
+        await().atMost(Duration.ofMinutes(1)).until(agent::connected);
+        for (RawClient client : clients) {
+            assertThat(watch(client, "/")).isZero();
+        }
     }
 
     @ParameterizedTest
