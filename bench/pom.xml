@@ -30,6 +30,11 @@
             <groupId>dev.synod</groupId>
             <artifactId>synod-client</artifactId>
         </dependency>
+        <!-- Reads the command line. -->
+        <dependency>
+            <groupId>info.picocli</groupId>
+            <artifactId>picocli</artifactId>
+        </dependency>
         <!-- bench/micro measures how fast its clusters start. -->
         <dependency>
             <groupId>dev.synod</groupId>

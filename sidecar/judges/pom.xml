@@ -37,6 +37,11 @@
             <groupId>dev.synod</groupId>
             <artifactId>synod-node</artifactId>
         </dependency>
+        <!-- Reads the command line. -->
+        <dependency>
+            <groupId>info.picocli</groupId>
+            <artifactId>picocli</artifactId>
+        </dependency>
 
         <!-- The judges: tests as they were published. -->
         <dependency>

@@ -45,6 +45,16 @@
             <groupId>dev.synod</groupId>
             <artifactId>synod-storage</artifactId>
         </dependency>
+        <!-- Reads the command line. -->
+        <dependency>
+            <groupId>info.picocli</groupId>
+            <artifactId>picocli</artifactId>
+        </dependency>
+        <!-- Writes reports as JSON. -->
+        <dependency>
+            <groupId>com.google.code.gson</groupId>
+            <artifactId>gson</artifactId>
+        </dependency>
         <!-- Nullness annotations, compile time only. -->
         <dependency>
             <groupId>org.jspecify</groupId>
@@ -62,7 +72,7 @@
             <groupId>org.assertj</groupId>
             <artifactId>assertj-core</artifactId>
         </dependency>
-        <!-- Which room may see which. -->
+        <!-- Checks the dependencies between packages. -->
         <dependency>
             <groupId>com.tngtech.archunit</groupId>
             <artifactId>archunit</artifactId>
@@ -73,4 +83,28 @@
             <artifactId>slf4j-nop</artifactId>
         </dependency>
     </dependencies>
+
+    <build>
+        <plugins>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-dependency-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <!-- The libraries for the script "run" in this folder, which runs the classes in the tree. -->
+                        <id>class-path</id>
+                        <phase>compile</phase>
+                        <goals>
+                            <goal>build-classpath</goal>
+                        </goals>
+                        <configuration>
+                            <includeScope>runtime</includeScope>
+                            <excludeGroupIds>dev.synod</excludeGroupIds>
+                            <outputFile>${project.build.directory}/class-path</outputFile>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+        </plugins>
+    </build>
 </project>

@@ -5,13 +5,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine;
 
 /**
  * The options of the command line, as described in {@code bench/run --help}.
@@ -32,7 +33,6 @@ record Options(
     /** All systems, in the order of the report. */
     static final List<String> SYSTEMS = List.of("synod", "etcd", "zookeeper");
 
-    private static final int MEMBERS = 3;
     private static final int ROUNDS = 3;
     private static final int SECONDS = 2;
     private static final int QUICK_ROUNDS = 1;
@@ -40,46 +40,48 @@ record Options(
     private static final int MOST = 1_000;
     private static final int RATE_MOST = 1_000_000;
 
+    /** The options as they were given. */
+    private static final class Given {
+        @Option(names = "--scenario", split = ",") List<String> scenarios = new ArrayList<>();
+        @Option(names = "--system", split = ",") List<String> systems = new ArrayList<>();
+        @Option(names = "--rounds") Optional<String> rounds = Optional.empty();
+        @Option(names = "--seconds") Optional<String> seconds = Optional.empty();
+        @Option(names = "--rate") Optional<String> rate = Optional.empty();
+        @Option(names = "--members") String members = "3";
+        @Option(names = "--quick") boolean quick;
+        @Option(names = "--tls") boolean tls;
+        @Option(names = "--rules") boolean rules;
+        @Option(names = "--json") Optional<String> json = Optional.empty();
+        @Option(names = "--html") Optional<String> html = Optional.empty();
+        @Option(names = "--against") Optional<Path> against = Optional.empty();
+        @Option(names = "--docs") Optional<String> docs = Optional.empty();
+    }
+
     static Options parse(List<String> arguments) {
-        Set<Scenario> scenarios = EnumSet.noneOf(Scenario.class);
-        Set<String> systems = new LinkedHashSet<>();
-        int rounds = 0;
-        int seconds = 0;
-        int rate = 0;
-        int members = MEMBERS;
-        boolean quick = false;
-        boolean tls = false;
-        boolean rules = false;
-        Optional<Path> json = Optional.empty();
-        Optional<Path> html = Optional.empty();
-        Optional<Path> against = Optional.empty();
-        Optional<Path> docs = Optional.empty();
-        for (int i = 0; i < arguments.size(); i++) {
-            String option = arguments.get(i);
-            if (List.of("--quick", "--tls", "--rules").contains(option)) {
-                quick |= option.equals("--quick");
-                tls |= option.equals("--tls");
-                rules |= option.equals("--rules");
-                continue;
-            }
-            if (++i == arguments.size()) {
-                throw new UsageException(option + " needs a value");
-            }
-            String value = arguments.get(i);
-            switch (option) {
-                case "--scenario" -> scenarios.addAll(each(value, Scenario::of));
-                case "--system" -> systems.addAll(each(value, Options::system));
-                case "--rounds" -> rounds = number(option, value, MOST);
-                case "--seconds" -> seconds = number(option, value, MOST);
-                case "--rate" -> rate = number(option, value, RATE_MOST);
-                case "--members" -> members = members(value);
-                case "--json" -> json = Optional.of(file(option, value));
-                case "--html" -> html = Optional.of(file(option, value));
-                case "--against" -> against = Optional.of(Path.of(value));
-                case "--docs" -> docs = Optional.of(file(option, value));
-                default -> throw new UsageException("unknown option '" + option + "'");
-            }
+        Given given = new Given();
+        try {
+            new CommandLine(given).setOverwrittenOptionsAllowed(true).setExpandAtFiles(false)
+                    .parseArgs(arguments.toArray(String[]::new));
+        } catch (ParameterException e) {
+            throw new UsageException(String.valueOf(e.getMessage()));
         }
+        int members = members(given.members);
+        boolean quick = given.quick;
+        List<String> systems = given.systems.stream().map(Options::system).toList();
+        return new Options(scenarios(given.scenarios, members, quick),
+                new LinkedHashSet<>(systems.isEmpty() ? SYSTEMS : systems),
+                given.rounds.map(n -> number("--rounds", n, MOST)).orElse(quick ? QUICK_ROUNDS : ROUNDS),
+                given.seconds.map(n -> number("--seconds", n, MOST)).orElse(quick ? QUICK_SECONDS : SECONDS),
+                given.rate.map(n -> number("--rate", n, RATE_MOST)).orElse(0), members,
+                given.tls, given.rules,
+                given.json.map(name -> file("--json", name)), given.html.map(name -> file("--html", name)),
+                given.against, given.docs.map(name -> file("--docs", name)));
+    }
+
+    /** The named scenarios, or all that fit the other options. */
+    private static Set<Scenario> scenarios(List<String> names, int members, boolean quick) {
+        Set<Scenario> scenarios = EnumSet.noneOf(Scenario.class);
+        names.forEach(name -> scenarios.add(Scenario.of(name)));
         if (scenarios.isEmpty()) {
             scenarios.addAll(EnumSet.allOf(Scenario.class));
             scenarios.removeIf(Scenario::isOnRequest);
@@ -96,12 +98,7 @@ record Options(
         if (members == 1 && scenarios.stream().anyMatch(Scenario::needsAnotherLeader)) {
             throw new UsageException("'killed', 'stopped' and 'dropped' need at least 3 members");
         }
-        return new Options(scenarios, systems.isEmpty() ? new LinkedHashSet<>(SYSTEMS) : systems,
-                rounds > 0 ? rounds : quick ? QUICK_ROUNDS : ROUNDS,
-                seconds > 0 ? seconds : quick ? QUICK_SECONDS : SECONDS, rate, members, tls, rules, json,
-                html,
-                against,
-                docs);
+        return scenarios;
     }
 
     private static boolean canDropPackets() {
@@ -110,10 +107,6 @@ record Options(
         } catch (IOException e) {
             return false;
         }
-    }
-
-    private static <T> List<T> each(String list, Function<String, T> parse) {
-        return new ArrayList<>(Arrays.stream(list.split(",")).map(parse).toList());
     }
 
     private static String system(String name) {

@@ -59,8 +59,8 @@ final class OptionsTest {
         refused("--members takes 1, 3, 5 or 7, not '2'", "--members", "2");
         refused("'killed', 'stopped' and 'dropped' need at least 3 members", "--members", "1", "--scenario",
                 "killed");
-        refused("--json needs a value", "--json");
-        refused("unknown option '--fast'", "--fast", "1");
+        refused("Missing required parameter for option '--json'", "--json");
+        refused("Unknown option: '--fast'", "--fast");
     }
 
     @Test

@@ -19,14 +19,14 @@ import java.util.stream.Stream;
 final class Main {
     private static final int USAGE = 64;
 
-    private final CommandLine line;
+    private final Arguments line;
     private final Differences differences;
     private final Path kazoo;
     private final TestProcess processes;
     private final Report report;
     private final List<Selection> selected;
 
-    private Main(CommandLine line, Path folder) throws IOException, UsageException {
+    private Main(Arguments line, Path folder) throws IOException, UsageException {
         this.line = line;
         this.differences = Differences.read(folder.resolve("differences"));
         this.kazoo = folder.resolve("target/kazoo/sources");
@@ -49,7 +49,7 @@ final class Main {
      */
     public static void main(String[] arguments) throws Exception {
         try {
-            CommandLine line = CommandLine.parse(Stream.of(arguments).skip(1).toArray(String[]::new));
+            Arguments line = Arguments.parse(Stream.of(arguments).skip(1).toArray(String[]::new));
             System.exit(new Main(line, Path.of(arguments[0])).run() ? 0 : 1);
         } catch (UsageException e) {
             System.err.println("sidecar/judges/run: " + e.getMessage());

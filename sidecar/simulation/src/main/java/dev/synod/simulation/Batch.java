@@ -1,9 +1,10 @@
 package dev.synod.simulation;
 
+import com.google.gson.Gson;
+import com.google.gson.JsonObject;
 import dev.synod.simulation.port.RunResult;
 import dev.synod.simulation.report.Figures;
 import dev.synod.simulation.report.HitTable;
-import dev.synod.simulation.report.JsonText;
 import dev.synod.simulation.report.Numbers;
 import dev.synod.simulation.report.Progress;
 import java.io.Console;
@@ -17,13 +18,13 @@ final class Batch {
     private static final long PROGRESS_NANOS = 5_000_000_000L;
     private static final long PROGRESS_TERMINAL_NANOS = 500_000_000L;
 
-    private final CommandLine line;
+    private final Arguments line;
     private final Setup setup;
     private final long firstSeed;
     private final Outputs outputs;
     private final PrintStream err;
 
-    Batch(CommandLine line, Setup setup, long firstSeed, PrintStream out, PrintStream err) {
+    Batch(Arguments line, Setup setup, long firstSeed, PrintStream out, PrintStream err) {
         this.line = line;
         this.setup = setup;
         this.firstSeed = firstSeed;
@@ -141,24 +142,20 @@ final class Batch {
     }
 
     private void writeJson(SeedBatch batch, List<RunResult> failures) {
-        JsonText json = new JsonText().object().put("commit", Outputs.commit()).put("firstSeed",
-                Numbers.seed(firstSeed));
+        JsonObject json = Outputs.document();
+        json.addProperty("firstSeed", Numbers.seed(firstSeed));
         batch.figures().write(json);
-        json.object("subjects");
+        JsonObject subjects = new JsonObject();
         for (SubjectKind kind : setup.kinds()) {
             HitTable hits = new HitTable(batch.figures(kind).counters(), false);
-            json.object(kind.text());
-            batch.figures(kind).write(json);
-            json.object("hits");
-            hits.write(json);
-            json.end().list("neverHit");
-            hits.missed().forEach(json::add);
-            json.end().end();
+            JsonObject subject = new JsonObject();
+            batch.figures(kind).write(subject);
+            subject.add("hits", hits.json());
+            subject.add("neverHit", new Gson().toJsonTree(hits.missed()));
+            subjects.add(kind.text(), subject);
         }
-        json.end().list("failures");
-        for (RunResult failure : failures) {
-            outputs.write(json, failure);
-        }
-        outputs.json(json.end().end());
+        json.add("subjects", subjects);
+        json.add("failures", outputs.failures(failures));
+        outputs.json(json);
     }
 }

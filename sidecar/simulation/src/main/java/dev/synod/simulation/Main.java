@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The command {@code sidecar/simulation/run}; {@link CommandLine#HELP} describes it. */
+/** The command {@code sidecar/simulation/run}; {@link Arguments#HELP} describes it. */
 public final class Main {
     private static final int EXIT_FAILED = 1;
     private static final int EXIT_USAGE = 64;
@@ -42,7 +42,7 @@ public final class Main {
     /** Runs the command; returns the exit status. */
     int run(List<String> arguments) {
         try {
-            CommandLine line = CommandLine.parse(arguments);
+            Arguments line = Arguments.parse(arguments);
             String plant = line.plant();
             return plant == null ? run(line) : planted(plant).applyAsInt(arguments);
         } catch (UsageException e) {
@@ -50,7 +50,7 @@ public final class Main {
         }
     }
 
-    private int run(CommandLine line) throws UsageException {
+    private int run(Arguments line) throws UsageException {
         return switch (line.mode()) {
             case HELP -> help();
             case BATCH -> batch(line);
@@ -77,7 +77,7 @@ public final class Main {
         @Override
         public int applyAsInt(List<String> arguments) {
             try {
-                return new Main(out, err).run(CommandLine.parse(arguments));
+                return new Main(out, err).run(Arguments.parse(arguments));
             } catch (UsageException e) {
                 return new Main(out, err).misused(e);
             }
@@ -90,15 +90,15 @@ public final class Main {
     }
 
     private int help() {
-        out.print(CommandLine.HELP);
+        out.print(Arguments.HELP);
         return 0;
     }
 
-    private int batch(CommandLine line) throws UsageException {
+    private int batch(Arguments line) throws UsageException {
         return new Batch(line, setup(line), firstSeed(line), out, err).run() == 0 ? 0 : EXIT_FAILED;
     }
 
-    private int mutants(CommandLine line) throws UsageException {
+    private int mutants(Arguments line) throws UsageException {
         try {
             MutantCatalogue catalogue = MutantCatalogue.read();
             List<Mutant> mutants = line.mutants().isEmpty()
@@ -114,7 +114,7 @@ public final class Main {
         }
     }
 
-    private int determinism(CommandLine line) throws UsageException {
+    private int determinism(Arguments line) throws UsageException {
         long seeds = line.seeds() > 0 ? line.seeds() : DETERMINISM_SEEDS;
         long first = firstSeed(line);
         out.println(
@@ -124,13 +124,13 @@ public final class Main {
         return differ == 0 ? 0 : EXIT_FAILED;
     }
 
-    private int hashes(CommandLine line) throws UsageException {
+    private int hashes(Arguments line) throws UsageException {
         Determinism.hashes(setup(line), firstSeed(line), line.seeds(), line.threads())
                 .forEach((seed, hash) -> out.println(Long.toHexString(seed) + " " + Long.toHexString(hash)));
         return 0;
     }
 
-    private static long firstSeed(CommandLine line) {
+    private static long firstSeed(Arguments line) {
         Long from = line.from();
         if (from != null) {
             return from;
@@ -139,7 +139,7 @@ public final class Main {
         return SeededRandom.mix(entropy) >>> 32 << 8; // short to write down, and rarely the same twice
     }
 
-    private static Setup setup(CommandLine line) throws UsageException {
+    private static Setup setup(Arguments line) throws UsageException {
         try {
             Knobs.draw(0).with(line.knobs());
             return new Setup(line.subject(), line.knobs(), faults(line.faultsFile()));

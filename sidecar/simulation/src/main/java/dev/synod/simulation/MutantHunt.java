@@ -1,9 +1,9 @@
 package dev.synod.simulation;
 
+import com.google.gson.JsonObject;
 import dev.synod.simulation.mutants.Hunt;
 import dev.synod.simulation.mutants.Mutant;
 import dev.synod.simulation.mutants.MutantLoader;
-import dev.synod.simulation.report.JsonText;
 import dev.synod.simulation.report.MutantTable;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -18,7 +18,7 @@ final class MutantHunt {
     /** With fewer bugs, the median means nothing. */
     private static final int MEDIAN_OF_MIN = 20;
 
-    private final CommandLine line;
+    private final Arguments line;
     private final List<Mutant> mutants;
     private final int total;
     private final long firstSeed;
@@ -30,7 +30,7 @@ final class MutantHunt {
     private final List<Mutant> notHunted;
     private @Nullable Throwable broken;
 
-    MutantHunt(CommandLine line, List<Mutant> mutants, int total, long firstSeed, PrintStream out,
+    MutantHunt(Arguments line, List<Mutant> mutants, int total, long firstSeed, PrintStream out,
             PrintStream err) {
         this.line = line;
         this.mutants = mutants.stream().filter(mutant -> mutant.notHunted() == null).toList();
@@ -76,9 +76,9 @@ final class MutantHunt {
             }
         }
         text.print(table.text());
-        JsonText json = new JsonText().object().put("commit", Outputs.commit());
+        JsonObject json = Outputs.document();
         table.write(json);
-        outputs.json(json.end());
+        outputs.json(json);
         long failed = hunts.stream().filter(hunt -> !hunt.passed()).count();
         long passed = hunts.size() - failed;
         if (hunts.size() > MEDIAN_OF_MIN && table.medianSeeds() > MEDIAN_SEEDS_MAX) {

@@ -1,9 +1,11 @@
 package dev.synod.simulation;
 
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
 import dev.synod.simulation.port.Fault;
 import dev.synod.simulation.port.RunResult;
 import dev.synod.simulation.report.FailureText;
-import dev.synod.simulation.report.JsonText;
 import dev.synod.simulation.report.Numbers;
 import dev.synod.simulation.report.TimelinePage;
 import dev.synod.simulation.report.TimelineRecorder;
@@ -18,12 +20,12 @@ import java.util.List;
 
 /** Functions that a replay and a batch share: failures, web pages, shrinking and files. */
 final class Outputs {
-    private final CommandLine line;
+    private final Arguments line;
     private final Setup setup;
     private final PrintStream text;
     private final PrintStream out;
 
-    Outputs(CommandLine line, Setup setup, PrintStream out, PrintStream err) {
+    Outputs(Arguments line, Setup setup, PrintStream out, PrintStream err) {
         this.line = line;
         this.setup = setup;
         this.out = out;
@@ -111,30 +113,43 @@ final class Outputs {
         text.println("timeline written to " + file);
     }
 
-    void json(JsonText json) {
+    /** A JSON document that names the commit. */
+    static JsonObject document() {
+        JsonObject json = new JsonObject();
+        json.addProperty("commit", commit());
+        return json;
+    }
+
+    void json(JsonObject document) {
         String file = line.jsonFile();
+        String json = new GsonBuilder().setPrettyPrinting().serializeNulls().disableHtmlEscaping().create()
+                .toJson(document) + "\n";
         if ("-".equals(file)) {
             out.print(json);
         } else if (file != null) {
-            write(file, json.toString());
+            write(file, json);
         }
     }
 
-    /** Adds a failure as an object to the current list. */
-    void write(JsonText json, RunResult result) {
-        RunResult.Failure failure = result.failure();
-        if (failure != null) {
-            json.object()
-                    .put("seed", Numbers.seed(result.seed()))
-                    .put("subject", setup.kind(result.seed()).text())
-                    .put("invariant", failure.invariant())
-                    .put("message", failure.message())
-                    .put("event", failure.step())
-                    .put("timeNanos", failure.timeNanos())
-                    .put("knobs", result.knobs().toString())
-                    .put("replay", FailureText.replay(result, extraArguments(result.seed())))
-                    .end();
+    /** The failures among the results, as JSON. */
+    JsonArray failures(List<RunResult> results) {
+        JsonArray failures = new JsonArray();
+        for (RunResult result : results) {
+            RunResult.Failure failure = result.failure();
+            if (failure != null) {
+                JsonObject json = new JsonObject();
+                json.addProperty("seed", Numbers.seed(result.seed()));
+                json.addProperty("subject", setup.kind(result.seed()).text());
+                json.addProperty("invariant", failure.invariant());
+                json.addProperty("message", failure.message());
+                json.addProperty("event", failure.step());
+                json.addProperty("timeNanos", failure.timeNanos());
+                json.addProperty("knobs", result.knobs().toString());
+                json.addProperty("replay", FailureText.replay(result, extraArguments(result.seed())));
+                failures.add(json);
+            }
         }
+        return failures;
     }
 
     private static void write(String file, String content) {

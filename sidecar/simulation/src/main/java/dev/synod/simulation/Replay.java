@@ -1,25 +1,26 @@
 package dev.synod.simulation;
 
+import com.google.gson.JsonObject;
 import dev.synod.simulation.port.RunResult;
 import dev.synod.simulation.port.TraceSink;
 import dev.synod.simulation.report.Figures;
 import dev.synod.simulation.report.HitTable;
-import dev.synod.simulation.report.JsonText;
 import dev.synod.simulation.report.Numbers;
 import dev.synod.simulation.report.TraceText;
 import java.io.PrintStream;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Runs one seed again and shows it. */
 final class Replay {
-    private final CommandLine line;
+    private final Arguments line;
     private final Setup setup;
     private final Outputs outputs;
     private final ArrayDeque<String> lastLines = new ArrayDeque<>();
 
-    Replay(CommandLine line, Setup setup, PrintStream out, PrintStream err) {
+    Replay(Arguments line, Setup setup, PrintStream out, PrintStream err) {
         this.line = line;
         this.setup = setup;
         this.outputs = new Outputs(line, setup, out, err);
@@ -46,13 +47,11 @@ final class Replay {
         text.print(figures.text());
         text.println("  trace hash " + Long.toHexString(result.traceHash()));
         outputs.page(shown);
-        JsonText json = new JsonText().object().put("commit", Outputs.commit());
+        JsonObject json = Outputs.document();
         figures.write(json);
-        json.object("hits");
-        new HitTable(result.counters(), false).write(json);
-        json.end().list("failures");
-        outputs.write(json, result);
-        outputs.json(json.end().end());
+        json.add("hits", new HitTable(result.counters(), false).json());
+        json.add("failures", outputs.failures(List.of(result)));
+        outputs.json(json);
         text.println(figures.passed() + " passed, " + figures.failed() + " failed");
         return result.passed() ? 0 : 1;
     }

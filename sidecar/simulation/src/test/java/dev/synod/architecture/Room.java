@@ -25,7 +25,8 @@ enum Room {
             "java.util.function", "java.security"), // secrets are compared in constant time
     SIMULATION("dev.synod.simulation..", "dev.synod.paxos", "dev.synod.state..",
             "dev.synod.storage", "dev.synod.member..", "dev.synod.agent", "java..",
-            "javax.tools", "com.sun.management");
+            "javax.tools", "com.sun.management",
+            "picocli", "com.google.gson");
 
     /** Several tests read the classes of a room, and importing them takes most of their time. */
     private static final Map<Room, JavaClasses> IMPORTED = new ConcurrentHashMap<>();

@@ -1,12 +1,15 @@
 package dev.synod.simulation.report;
 
+import com.google.gson.JsonObject;
 import dev.synod.simulation.port.Counters;
 import dev.synod.simulation.port.Counters.Group;
 import dev.synod.simulation.port.FaultFamily;
 import dev.synod.simulation.port.FaultKind;
 import dev.synod.simulation.port.RunResult;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The measurements of a batch. Not thread-safe: each thread has its own, which are added up. */
 public final class Figures {
@@ -141,21 +144,28 @@ public final class Figures {
                 .append('\n');
     }
 
-    /** Adds the measurements to the current JSON object. */
-    public void write(JsonText json) {
-        json.put("seeds", seeds())
-                .put("passed", passed)
-                .put("failed", failed)
-                .put("unrecoverable", unrecoverable)
-                .put("simulatedHours", simulatedSeconds() / 3_600)
-                .put("coreSeconds", coreSeconds())
-                .put("simulatedSecondsPerCoreSecond", perCoreSecond(simulatedSeconds()))
-                .put("eventsPerCoreSecond",
-                        perCoreSecond((double) counters.get(Group.TOTAL, RunResult.EVENTS)))
-                .put("clientOperationsPerSimulatedSecond", perSimulatedSecond(RunResult.OPERATIONS))
-                .put("messagesPerSimulatedSecond", perSimulatedSecond(RunResult.MESSAGES))
-                .put("leaderChangesPerSimulatedMinute", perSimulatedMinute(RunResult.LEADER_CHANGES))
-                .put("faultsPerSimulatedMinute", perSimulatedMinute(RunResult.FAULTS))
-                .put("decidedEntriesChecked", counters.get(Group.TOTAL, RunResult.DECIDED));
+    /** Adds the measurements to a JSON object. */
+    public void write(JsonObject json) {
+        json.addProperty("seeds", seeds());
+        json.addProperty("passed", passed);
+        json.addProperty("failed", failed);
+        json.addProperty("unrecoverable", unrecoverable);
+        json.addProperty("simulatedHours", rounded(simulatedSeconds() / 3_600));
+        json.addProperty("coreSeconds", rounded(coreSeconds()));
+        json.addProperty("simulatedSecondsPerCoreSecond", rounded(perCoreSecond(simulatedSeconds())));
+        json.addProperty("eventsPerCoreSecond",
+                        rounded(perCoreSecond((double) counters.get(Group.TOTAL, RunResult.EVENTS))));
+        json.addProperty("clientOperationsPerSimulatedSecond",
+                rounded(perSimulatedSecond(RunResult.OPERATIONS)));
+        json.addProperty("messagesPerSimulatedSecond", rounded(perSimulatedSecond(RunResult.MESSAGES)));
+        json.addProperty("leaderChangesPerSimulatedMinute",
+                rounded(perSimulatedMinute(RunResult.LEADER_CHANGES)));
+        json.addProperty("faultsPerSimulatedMinute", rounded(perSimulatedMinute(RunResult.FAULTS)));
+        json.addProperty("decidedEntriesChecked", counters.get(Group.TOTAL, RunResult.DECIDED));
+    }
+
+    /** A number with three decimals; null for one that JSON cannot express. */
+    private static @Nullable BigDecimal rounded(double value) {
+        return Double.isFinite(value) ? new BigDecimal(Numbers.decimal(value, 3)) : null;
     }
 }

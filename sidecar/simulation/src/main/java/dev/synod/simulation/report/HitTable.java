@@ -1,5 +1,6 @@
 package dev.synod.simulation.report;
 
+import com.google.gson.JsonObject;
 import dev.synod.simulation.port.Counters;
 import dev.synod.simulation.port.Counters.Group;
 import java.util.ArrayList;
@@ -92,12 +93,14 @@ public final class HitTable {
                 .append(red ? PLAIN : "");
     }
 
-    /** Adds the counts to the current JSON object, with one object for each group. */
-    public void write(JsonText json) {
+    /** The counts as JSON, with one object for each group. */
+    public JsonObject json() {
+        JsonObject json = new JsonObject();
         for (Group group : Group.values()) {
-            json.object(group.name().toLowerCase(Locale.ROOT));
-            counters.get(group).forEach(json::put);
-            json.end();
+            JsonObject counts = new JsonObject();
+            counters.get(group).forEach(counts::addProperty);
+            json.add(group.name().toLowerCase(Locale.ROOT), counts);
         }
+        return json;
     }
 }

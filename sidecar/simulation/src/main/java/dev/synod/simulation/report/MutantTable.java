@@ -1,5 +1,7 @@
 package dev.synod.simulation.report;
 
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
 import dev.synod.simulation.mutants.Hunt;
 import dev.synod.simulation.mutants.Mutant;
 import dev.synod.simulation.port.RunResult;
@@ -57,15 +59,21 @@ public final class MutantTable {
         return seeds.length == 0 ? 0 : seeds[seeds.length / 2];
     }
 
-    /** Adds the searches to the current object, as a list {@code mutants}. */
-    public void write(JsonText json) {
-        json.put("killed", killed()).put("hunted", hunts.size()).put("medianSeeds", medianSeeds());
-        json.list("mutants");
+    /** Adds the searches to a JSON object, as a list {@code mutants}. */
+    public void write(JsonObject json) {
+        json.addProperty("killed", killed());
+        json.addProperty("hunted", hunts.size());
+        json.addProperty("medianSeeds", medianSeeds());
+        JsonArray mutants = new JsonArray();
         for (Hunt hunt : hunts) {
-            json.object().put("id", hunt.mutant().id()).put("defect", hunt.mutant().name());
-            json.put("killed", hunt.killed()).put("seeds", hunt.seeds()).put("invariant", hunt.invariant())
-                    .end();
+            JsonObject mutant = new JsonObject();
+            mutant.addProperty("id", hunt.mutant().id());
+            mutant.addProperty("defect", hunt.mutant().name());
+            mutant.addProperty("killed", hunt.killed());
+            mutant.addProperty("seeds", hunt.seeds());
+            mutant.addProperty("invariant", hunt.invariant());
+            mutants.add(mutant);
         }
-        json.end();
+        json.add("mutants", mutants);
     }
 }

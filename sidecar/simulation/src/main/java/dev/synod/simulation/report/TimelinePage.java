@@ -1,11 +1,13 @@
 package dev.synod.simulation.report;
 
+import com.google.gson.Gson;
 import dev.synod.paxos.Role;
 import dev.synod.simulation.port.TraceKind;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 
 /**
  * Shows a run as a single HTML file: machines as lanes, messages as arrows, and faults as marks. The page can
@@ -26,54 +28,27 @@ public final class TimelinePage {
         return template().replace("/*DATA*/", data(recorder, title, summary));
     }
 
+    /** The data of the page. Gson escapes {@code <}, so no text can end the script that contains it. */
     private static String data(TimelineRecorder recorder, String title, String summary) {
-        StringBuilder json = new StringBuilder(1 << 16);
-        json.append("{\"title\":");
-        quoted(json, title);
-        json.append(",\"summary\":");
-        quoted(json, summary);
-        json.append(",\"dropped\":").append(recorder.dropped());
-        json.append(",\"machines\":").append(recorder.machines());
-        json.append(",\"kinds\":[");
-        for (TraceKind kind : TraceKind.values()) {
-            json.append(kind.ordinal() == 0 ? "" : ",");
-            quoted(json, kind.name());
-        }
-        json.append("],\"rows\":[");
-        String separator = "\n";
-        for (TimelineRecorder.Row row : recorder.rows()) {
-            json.append(separator);
-            separator = ",\n";
-            write(json, row);
-        }
-        json.append("],\"roles\":[");
-        separator = "";
-        for (TimelineRecorder.RoleChange change : recorder.roles()) {
-            Role role = change.role();
-            json.append(separator).append('[').append(change.machine()).append(',')
-                    .append(change.timeNanos() / 1_000);
-            json.append(",\"").append(role == null ? "" : role.name()).append("\"]");
-            separator = ",";
-        }
-        return json.append("]}").toString();
+        return new Gson().toJson(new Data(title, summary, recorder.dropped(), recorder.machines(),
+                List.of(TraceKind.values()), recorder.rows().stream().map(TimelinePage::row).toList(),
+                recorder.roles().stream().map(TimelinePage::role).toList()));
     }
+
+    @SuppressWarnings("UnusedVariable") // Gson reads the components
+    private record Data(String title, String summary, long dropped, int machines, List<TraceKind> kinds,
+            List<List<Object>> rows, List<List<Object>> roles) {}
 
     /** Number, microseconds, kind, machine, peer, source, text, state. */
-    private static void write(StringBuilder json, TimelineRecorder.Row row) {
-        json.append('[').append(row.number()).append(',').append(row.timeNanos() / 1_000).append(',');
-        json.append(row.kind().ordinal()).append(',').append(row.machine()).append(',').append(row.peer())
-                .append(',');
-        json.append(row.source()).append(',');
-        quoted(json, row.text());
-        json.append(',');
-        quoted(json, row.state());
-        json.append(']');
+    private static List<Object> row(TimelineRecorder.Row row) {
+        return List.of(row.number(), row.timeNanos() / 1_000, row.kind().ordinal(), row.machine(), row.peer(),
+                row.source(), row.text(), row.state());
     }
 
-    private static void quoted(StringBuilder json, String text) {
-        json.append('"');
-        JsonText.quote(json, text);
-        json.append('"');
+    /** Machine, microseconds, role. */
+    private static List<Object> role(TimelineRecorder.RoleChange change) {
+        Role role = change.role();
+        return List.of(change.machine(), change.timeNanos() / 1_000, role == null ? "" : role.name());
     }
 
     private static String template() {

@@ -76,39 +76,6 @@ class ReportTest {
     }
 
     @Test
-    void jsonIsNestedAndEscaped() {
-        String json = new JsonText()
-                .object()
-                .put("text", "a \"b\" \\ <\n\u0001")
-                .put("number", 3)
-                .put("fraction", 0.12345)
-                .list("list")
-                .add("x")
-                .object()
-                .put("yes", true)
-                .end()
-                .end()
-                .object("empty")
-                .end()
-                .end()
-                .toString();
-        assertThat(json).isEqualTo("""
-                {
-                  "text": "a \\"b\\" \\\\ \\u003c\\n\\u0001",
-                  "number": 3,
-                  "fraction": 0.123,
-                  "list": [
-                    "x",
-                    {
-                      "yes": true
-                    }
-                  ],
-                  "empty": {}
-                }
-                """);
-    }
-
-    @Test
     void numbersDoNotDependOnTheLocale() {
         assertThat(Numbers.decimal(1234.5678, 2)).isEqualTo("1234.57");
         assertThat(Numbers.decimal(-0.001, 2)).isEqualTo("0.00");

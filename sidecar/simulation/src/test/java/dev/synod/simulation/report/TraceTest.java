@@ -98,7 +98,7 @@ class TraceTest {
         String page = TimelinePage.of(recorder, "a title", "a summary");
         assertThat(page)
                 .contains("\"a title\"")
-                .contains("!! \\u003c/script> is \\\"quoted\\\"")
+                .contains("!! \\u003c/script\\u003e is \\\"quoted\\\"")
                 .doesNotContain("/*DATA*/")
                 .doesNotContain("http://")
                 .doesNotContain("https://")

@@ -1,13 +1,16 @@
 package dev.synod.judges;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine;
 
 /**
  * The command line of {@code sidecar/judges/run}, which describes it in its help.
@@ -17,33 +20,37 @@ import java.util.stream.Stream;
  * @param quick whether to run only those in the file {@code quick}
  * @param jobs how many classes run at the same time
  */
-record CommandLine(Set<Judge> judges, List<Selection> selected, boolean quick, int jobs) {
+record Arguments(Set<Judge> judges, List<Selection> selected, boolean quick, int jobs) {
     private static final int JOBS_MAX = 16;
 
-    static CommandLine parse(String... arguments) throws UsageException {
-        Set<Judge> judges = EnumSet.noneOf(Judge.class);
-        List<Selection> selected = new ArrayList<>();
-        boolean quick = false;
-        int jobs = 2 * Runtime.getRuntime().availableProcessors(); // most tests wait most of the time
-        ArrayDeque<String> rest = new ArrayDeque<>(Arrays.asList(arguments));
-        while (!rest.isEmpty()) {
-            String argument = rest.remove();
-            switch (argument) {
-                case "--quick" -> quick = true;
-                case "--class" -> selected.add(Selection.of(value(argument, rest)));
-                case "--jobs" -> jobs = jobs(value(argument, rest));
-                default -> judges.add(judge(argument));
-            }
-        }
-        return new CommandLine(judges.isEmpty() ? EnumSet.allOf(Judge.class) : judges, selected, quick,
-                Math.min(jobs, JOBS_MAX));
+    /** The arguments as they were given. */
+    private static final class Given {
+        @Parameters List<String> judges = new ArrayList<>();
+        @Option(names = "--class") List<String> classes = new ArrayList<>();
+        @Option(names = "--quick") boolean quick;
+        @Option(names = "--jobs") @Nullable String jobs;
     }
 
-    private static String value(String option, ArrayDeque<String> rest) throws UsageException {
-        if (rest.isEmpty()) {
-            throw new UsageException(option + " needs a value");
+    static Arguments parse(String... arguments) throws UsageException {
+        Given given = new Given();
+        try {
+            new CommandLine(given).setOverwrittenOptionsAllowed(true).setExpandAtFiles(false)
+                    .setUnmatchedOptionsArePositionalParams(true).parseArgs(arguments);
+        } catch (ParameterException e) {
+            throw new UsageException(String.valueOf(e.getMessage()));
         }
-        return rest.remove();
+        Set<Judge> judges = EnumSet.noneOf(Judge.class);
+        for (String name : given.judges) {
+            judges.add(judge(name));
+        }
+        List<Selection> selected = new ArrayList<>();
+        for (String name : given.classes) {
+            selected.add(Selection.of(name));
+        }
+        // Most tests wait most of the time.
+        int jobs = given.jobs == null ? 2 * Runtime.getRuntime().availableProcessors() : jobs(given.jobs);
+        return new Arguments(judges.isEmpty() ? EnumSet.allOf(Judge.class) : judges, selected, given.quick,
+                Math.min(jobs, JOBS_MAX));
     }
 
     private static int jobs(String value) throws UsageException {

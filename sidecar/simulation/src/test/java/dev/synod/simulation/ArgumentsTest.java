@@ -9,9 +9,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class CommandLineTest {
-    private static CommandLine parse(String... arguments) throws UsageException {
-        return CommandLine.parse(List.of(arguments));
+class ArgumentsTest {
+    private static Arguments parse(String... arguments) throws UsageException {
+        return Arguments.parse(List.of(arguments));
     }
 
     private static void assertRefused(String because, String... arguments) {
@@ -21,8 +21,8 @@ class CommandLineTest {
 
     @Test
     void secondsAndSeedsBothLimitABatch() throws UsageException {
-        CommandLine line = parse("--seconds", "60", "--seeds=5", "--from", "0xff", "--threads", "3");
-        assertThat(line.mode()).isEqualTo(CommandLine.Mode.BATCH);
+        Arguments line = parse("--seconds", "60", "--seeds=5", "--from", "0xff", "--threads", "3");
+        assertThat(line.mode()).isEqualTo(Arguments.Mode.BATCH);
         assertThat(line.seconds()).isEqualTo(60);
         assertThat(line.seeds()).isEqualTo(5);
         assertThat(line.from()).isEqualTo(255);
@@ -37,14 +37,15 @@ class CommandLineTest {
 
     @Test
     void mutantsTakesNamesUpToTheNextFlag() throws UsageException {
-        CommandLine line = parse("--mutants", "M01", "E04", "--threads", "1");
-        assertThat(line.mode()).isEqualTo(CommandLine.Mode.MUTANTS);
+        Arguments line = parse("--mutants", "M01", "E04", "--threads", "1");
+        assertThat(line.mode()).isEqualTo(Arguments.Mode.MUTANTS);
         assertThat(line.mutants()).containsExactly("M01", "E04");
+        assertThat(parse("--mutants").mutants()).isEmpty();
     }
 
     @Test
     void aShareIsAPartOfTheMutants() throws UsageException {
-        CommandLine line = parse("--mutants", "--share", "2/7");
+        Arguments line = parse("--mutants", "--share", "2/7");
         assertThat(line.share()).isEqualTo(2);
         assertThat(line.shares()).isEqualTo(7);
         assertRefused("between 1 and N", "--mutants", "--share", "8/7");
@@ -54,8 +55,8 @@ class CommandLineTest {
     @Test
     void invalidArgumentsAreRefusedWithAReason() {
         assertRefused("use one of --seconds");
-        assertRefused("unknown option '--sedes'", "--sedes", "5");
-        assertRefused("--seconds needs a value", "--seconds");
+        assertRefused("'--sedes'", "--sedes", "5");
+        assertRefused("Missing required parameter for option '--seconds'", "--seconds");
         assertRefused("is '0'", "--seconds", "0");
         assertRefused("is 'many'", "--seeds", "many");
         assertRefused("such as 4711 or 0x1f3a", "--seed", "abc");

@@ -1,12 +1,17 @@
 package dev.synod.simulation;
 
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.TypeConversionException;
+import picocli.CommandLine;
 
 /** The command line of {@code sidecar/simulation/run}. */
-final class CommandLine {
+final class Arguments {
     /** What the simulator does. */
     enum Mode {
         /** Runs new seeds until a limit is reached. */
@@ -70,187 +75,133 @@ final class CommandLine {
             """;
 
     private Mode mode = Mode.HELP;
-    private boolean modeGiven;
-    private long seconds;
-    private long seeds;
-    private long seed;
-    private @Nullable Long from;
-    private @Nullable SubjectKind subject;
-    private String knobs = "";
-    private @Nullable String faultsFile;
-    private @Nullable String plant;
-    private final List<String> mutants = new ArrayList<>();
-    private int share = 1;
-    private int shares = 1;
-    private int threads = Runtime.getRuntime().availableProcessors();
-    private int failuresMax = 5;
-    private boolean shrink;
-    private long shrinkSeconds = 60;
-    private boolean trace;
-    private boolean traceAll;
-    private long traceLast = Long.MAX_VALUE;
-    private @Nullable String htmlFile;
-    private @Nullable String jsonFile;
+    @Option(names = {"--help", "-h"}, usageHelp = true) private boolean help;
+    @Option(names = "--seconds", converter = Positive.class) private long seconds;
+    @Option(names = "--seeds", converter = Positive.class) private long seeds;
+    @Option(names = "--seed", converter = Seed.class) private @Nullable Long seed;
+    @Option(names = "--mutants", arity = "0..*") private @Nullable List<String> mutants;
+    @Option(names = "--exhaustive") private boolean exhaustive;
+    @Option(names = "--determinism") private boolean determinism;
+    @Option(names = "--hashes") private boolean hashes;
 
-    private CommandLine() {}
+    @Option(names = "--subject") private @Nullable SubjectKind subject;
+    @Option(names = "--from", converter = Seed.class) private @Nullable Long from;
+    @Option(names = "--knobs") private String knobs = "";
+    @Option(names = "--faults") private @Nullable String faultsFile;
+    @Option(names = "--plant") private @Nullable String plant;
+    @Option(names = "--share") private Share share = new Share(1, 1);
+    @Option(names = "--threads", converter = Positive.class) private long threads;
+    @Option(names = "--failures", converter = Positive.class) private long failuresMax = 5;
+    @Option(names = "--shrink") private boolean shrink;
+    @Option(names = "--shrink-seconds", converter = Positive.class) private long shrinkSeconds = 60;
+
+    @Option(names = "--trace") private boolean trace;
+    @Option(names = "--trace-last", converter = Positive.class) private long traceLast;
+    @Option(names = "--trace-all") private boolean traceAll;
+    @Option(names = "--html") private @Nullable String htmlFile;
+    @Option(names = "--json") private @Nullable String jsonFile;
+
+    private Arguments() {}
 
     /**
      * Parses the arguments.
      *
      * @throws UsageException if they are invalid; the message says why and what is allowed
      */
-    static CommandLine parse(List<String> arguments) throws UsageException {
-        CommandLine line = new CommandLine();
-        List<String> rest = new ArrayList<>(arguments);
-        while (!rest.isEmpty()) {
-            line.take(rest);
+    static Arguments parse(List<String> arguments) throws UsageException {
+        Arguments line = new Arguments();
+        ParseResult parsed;
+        try {
+            parsed = new CommandLine(line).setOverwrittenOptionsAllowed(true).setExpandAtFiles(false)
+                    .registerConverter(SubjectKind.class, Arguments::subjectNamed)
+                    .registerConverter(Share.class, Share::of)
+                    .parseArgs(arguments.toArray(String[]::new));
+        } catch (ParameterException e) {
+            throw new UsageException(e.getMessage() + "; --help lists all options");
         }
-        line.check();
+        if (!line.help) {
+            line.mode = line.chooseMode(parsed);
+            line.check();
+        }
         return line;
     }
 
-    private void take(List<String> rest) throws UsageException {
-        String flag = rest.removeFirst();
-        int equals = flag.indexOf('=');
-        if (flag.startsWith("--") && equals > 0) {
-            rest.addFirst(flag.substring(equals + 1));
-            flag = flag.substring(0, equals);
-        }
-        switch (flag) {
-            case "--seconds" -> {
-                seconds = positive(flag, rest);
-                batch(flag);
-            }
-            case "--seeds" -> {
-                seeds = positive(flag, rest);
-                batch(flag);
-            }
-            case "--seed" -> {
-                seed = seed(flag, value(flag, rest));
-                mode(Mode.REPLAY, flag);
-            }
-            case "--mutants" -> {
-                mode(Mode.MUTANTS, flag);
-                while (!rest.isEmpty() && !rest.getFirst().startsWith("-")) {
-                    mutants.add(rest.removeFirst());
-                }
-            }
-            case "--exhaustive" -> mode(Mode.EXHAUSTIVE, flag);
-            case "--determinism" -> mode(Mode.DETERMINISM, flag);
-            case "--hashes" -> mode(Mode.HASHES, flag);
-            case "--help", "-h" -> {
-                mode = Mode.HELP;
-                modeGiven = true;
-                rest.clear();
-            }
-            default -> takeOption(flag, rest);
-        }
-    }
-
-    private void takeOption(String flag, List<String> rest) throws UsageException {
-        switch (flag) {
-            case "--subject" -> subject = subject(value(flag, rest));
-            case "--from" -> from = seed(flag, value(flag, rest));
-            case "--knobs" -> knobs = value(flag, rest);
-            case "--faults" -> faultsFile = value(flag, rest);
-            case "--plant" -> plant = value(flag, rest);
-            case "--share" -> takeShare(value(flag, rest));
-            case "--threads" -> threads = Math.toIntExact(Math.min(1_024, positive(flag, rest)));
-            case "--failures" ->
-                    failuresMax = Math.toIntExact(Math.min(Integer.MAX_VALUE, positive(flag, rest)));
-            case "--shrink" -> shrink = true;
-            case "--shrink-seconds" -> shrinkSeconds = positive(flag, rest);
-            case "--trace" -> trace = true;
-            case "--trace-last" -> {
-                trace = true;
-                traceLast = positive(flag, rest);
-            }
-            case "--trace-all" -> {
-                trace = true;
-                traceAll = true;
-            }
-            case "--html" -> htmlFile = value(flag, rest);
-            case "--json" -> jsonFile = value(flag, rest);
-            default -> throw new UsageException("unknown option '" + flag + "'; --help lists all options");
-        }
-    }
-
-    private void mode(Mode wanted, String flag) throws UsageException {
-        if (modeGiven && mode != wanted && mode != Mode.BATCH) {
-            throw new UsageException(
-                    flag + " and --" + mode.name().toLowerCase(Locale.ROOT).replace("replay", "seed")
-                            + " cannot be used together");
-        }
-        mode = wanted;
-        modeGiven = true;
-    }
-
     /** A limit alone selects a batch; with another mode it limits that mode. */
-    private void batch(String flag) throws UsageException {
-        if (!modeGiven) {
-            mode(Mode.BATCH, flag);
+    private Mode chooseMode(ParseResult parsed) throws UsageException {
+        List<String> given = Stream.of("--seed", "--mutants", "--exhaustive", "--determinism", "--hashes")
+                .filter(parsed::hasMatchedOption).toList();
+        require(given.size() <= 1, String.join(" and ", given) + " cannot be used together");
+        require(!given.isEmpty() || seconds > 0 || seeds > 0,
+                "use one of --seconds, --seeds, --seed, --mutants, --exhaustive and --determinism");
+        if (seed != null) {
+            return Mode.REPLAY;
+        }
+        if (mutants != null) {
+            return Mode.MUTANTS;
+        }
+        if (exhaustive) {
+            return Mode.EXHAUSTIVE;
+        }
+        if (determinism) {
+            return Mode.DETERMINISM;
+        }
+        return hashes ? Mode.HASHES : Mode.BATCH;
+    }
+
+    /** The {@code part}-th of {@code parts} parts of the catalogue. */
+    private record Share(int part, int parts) {
+        static Share of(String text) {
+            if (!text.matches("\\d{1,9}/\\d{1,9}")) {
+                throw new TypeConversionException("it is '" + text + "'; use K/N such as 2/7");
+            }
+            int slash = text.indexOf('/');
+            int part = Integer.parseInt(text.substring(0, slash));
+            int parts = Integer.parseInt(text.substring(slash + 1));
+            if (part < 1 || part > parts) {
+                throw new TypeConversionException("it is " + text + "; K must be between 1 and N");
+            }
+            return new Share(part, parts);
         }
     }
 
-    private void takeShare(String text) throws UsageException {
-        int slash = text.indexOf('/');
-        try {
-            share = Integer.parseInt(text.substring(0, Math.max(0, slash)));
-            shares = Integer.parseInt(text.substring(slash + 1));
-        } catch (NumberFormatException e) {
-            throw new UsageException("--share is '" + text + "'; use K/N such as 2/7");
-        }
-        if (share < 1 || share > shares) {
-            throw new UsageException("--share is " + text + "; K must be between 1 and N");
-        }
-    }
-
-    private static SubjectKind subject(String text) throws UsageException {
+    private static SubjectKind subjectNamed(String text) {
         SubjectKind kind = SubjectKind.named(text);
         if (kind == null) {
-            throw new UsageException("--subject is '" + text + "'; use register, coordination or agents");
+            throw new TypeConversionException("it is '" + text + "'; use register or coordination");
         }
         return kind;
     }
 
-    private static String value(String flag, List<String> rest) throws UsageException {
-        if (rest.isEmpty()) {
-            throw new UsageException(flag + " needs a value");
-        }
-        return rest.removeFirst();
-    }
-
-    private static long positive(String flag, List<String> rest) throws UsageException {
-        String text = value(flag, rest);
-        try {
-            long number = Long.parseLong(text);
-            if (number > 0) {
-                return number;
+    /** Reads a number of at least 1. */
+    static final class Positive implements ITypeConverter<Long> {
+        @Override
+        public Long convert(String text) {
+            if (!text.matches("0*[1-9]\\d{0,17}")) {
+                throw new TypeConversionException("it is '" + text + "'; use a whole number of at least 1");
             }
-        } catch (NumberFormatException e) {
-            // said below
+            return Long.parseLong(text);
         }
-        throw new UsageException(flag + " is '" + text + "'; use a whole number of at least 1");
     }
 
-    private static long seed(String flag, String text) throws UsageException {
-        try {
-            return text.startsWith("0x")
-                    ? Long.parseUnsignedLong(text.substring(2), 16)
-                    : Long.parseLong(text);
-        } catch (NumberFormatException e) {
-            throw new UsageException(flag + " is '" + text + "'; use a number such as 4711 or 0x1f3a");
+    /** Reads a seed in decimal or hexadecimal. */
+    static final class Seed implements ITypeConverter<Long> {
+        @Override
+        public Long convert(String text) {
+            try {
+                return text.startsWith("0x")
+                        ? Long.parseUnsignedLong(text.substring(2), 16)
+                        : Long.parseLong(text);
+            } catch (NumberFormatException e) {
+                throw new TypeConversionException(
+                        "it is '" + text + "'; use a number such as 4711 or 0x1f3a");
+            }
         }
     }
 
     private void check() throws UsageException {
-        if (!modeGiven) {
-            throw new UsageException(
-                    "use one of --seconds, --seeds, --seed, --mutants, --exhaustive and --determinism");
-        }
-        require(!trace || mode == Mode.REPLAY, "--trace needs --seed");
+        require(!trace() || mode == Mode.REPLAY, "--trace needs --seed");
         require(faultsFile == null || mode == Mode.REPLAY, "--faults needs --seed");
-        require(shares == 1 || mode == Mode.MUTANTS, "--share needs --mutants");
+        require(shares() == 1 || mode == Mode.MUTANTS, "--share needs --mutants");
         require(plant == null || mode == Mode.REPLAY || mode == Mode.BATCH,
                 "--plant needs --seed, --seeds or --seconds");
         require(
@@ -289,7 +240,7 @@ final class CommandLine {
     }
 
     long seed() {
-        return seed;
+        return seed == null ? 0 : seed;
     }
 
     @Nullable
@@ -318,23 +269,23 @@ final class CommandLine {
     }
 
     List<String> mutants() {
-        return mutants;
+        return mutants == null ? List.of() : mutants;
     }
 
     int share() {
-        return share;
+        return share.part();
     }
 
     int shares() {
-        return shares;
+        return share.parts();
     }
 
     int threads() {
-        return threads;
+        return threads == 0 ? Runtime.getRuntime().availableProcessors() : Math.clamp(threads, 1, 1_024);
     }
 
     int failuresMax() {
-        return failuresMax;
+        return Math.clamp(failuresMax, 1, Integer.MAX_VALUE);
     }
 
     boolean shrink() {
@@ -346,12 +297,12 @@ final class CommandLine {
     }
 
     boolean trace() {
-        return trace;
+        return trace || traceAll || traceLast > 0;
     }
 
     /** How many lines of the trace to print. */
     long traceLast() {
-        return traceLast;
+        return traceLast == 0 ? Long.MAX_VALUE : traceLast;
     }
 
     boolean traceAll() {
