@@ -117,6 +117,8 @@
         <version.curator>5.9.0</version.curator>
         <version.hdrhistogram>2.2.2</version.hdrhistogram>
         <version.jmh>1.37</version.jmh>
+        <!-- Draws the flame graph of bench/profile; one jar without dependencies. -->
+        <version.jfr.converter>4.5</version.jfr.converter>
         <!-- The very versions that the distribution of ZooKeeper brings. -->
         <version.zookeeper.metrics>4.1.12.1</version.zookeeper.metrics>
         <version.zookeeper.snappy>1.1.10.5</version.zookeeper.snappy>
@@ -372,6 +374,11 @@
                 <groupId>org.hdrhistogram</groupId>
                 <artifactId>HdrHistogram</artifactId>
                 <version>${version.hdrhistogram}</version>
+            </dependency>
+            <dependency>
+                <groupId>tools.profiler</groupId>
+                <artifactId>jfr-converter</artifactId>
+                <version>${version.jfr.converter}</version>
             </dependency>
             <dependency>
                 <groupId>org.openjdk.jmh</groupId>

@@ -80,6 +80,11 @@
             <groupId>org.apache.curator</groupId>
             <artifactId>curator-recipes</artifactId>
         </dependency>
+        <!-- Draws flame graphs. -->
+        <dependency>
+            <groupId>tools.profiler</groupId>
+            <artifactId>jfr-converter</artifactId>
+        </dependency>
         <!-- Exact percentiles. -->
         <dependency>
             <groupId>org.hdrhistogram</groupId>

@@ -15,7 +15,6 @@ import java.util.List;
 public final class Profile {
     private static final int USAGE = 64;
     private static final int OWN_ARGUMENTS = 2;
-    private static final int BUSIEST = 25;
 
     private Profile() {}
 
@@ -38,15 +37,13 @@ public final class Profile {
                             options.members(), new SynodCluster.Settings(new Credentials.None(), false,
                                     Systems.zooKeeperPort(options, 0), 0))) {
                 Runtime.getRuntime().addShutdownHook(new Thread(cluster::close));
-                Flames flames =
-                        record(cluster, load, scenario.protocol, Duration.ofSeconds(options.seconds()),
-                                arguments[OWN_ARGUMENTS].equals("leader"), work.resolve("member.jfr"));
-                String summary = "%s, the %s, %d samples.".formatted(scenario.title, arguments[OWN_ARGUMENTS],
-                        flames.samples());
-                Files.writeString(options.html().orElseThrow(), Page.template("flames.html")
-                        .replace("SUMMARY", Page.escaped(summary)).replace("FLAMES", flames.html()));
-                System.out.println(summary + " The methods that use the most time themselves:");
-                flames.busiest(BUSIEST).forEach(System.out::println);
+                Path recording = work.resolve("member.jfr");
+                record(cluster, load, scenario.protocol, Duration.ofSeconds(options.seconds()),
+                        arguments[OWN_ARGUMENTS].equals("leader"), recording);
+                String title = scenario.title + ", the " + arguments[OWN_ARGUMENTS];
+                Flames.write(recording, title, options.html().orElseThrow());
+                System.out.println(title + ":");
+                System.out.print(tool("jfr", List.of("view", "cpu-time-hot-methods", recording.toString())));
             }
             System.exit(0);
         } catch (UsageException e) {
@@ -57,7 +54,7 @@ public final class Profile {
         }
     }
 
-    private static Flames record(Cluster cluster, Load load, Scenario.Protocol protocol, Duration time,
+    private static void record(Cluster cluster, Load load, Scenario.Protocol protocol, Duration time,
             boolean ofLeader, Path recording) throws Exception {
         System.err.println("starting the members");
         cluster.create();
@@ -75,16 +72,21 @@ public final class Profile {
             new LoadRun(load, clients).measure(cluster, time, any, new Figures());
             command(cluster.process(member), "JFR.stop", "name=member", "filename=" + recording);
         }
-        return Flames.of(recording);
     }
 
     private static void command(ProcessHandle process, String... words)
             throws IOException, InterruptedException {
+        List<String> arguments = new ArrayList<>(List.of(String.valueOf(process.pid())));
+        arguments.addAll(List.of(words));
+        tool("jcmd", arguments);
+    }
+
+    /** Runs a program of the JDK, and returns its output. */
+    private static String tool(String name, List<String> arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "jcmd").toString());
-        command.add(String.valueOf(process.pid()));
-        command.addAll(List.of(words));
-        Path said = Files.createTempFile("jcmd", "");
+        command.add(Path.of(System.getProperty("java.home"), "bin", name).toString());
+        command.addAll(arguments);
+        Path said = Files.createTempFile(name, "");
         try {
             int status = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(said.toFile())
                     .start()
@@ -92,6 +94,7 @@ public final class Profile {
             if (status != 0) {
                 throw new IOException(String.join(" ", command) + ": " + Files.readString(said).strip());
             }
+            return Files.readString(said);
         } finally {
             Files.delete(said);
         }

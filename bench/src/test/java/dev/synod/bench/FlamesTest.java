@@ -2,34 +2,42 @@ package dev.synod.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+import java.nio.file.Path;
+import java.time.Duration;
+import jdk.jfr.Recording;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 
 final class FlamesTest {
-    private final Flames flames = new Flames();
-
-    private void sample(int times, String... stack) {
-        for (int i = 0; i < times; i++) {
-            flames.add(List.of(stack));
+    @Test
+    @EnabledOnOs(OS.LINUX) // the JDK has this event only there
+    void aMethodThatUsesProcessorTimeIsInTheGraph(@TempDir Path folder) throws Exception {
+        try (Recording recording = new Recording()) {
+            recording.enable(Flames.EVENT).with("throttle", "1ms").withStackTrace();
+            recording.start();
+            assertThat(useProcessor()).isPositive();
+            recording.stop();
+            recording.dump(folder.resolve("recording.jfr"));
         }
+
+        Flames.write(folder.resolve("recording.jfr"), "a <title>", folder.resolve("page.html"));
+
+        assertThat(folder.resolve("page.html")).content().contains("useProcessor", "a &lt;title");
     }
 
-    @Test
-    void aMethodUsesTimeItselfIfItIsTheInnermostOne() {
-        sample(3, "loop", "dev.synod.node.Loop.run", "java.util.Map.get");
-        sample(1, "loop", "dev.synod.node.Loop.run");
-        sample(1, "disk", "java.util.Map.get");
-        assertThat(flames.samples()).isEqualTo(5);
-        assertThat(flames.busiest(2))
-                .containsExactly(" 80.0 %  java.util.Map.get", " 20.0 %  dev.synod.node.Loop.run");
-    }
-
-    @Test
-    void theWidthOfABoxIsItsShareOfTheTimeAndTinyOnesAreLeftOut() {
-        sample(1_999, "loop", "dev.synod.node.Loop.<init>");
-        sample(1, "loop", "seldom.Called.once");
-        assertThat(flames.html())
-                .contains("class=\"frame ours\" style=\"flex-grow:1999\"", "Loop.&lt;init&gt;")
-                .doesNotContain("seldom");
+    private static double useProcessor() {
+        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+        long end = threads.getCurrentThreadCpuTime() + Duration.ofMillis(300).toNanos();
+        double sum = 0;
+        while (threads.getCurrentThreadCpuTime() < end) {
+            for (int i = 0; i < 100_000; i++) {
+                sum += Math.sqrt(i);
+            }
+        }
+        return sum;
     }
 }
