@@ -11,7 +11,7 @@
 
     <name>Synod</name>
     <description>Locks, leader election and small shared state on Kubernetes, as a sidecar on localhost.</description>
-    <!-- The domain that the groupId and the API group belong to. Whoever publishes the source elsewhere says so here. -->
+    <!-- The domain of the groupId and the API group. Change it if the source is published elsewhere. -->
     <url>https://synod.dev</url>
     <inceptionYear>2026</inceptionYear>
     <licenses>
@@ -60,7 +60,7 @@
              whose tests share nothing but need much processor time. -->
         <tests.classes>${tests.mode}</tests.classes>
 
-        <!-- Dependencies. Every version of the build stands here and nowhere else. -->
+        <!-- Dependencies. All versions of the build are set here and nowhere else. -->
         <!-- Nullness annotations that NullAway reads; nothing of it is needed at run time. -->
         <version.jspecify>1.0.0</version.jspecify>
         <!-- Test engine. -->
@@ -69,23 +69,23 @@
         <version.assertj>3.27.7</version.assertj>
         <!-- Waits for a condition instead of for a time. -->
         <version.awaitility>4.3.0</version.awaitility>
-        <!-- Which room may see which, held as tests. -->
+        <!-- Checks the dependencies between packages in tests. -->
         <version.archunit>1.5.0</version.archunit>
-        <!-- Logs of the sidecar and of its libraries; ArchUnit too, with the backend that says nothing. -->
+        <!-- The logging API of the sidecar and its libraries. ArchUnit gets the backend that discards all lines. -->
         <version.slf4j>2.0.17</version.slf4j>
-        <!-- gRPC brings it in two flavours of one release. -->
+        <!-- gRPC depends on two variants of Guava; this selects one. -->
         <version.guava>33.6.0-android</version.guava>
         <!-- Metrics in the form that Prometheus reads. -->
         <version.micrometer>1.17.2</version.micrometer>
-        <!-- What that one is made for. -->
+        <!-- The Prometheus client that this version of Micrometer is built for. -->
         <version.prometheus>1.7.0</version.prometheus>
         <!-- RPC on HTTP/2 and Netty: client and server of every API, transport between members. -->
         <version.grpc>1.85.1</version.grpc>
         <!-- Its code generator: the newest one published; code of an older generator runs on a newer library. -->
         <version.grpc.generator>1.83.0</version.grpc.generator>
-        <!-- Messages; grpc-java alone would bring the 3.25 line, which ends. -->
+        <!-- Protobuf; grpc-java alone would bring version 3.25, whose support ends. -->
         <version.protobuf>4.34.0</version.protobuf>
-        <!-- Unix sockets for gRPC; the very version that grpc-netty brings, so that there is one Netty. -->
+        <!-- Unix sockets for gRPC; the same version that grpc-netty brings, so that there is one Netty. -->
         <version.netty>4.2.17.Final</version.netty>
         <!-- Annotations that gRPC, Guava and Gson bring in three versions; nothing of it is needed at run time. -->
         <version.errorprone.annotations>2.52.0</version.errorprone.annotations>
@@ -97,14 +97,14 @@
         <!-- Writes JSON; gRPC brings it anyway. -->
         <version.gson>2.14.0</version.gson>
 
-        <!-- Kubernetes' types and its client, for the operator. The operator's framework is bound to this very release:
-             one version of everything of fabric8, which the enforcer holds. -->
+        <!-- Kubernetes' types and its client, for the operator. The operator's framework is bound to this release:
+             one version of everything of fabric8, which the enforcer checks. -->
         <version.fabric8>7.5.2</version.fabric8>
         <!-- Watches, queues and retries of the operator; the newest that fits that release. -->
         <version.josdk>5.2.3</version.josdk>
         <!-- JSON and YAML of Kubernetes' types; what fabric8 brings. -->
         <version.jackson>2.20.0</version.jackson>
-        <!-- Its annotations have no third number. -->
+        <!-- Jackson's annotations have versions with two numbers. -->
         <version.jackson.annotations>2.20</version.jackson.annotations>
         <!-- Evaluates the rules of the CRD in its tests, as the API server does; the newest that runs on our protobuf. -->
         <version.cel>0.13.1</version.cel>
@@ -112,14 +112,14 @@
         <!-- Makes X.509 certificates, which the JDK can only read; the operator's authority. -->
         <version.bouncycastle>1.84</version.bouncycastle>
 
-        <!-- What Synod is measured beside (bench), and what measures. etcd stands in bench/etcd/go.mod. -->
+        <!-- The systems and tools of the benchmark. The version of etcd is in bench/etcd/go.mod. -->
         <version.zookeeper>3.9.5</version.zookeeper>
         <version.curator>5.9.0</version.curator>
         <version.hdrhistogram>2.2.2</version.hdrhistogram>
         <version.jmh>1.37</version.jmh>
         <!-- Draws the flame graph of bench/profile; one jar without dependencies. -->
         <version.jfr.converter>4.5</version.jfr.converter>
-        <!-- The very versions that the distribution of ZooKeeper brings. -->
+        <!-- The same versions that the distribution of ZooKeeper brings. -->
         <version.zookeeper.metrics>4.1.12.1</version.zookeeper.metrics>
         <version.zookeeper.snappy>1.1.10.5</version.zookeeper.snappy>
 
@@ -197,6 +197,11 @@
             <dependency>
                 <groupId>dev.synod</groupId>
                 <artifactId>synod-api</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.synod</groupId>
+                <artifactId>synod-spec</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>
@@ -344,7 +349,7 @@
                 <version>${version.micrometer}</version>
                 <exclusions>
                     <exclusion>
-                        <!-- Metrics as protobuf, with a protobuf of its own: 2 MB that nobody asks for. -->
+                        <!-- Metrics as protobuf, with a protobuf of its own: 2 MB that are not used. -->
                         <groupId>io.prometheus</groupId>
                         <artifactId>prometheus-metrics-exposition-formats</artifactId>
                     </exclusion>
@@ -777,7 +782,7 @@
         </profile>
         <profile>
             <!-- -Dfast: no gates. This and -Dwarnings build into folders of their own, so that a full build never
-                 finds classes that it takes for its own and skips the gates for them. -->
+                 finds classes that it treats as its own without checking them. -->
             <id>fast</id>
             <activation>
                 <property>

@@ -12,7 +12,7 @@ cli_sources() (
     tree=$1
     shift
     cd / || return # find wants to come back, and the caller's folder may be closed to this user
-    find "$tree"/sidecar/{paxos,state,storage,member,agent,log,node,api,client,cli} \
+    find "$tree"/sidecar/{paxos,state,storage,member,agent,log,node,api,spec,client,cli} \
         \( -path '*/src/main/*' -o -name pom.xml \) -type f "$@" | LC_ALL=C sort
     find "$tree/pom.xml" "$tree/sidecar/pom.xml" "$@"
 )

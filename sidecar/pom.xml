@@ -14,7 +14,7 @@
     <name>Synod sidecar</name>
     <description>Everything that runs beside an application, and what applications call it by.</description>
 
-    <!-- From the ground floor up; no module may depend on one further down this list. -->
+    <!-- A module may depend only on modules before it in this list. -->
     <modules>
         <module>paxos</module>
         <module>state</module>
@@ -23,6 +23,7 @@
         <module>agent</module>
         <module>simulation</module>
         <module>api</module>
+        <module>spec</module>
         <module>log</module>
         <module>node</module>
         <module>client</module>

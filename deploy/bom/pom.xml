@@ -91,6 +91,11 @@
             </dependency>
             <dependency>
                 <groupId>dev.synod</groupId>
+                <artifactId>synod-spec</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.synod</groupId>
                 <artifactId>synod-log</artifactId>
                 <version>${project.version}</version>
             </dependency>

@@ -34,6 +34,11 @@
             <groupId>dev.synod</groupId>
             <artifactId>synod-api</artifactId>
         </dependency>
+        <!-- The rules of a CoordinationCluster. -->
+        <dependency>
+            <groupId>dev.synod</groupId>
+            <artifactId>synod-spec</artifactId>
+        </dependency>
         <!-- The health check of a sidecar. -->
         <dependency>
             <groupId>io.grpc</groupId>

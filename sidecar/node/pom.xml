@@ -34,6 +34,11 @@
             <groupId>dev.synod</groupId>
             <artifactId>synod-api</artifactId>
         </dependency>
+        <!-- The rules of a CoordinationCluster. -->
+        <dependency>
+            <groupId>dev.synod</groupId>
+            <artifactId>synod-spec</artifactId>
+        </dependency>
         <!-- HTTP/2 for the native API; the one Netty of the process. -->
         <dependency>
             <groupId>io.grpc</groupId>

@@ -26,7 +26,7 @@ elif [ ! -f "$cache" ]; then
     cache=
 fi
 
-# The heap for a state of another size than the default, with the formula in dev.synod.api.SidecarMemory. The program
+# The heap for a state of another size than the default, with the formula in dev.synod.spec.SidecarMemory. The program
 # itself reports an invalid size.
 heap=
 size=${SYNOD_STATE_SIZE:-}

@@ -1,10 +1,10 @@
 package dev.synod.operator.act;
 
-import dev.synod.api.ClientToken;
 import dev.synod.operator.model.AccessObjects;
 import dev.synod.operator.model.DesiredObjects;
 import dev.synod.operator.observe.ObservedObjects;
 import dev.synod.operator.plan.PodSet;
+import dev.synod.spec.ClientToken;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.Pod;

@@ -1,6 +1,5 @@
 package dev.synod.operator.act;
 
-import dev.synod.api.ClientToken;
 import dev.synod.operator.model.AccessObjects;
 import dev.synod.operator.model.CertificateSecrets;
 import dev.synod.operator.model.ClusterSecrets;
@@ -10,6 +9,7 @@ import dev.synod.operator.tls.Authorities;
 import dev.synod.operator.tls.Certificates;
 import dev.synod.operator.tls.KeyMaterial;
 import dev.synod.operator.tls.StoredCertificates;
+import dev.synod.spec.ClientToken;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;

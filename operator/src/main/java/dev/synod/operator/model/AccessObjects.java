@@ -1,7 +1,7 @@
 package dev.synod.operator.model;
 
-import dev.synod.api.AccessRule;
 import dev.synod.crd.CoordinationClusterSpec;
+import dev.synod.spec.AccessRule;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.Container;

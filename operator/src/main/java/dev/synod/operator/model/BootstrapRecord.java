@@ -1,9 +1,9 @@
 package dev.synod.operator.model;
 
-import dev.synod.api.SidecarMemory;
 import dev.synod.operator.plan.Latch;
 import dev.synod.operator.plan.NotedLevels;
 import dev.synod.operator.plan.Slot;
+import dev.synod.spec.SidecarMemory;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import java.time.Instant;

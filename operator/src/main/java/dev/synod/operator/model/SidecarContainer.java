@@ -2,9 +2,9 @@ package dev.synod.operator.model;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.synod.api.SettingFlags;
 import dev.synod.crd.Sidecar;
 import dev.synod.crd.Tuning;
+import dev.synod.spec.SettingFlags;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.ContainerPort;

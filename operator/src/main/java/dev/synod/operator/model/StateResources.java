@@ -1,8 +1,8 @@
 package dev.synod.operator.model;
 
-import dev.synod.api.SidecarMemory;
 import dev.synod.crd.Sidecar;
 import dev.synod.operator.plan.Mebibytes;
+import dev.synod.spec.SidecarMemory;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;

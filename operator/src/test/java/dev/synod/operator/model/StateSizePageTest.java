@@ -2,11 +2,11 @@ package dev.synod.operator.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.synod.api.SidecarMemory;
 import dev.synod.crd.Sidecar;
 import dev.synod.operator.plan.Desired;
 import dev.synod.operator.plan.Mebibytes;
 import dev.synod.operator.plan.PodSet;
+import dev.synod.spec.SidecarMemory;
 import dev.synod.storage.VolumeLimits;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import java.io.IOException;

@@ -1,7 +1,6 @@
 /**
- * Purpose: what the sidecar and the programs beside it must agree on, and no call tells: sizes, how text
- * files are read, and how long a session is guaranteed. In: files, answers to heartbeats. Out: sizes, texts,
- * states. May touch: {@code java.base}, the messages.
+ * The code that the sidecar and its Java client share: how text files are read, how sockets are set up, and
+ * how long a session is guaranteed. It may use {@code java.base} and the messages of the API.
  */
 @NullMarked
 package dev.synod.api;

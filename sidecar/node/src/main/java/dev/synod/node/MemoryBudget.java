@@ -1,8 +1,8 @@
 package dev.synod.node;
 
-import dev.synod.api.SidecarMemory;
 import dev.synod.member.MemberOptions;
 import dev.synod.member.tree.TreePart;
+import dev.synod.spec.SidecarMemory;
 import dev.synod.state.Limits;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.synod.node;
 
-import dev.synod.api.SidecarMemory;
+import dev.synod.spec.SidecarMemory;
 import dev.synod.state.Limits;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,5 @@
 package dev.synod.testkit;
 
-import dev.synod.api.AccessRule;
 import dev.synod.client.Coordination;
 import dev.synod.client.Session;
 import dev.synod.node.LoopbackMember;
@@ -11,6 +10,7 @@ import dev.synod.node.access.ClientFolder;
 import dev.synod.node.loop.NodeStatus;
 import dev.synod.paxos.Configuration;
 import dev.synod.paxos.Role;
+import dev.synod.spec.AccessRule;
 import dev.synod.state.InitialState;
 import dev.synod.testkit.TestMember.State;
 import java.io.IOException;

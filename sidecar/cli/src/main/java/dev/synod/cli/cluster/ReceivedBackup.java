@@ -2,12 +2,12 @@ package dev.synod.cli.cluster;
 
 import com.google.protobuf.ByteString;
 import dev.synod.admin.v1.StreamBackupResponse;
-import dev.synod.api.SidecarMemory;
 import dev.synod.cli.CommandException;
 import dev.synod.cli.ExitStatus;
 import dev.synod.paxos.Configuration;
 import dev.synod.paxos.MalformedException;
 import dev.synod.paxos.Seal;
+import dev.synod.spec.SidecarMemory;
 import dev.synod.state.Restore;
 import dev.synod.state.registry.StoreRegistry;
 import dev.synod.state.tree.Tree;

@@ -1,10 +1,10 @@
 package dev.synod.cli.dev;
 
-import dev.synod.api.AccessRule;
 import dev.synod.cli.CommandException;
 import dev.synod.cli.ExitStatus;
 import dev.synod.cli.yaml.YamlObject;
 import dev.synod.node.access.ClientFolder;
+import dev.synod.spec.AccessRule;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

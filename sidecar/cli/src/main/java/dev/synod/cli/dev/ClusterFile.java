@@ -1,10 +1,10 @@
 package dev.synod.cli.dev;
 
-import dev.synod.api.schema.Schema;
 import dev.synod.cli.CommandException;
 import dev.synod.cli.ExitStatus;
 import dev.synod.cli.Input;
 import dev.synod.cli.yaml.YamlObject;
+import dev.synod.spec.schema.Schema;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -1,6 +1,6 @@
 package dev.synod.cli.dev;
 
-import dev.synod.api.SettingFlags;
+import dev.synod.spec.SettingFlags;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.synod.cli.dev;
 
-import dev.synod.api.AccessRule;
 import dev.synod.node.access.ClientFolder;
+import dev.synod.spec.AccessRule;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;

@@ -1,11 +1,11 @@
 package dev.synod.cli.inject;
 
-import dev.synod.api.AccessRule;
 import dev.synod.cli.CommandException;
 import dev.synod.cli.ExitStatus;
 import dev.synod.cli.Input;
 import dev.synod.cli.Version;
 import dev.synod.cli.output.Output;
+import dev.synod.spec.AccessRule;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

@@ -3,9 +3,9 @@ package dev.synod.cli.dev;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.synod.api.AccessRule;
 import dev.synod.cli.CommandException;
 import dev.synod.cli.ExitStatus;
+import dev.synod.spec.AccessRule;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;

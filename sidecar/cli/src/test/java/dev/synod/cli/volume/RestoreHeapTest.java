@@ -2,8 +2,8 @@ package dev.synod.cli.volume;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.synod.api.SidecarMemory;
 import dev.synod.cli.Main;
+import dev.synod.spec.SidecarMemory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

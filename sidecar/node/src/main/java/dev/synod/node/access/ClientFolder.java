@@ -1,8 +1,8 @@
 package dev.synod.node.access;
 
-import dev.synod.api.AccessRule;
-import dev.synod.api.ClientToken;
 import dev.synod.node.Setting;
+import dev.synod.spec.AccessRule;
+import dev.synod.spec.ClientToken;
 import dev.synod.storage.FileDiskRights;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -3,9 +3,9 @@ package dev.synod.node.access;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.synod.api.AccessRule;
 import dev.synod.node.StartException;
 import dev.synod.node.access.Rules.WrongRuleException;
+import dev.synod.spec.AccessRule;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

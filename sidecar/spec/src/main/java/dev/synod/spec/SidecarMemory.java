@@ -1,4 +1,4 @@
-package dev.synod.api;
+package dev.synod.spec;
 
 /**
  * How much memory a member needs for a state of some size. Whoever starts members sets limits by it: the

@@ -1,15 +1,15 @@
-package dev.synod.api;
+package dev.synod.spec;
 
 import java.security.SecureRandom;
 import java.util.Base64;
 
-/** A token that an application shows to its sidecar, as whoever starts the sidecar draws it. */
+/** Creates the tokens with which applications authenticate to their sidecar. */
 public final class ClientToken {
     private static final int BYTES = 32;
 
     private ClientToken() {}
 
-    /** Another one: 43 characters that may stand in a header, a file and a variable. */
+    /** A new token of 43 characters, which are valid in a header, a file and an environment variable. */
     public static String draw(SecureRandom random) {
         byte[] bytes = new byte[BYTES];
         random.nextBytes(bytes);

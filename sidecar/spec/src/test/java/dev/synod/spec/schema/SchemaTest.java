@@ -1,4 +1,4 @@
-package dev.synod.api.schema;
+package dev.synod.spec.schema;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package dev.synod.api.schema;
+package dev.synod.spec.schema;
 
 import java.math.BigDecimal;
 import java.time.Duration;

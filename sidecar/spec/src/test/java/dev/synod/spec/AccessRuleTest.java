@@ -1,4 +1,4 @@
-package dev.synod.api;
+package dev.synod.spec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

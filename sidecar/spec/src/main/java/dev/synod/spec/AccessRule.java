@@ -1,4 +1,4 @@
-package dev.synod.api;
+package dev.synod.spec;
 
 import java.util.ArrayList;
 import java.util.List;

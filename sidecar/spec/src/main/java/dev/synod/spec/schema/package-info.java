@@ -5,6 +5,6 @@
  * defaults, and its problems. May touch: {@code java.base}.
  */
 @NullMarked
-package dev.synod.api.schema;
+package dev.synod.spec.schema;
 
 import org.jspecify.annotations.NullMarked;
