@@ -1,6 +1,8 @@
 package dev.synod.cli;
 
 import dev.synod.api.TextFile;
+import dev.synod.cli.command.CommandException;
+import dev.synod.cli.command.ExitStatus;
 import dev.synod.cli.sidecar.CallFailure;
 import dev.synod.client.CoordinationException;
 import dev.synod.storage.DiskFailedException;

@@ -1,15 +1,16 @@
 package dev.synod.cli;
 
 import dev.synod.cli.cluster.WaitCommand;
+import dev.synod.cli.command.CommandException;
+import dev.synod.cli.command.ExitStatus;
 import dev.synod.cli.election.ElectionCommand;
 import dev.synod.cli.lock.LockCommand;
+import dev.synod.cli.output.Notices;
 import dev.synod.cli.output.Output;
-import dev.synod.cli.output.Printable;
 import dev.synod.cli.session.SessionCommand;
 import dev.synod.cli.values.KvCommand;
 import dev.synod.cli.zookeeper.ZkCommand;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
@@ -19,12 +20,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.function.Consumer;
 import java.util.logging.LogManager;
 import picocli.CommandLine;
 import picocli.CommandLine.ExecutionException;
-import picocli.CommandLine.Help.Ansi;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
@@ -45,7 +43,7 @@ public final class Main {
         CommandLine line = commandLine();
         String[] words = withoutScript(arguments);
         if (isGarbled(words)) {
-            say(line.getErr(), """
+            Notices.say(line.getErr(), """
                     an argument is not valid %s text, and would be changed; pass a value on standard input; \
                     rename a file, or put its name in a script"""
                     .formatted(System.getProperty("sun.jnu.encoding")));
@@ -158,7 +156,7 @@ public final class Main {
     private static int misused(ParameterException failure, String[] arguments) {
         CommandLine command = failure.getCommandLine();
         String name = command.getCommandSpec().qualifiedName();
-        say(command.getErr(), whatIsWrong(failure) + "; see " + name + " --help");
+        Notices.say(command.getErr(), whatIsWrong(failure) + "; see " + name + " --help");
         return ExitStatus.USAGE.status();
     }
 
@@ -181,24 +179,12 @@ public final class Main {
         Failure said = Failure.of(failure);
         boolean ends = failure instanceof InterruptedException; // by a signal, which the exit status shows
         if (!ends && said.status() != ExitStatus.PIPE_CLOSED) {
-            say(command.getErr(), said.message());
+            Notices.say(command.getErr(), said.message());
         }
         return said.status().status();
     }
 
     private static boolean isDebugging() {
         return System.getenv("SYNOD_DEBUG") != null;
-    }
-
-    /** Prints messages for the user while a command runs. */
-    public static Consumer<String> notices(CommandSpec command) {
-        return message -> say(command.commandLine().getErr(), message);
-    }
-
-    private static void say(PrintWriter err, String message) {
-        String line = Printable.line(message.replaceAll("\\s*\\R\\s*", " "));
-        err.println(Ansi.AUTO.new Text("@|bold synodctl:|@ ", CommandLine.Help.defaultColorScheme(Ansi.AUTO))
-                + line);
-        err.flush();
     }
 }

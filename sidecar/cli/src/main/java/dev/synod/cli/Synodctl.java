@@ -7,6 +7,7 @@ import dev.synod.cli.cluster.MembersCommand;
 import dev.synod.cli.cluster.StatusCommand;
 import dev.synod.cli.cluster.UpgradeCommand;
 import dev.synod.cli.cluster.WaitCommand;
+import dev.synod.cli.command.Version;
 import dev.synod.cli.demo.DemoCommand;
 import dev.synod.cli.dev.DevCommand;
 import dev.synod.cli.dev.QuickstartCommand;

@@ -2,6 +2,7 @@ package dev.synod.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.cli.command.ExitStatus;
 import dev.synod.node.LoopbackMember;
 import dev.synod.node.Setting;
 import dev.synod.node.StartException;

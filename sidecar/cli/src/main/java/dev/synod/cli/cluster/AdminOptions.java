@@ -1,8 +1,8 @@
 package dev.synod.cli.cluster;
 
-import dev.synod.cli.CommandException;
-import dev.synod.cli.ExitStatus;
 import dev.synod.cli.admin.AdminPort;
+import dev.synod.cli.command.CommandException;
+import dev.synod.cli.command.ExitStatus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;

@@ -1,9 +1,9 @@
 package dev.synod.cli.cluster;
 
-import dev.synod.cli.CommandException;
-import dev.synod.cli.ExitStatus;
 import dev.synod.cli.admin.AdminPort;
 import dev.synod.cli.backup.BackupFolder;
+import dev.synod.cli.command.CommandException;
+import dev.synod.cli.command.ExitStatus;
 import dev.synod.cli.output.Output;
 import dev.synod.storage.FileDiskRights;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package dev.synod.cli.cluster;
 
 import dev.synod.admin.v1.ConfiguredMember;
 import dev.synod.admin.v1.MemberStatus;
-import dev.synod.cli.ExitStatus;
 import dev.synod.cli.admin.AdminPort;
+import dev.synod.cli.command.ExitStatus;
 import dev.synod.cli.output.OutputOption;
 import dev.synod.cli.output.Table;
 import dev.synod.cli.output.Tree;

@@ -2,8 +2,8 @@ package dev.synod.cli.cluster;
 
 import com.google.protobuf.ByteString;
 import dev.synod.admin.v1.StreamBackupResponse;
-import dev.synod.cli.CommandException;
-import dev.synod.cli.ExitStatus;
+import dev.synod.cli.command.CommandException;
+import dev.synod.cli.command.ExitStatus;
 import dev.synod.paxos.Configuration;
 import dev.synod.paxos.MalformedException;
 import dev.synod.paxos.Seal;

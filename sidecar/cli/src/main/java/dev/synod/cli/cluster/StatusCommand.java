@@ -1,8 +1,8 @@
 package dev.synod.cli.cluster;
 
 import dev.synod.admin.v1.MemberStatus;
-import dev.synod.cli.ExitStatus;
 import dev.synod.cli.admin.AdminPort;
+import dev.synod.cli.command.ExitStatus;
 import dev.synod.cli.output.OutputOption;
 import java.io.IOException;
 import java.util.concurrent.Callable;

@@ -2,9 +2,9 @@ package dev.synod.cli.cluster;
 
 import dev.synod.admin.v1.ConfiguredMember;
 import dev.synod.admin.v1.MemberStatus;
-import dev.synod.cli.ExitStatus;
-import dev.synod.cli.Spans;
 import dev.synod.cli.admin.AdminPort;
+import dev.synod.cli.command.ExitStatus;
+import dev.synod.cli.command.Spans;
 import dev.synod.cli.output.OutputOption;
 import dev.synod.cli.output.Tree;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package dev.synod.cli.demo;
 
-import dev.synod.cli.CommandException;
-import dev.synod.cli.ExitStatus;
+import dev.synod.cli.command.CommandException;
+import dev.synod.cli.command.ExitStatus;
 import dev.synod.client.Commit.NamedLockToken;
 import dev.synod.client.Coordination;
 import dev.synod.client.CoordinationException;

@@ -1,8 +1,8 @@
 package dev.synod.cli.dev;
 
-import dev.synod.cli.CommandException;
-import dev.synod.cli.ExitStatus;
-import dev.synod.cli.Input;
+import dev.synod.cli.command.CommandException;
+import dev.synod.cli.command.ExitStatus;
+import dev.synod.cli.command.Input;
 import dev.synod.cli.yaml.YamlObject;
 import dev.synod.spec.schema.Schema;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package dev.synod.cli.dev;
 
-import dev.synod.cli.CommandException;
+import dev.synod.cli.command.CommandException;
 import dev.synod.cli.output.Output;
 import dev.synod.cli.output.Printable;
 import java.io.PrintWriter;

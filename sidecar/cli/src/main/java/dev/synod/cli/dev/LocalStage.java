@@ -2,7 +2,7 @@ package dev.synod.cli.dev;
 
 import dev.synod.admin.v1.GetDigestResponse;
 import dev.synod.admin.v1.MemberStatus;
-import dev.synod.cli.Spans;
+import dev.synod.cli.command.Spans;
 import dev.synod.cli.dev.LocalCluster.LocalMember;
 import java.io.IOException;
 import java.time.Duration;

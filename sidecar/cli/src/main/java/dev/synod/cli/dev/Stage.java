@@ -1,8 +1,8 @@
 package dev.synod.cli.dev;
 
-import dev.synod.cli.CommandException;
-import dev.synod.cli.ExitStatus;
-import dev.synod.cli.Spans;
+import dev.synod.cli.command.CommandException;
+import dev.synod.cli.command.ExitStatus;
+import dev.synod.cli.command.Spans;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

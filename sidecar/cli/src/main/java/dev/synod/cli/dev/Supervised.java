@@ -1,6 +1,6 @@
 package dev.synod.cli.dev;
 
-import dev.synod.cli.Spans;
+import dev.synod.cli.command.Spans;
 import dev.synod.storage.FileDiskRights;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package dev.synod.cli.dev;
 
-import dev.synod.cli.CommandException;
-import dev.synod.cli.ExitStatus;
+import dev.synod.cli.command.CommandException;
+import dev.synod.cli.command.ExitStatus;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

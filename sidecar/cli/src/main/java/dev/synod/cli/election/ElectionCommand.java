@@ -1,6 +1,6 @@
 package dev.synod.cli.election;
 
-import dev.synod.cli.FormerForms;
+import dev.synod.cli.command.FormerForms;
 import dev.synod.cli.output.Output;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;

@@ -1,11 +1,11 @@
 package dev.synod.cli.election;
 
-import dev.synod.cli.CommandException;
-import dev.synod.cli.ExitStatus;
-import dev.synod.cli.Main;
-import dev.synod.cli.Spans;
 import dev.synod.cli.child.GuardedChild;
 import dev.synod.cli.child.ReleaseOnExit;
+import dev.synod.cli.command.CommandException;
+import dev.synod.cli.command.ExitStatus;
+import dev.synod.cli.command.Spans;
+import dev.synod.cli.output.Notices;
 import dev.synod.cli.sidecar.ClientOptions;
 import dev.synod.cli.sidecar.SidecarOptions;
 import dev.synod.client.Candidacy;
@@ -200,7 +200,7 @@ final class ElectionRun implements Callable<Integer> {
                 "SYNOD_ELECTION_NAME", name,
                 "SYNOD_CANDIDATE_ID", candidate(),
                 "SYNOD_FENCING_TOKEN", leadership.fencingToken().toString()), ttl, leadership::guaranteedFor,
-                Main.notices(spec));
+                Notices.of(spec));
         running = child;
         return child.run(exit);
     }

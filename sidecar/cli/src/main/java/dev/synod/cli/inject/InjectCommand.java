@@ -1,9 +1,9 @@
 package dev.synod.cli.inject;
 
-import dev.synod.cli.CommandException;
-import dev.synod.cli.ExitStatus;
-import dev.synod.cli.Input;
-import dev.synod.cli.Version;
+import dev.synod.cli.command.CommandException;
+import dev.synod.cli.command.ExitStatus;
+import dev.synod.cli.command.Input;
+import dev.synod.cli.command.Version;
 import dev.synod.cli.output.Output;
 import dev.synod.spec.AccessRule;
 import java.io.IOException;

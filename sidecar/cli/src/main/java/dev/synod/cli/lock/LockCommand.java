@@ -1,9 +1,9 @@
 package dev.synod.cli.lock;
 
-import dev.synod.cli.CommandException;
-import dev.synod.cli.ExitStatus;
-import dev.synod.cli.FormerForms;
-import dev.synod.cli.Spans;
+import dev.synod.cli.command.CommandException;
+import dev.synod.cli.command.ExitStatus;
+import dev.synod.cli.command.FormerForms;
+import dev.synod.cli.command.Spans;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;

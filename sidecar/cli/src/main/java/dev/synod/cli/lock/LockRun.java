@@ -1,6 +1,6 @@
 package dev.synod.cli.lock;
 
-import dev.synod.cli.Spans;
+import dev.synod.cli.command.Spans;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

@@ -1,11 +1,11 @@
 package dev.synod.cli.lock;
 
-import dev.synod.cli.CommandException;
-import dev.synod.cli.ExitStatus;
-import dev.synod.cli.Main;
-import dev.synod.cli.Spans;
 import dev.synod.cli.child.GuardedChild;
 import dev.synod.cli.child.ReleaseOnExit;
+import dev.synod.cli.command.CommandException;
+import dev.synod.cli.command.ExitStatus;
+import dev.synod.cli.command.Spans;
+import dev.synod.cli.output.Notices;
 import dev.synod.cli.sidecar.ClientOptions;
 import dev.synod.cli.sidecar.SidecarOptions;
 import dev.synod.client.Coordination;
@@ -104,7 +104,7 @@ final class UnderLock {
         GuardedChild child = new GuardedChild(command, Map.of(
                 "SYNOD_LOCK_NAME", name,
                 "SYNOD_FENCING_TOKEN", handle.fencingToken().toString()), ttl, handle::guaranteedFor,
-                Main.notices(spec));
+                Notices.of(spec));
         handle.onLost(loss -> child.checkGuarantee());
         OptionalInt status = child.run(exit);
         if (status.isPresent()) {

@@ -1,9 +1,9 @@
 package dev.synod.cli.session;
 
 import com.google.protobuf.Duration;
-import dev.synod.cli.ExitStatus;
-import dev.synod.cli.FormerForms;
-import dev.synod.cli.Spans;
+import dev.synod.cli.command.ExitStatus;
+import dev.synod.cli.command.FormerForms;
+import dev.synod.cli.command.Spans;
 import dev.synod.cli.output.Output;
 import dev.synod.cli.output.OutputOption;
 import dev.synod.cli.output.Table;

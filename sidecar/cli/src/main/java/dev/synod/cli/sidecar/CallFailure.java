@@ -3,7 +3,7 @@ package dev.synod.cli.sidecar;
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.rpc.ErrorInfo;
-import dev.synod.cli.ExitStatus;
+import dev.synod.cli.command.ExitStatus;
 import dev.synod.client.CoordinationException;
 import dev.synod.coordination.v1.ErrorReason;
 import dev.synod.state.Limits;

@@ -1,8 +1,8 @@
 package dev.synod.cli.sidecar;
 
-import dev.synod.cli.CommandException;
-import dev.synod.cli.ExitStatus;
-import dev.synod.cli.Spans;
+import dev.synod.cli.command.CommandException;
+import dev.synod.cli.command.ExitStatus;
+import dev.synod.cli.command.Spans;
 import dev.synod.client.Coordination;
 import dev.synod.client.CoordinationException;
 import io.grpc.Status;

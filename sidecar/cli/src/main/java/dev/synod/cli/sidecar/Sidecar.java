@@ -1,8 +1,8 @@
 package dev.synod.cli.sidecar;
 
 import dev.synod.api.TextFile;
-import dev.synod.cli.CommandException;
-import dev.synod.cli.ExitStatus;
+import dev.synod.cli.command.CommandException;
+import dev.synod.cli.command.ExitStatus;
 import dev.synod.coordination.v1.AccessServiceGrpc;
 import dev.synod.coordination.v1.AccessServiceGrpc.AccessServiceBlockingStub;
 import dev.synod.coordination.v1.ElectionServiceGrpc;

@@ -1,8 +1,8 @@
 package dev.synod.cli.values;
 
 import com.google.protobuf.Empty;
-import dev.synod.cli.CommandException;
-import dev.synod.cli.ExitStatus;
+import dev.synod.cli.command.CommandException;
+import dev.synod.cli.command.ExitStatus;
 import dev.synod.cli.output.Output;
 import dev.synod.cli.output.OutputOption;
 import dev.synod.cli.output.Table;

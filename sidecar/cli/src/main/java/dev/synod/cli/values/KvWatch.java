@@ -1,8 +1,8 @@
 package dev.synod.cli.values;
 
 import com.google.protobuf.ByteString;
-import dev.synod.cli.CommandException;
-import dev.synod.cli.ExitStatus;
+import dev.synod.cli.command.CommandException;
+import dev.synod.cli.command.ExitStatus;
 import dev.synod.cli.output.OutputOption;
 import dev.synod.cli.output.Tree;
 import dev.synod.cli.sidecar.Sidecar;

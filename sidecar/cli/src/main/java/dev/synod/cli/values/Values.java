@@ -1,9 +1,9 @@
 package dev.synod.cli.values;
 
 import com.google.protobuf.ByteString;
-import dev.synod.cli.CommandException;
-import dev.synod.cli.ExitStatus;
-import dev.synod.cli.Input;
+import dev.synod.cli.command.CommandException;
+import dev.synod.cli.command.ExitStatus;
+import dev.synod.cli.command.Input;
 import dev.synod.cli.output.Tree;
 import dev.synod.coordination.v1.KeyRange;
 import dev.synod.coordination.v1.KeyValue;

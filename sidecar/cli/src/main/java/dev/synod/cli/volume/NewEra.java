@@ -1,7 +1,7 @@
 package dev.synod.cli.volume;
 
-import dev.synod.cli.CommandException;
-import dev.synod.cli.ExitStatus;
+import dev.synod.cli.command.CommandException;
+import dev.synod.cli.command.ExitStatus;
 import dev.synod.paxos.Bytes;
 import dev.synod.paxos.MalformedException;
 import dev.synod.state.Command;

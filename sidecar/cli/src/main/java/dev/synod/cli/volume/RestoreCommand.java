@@ -1,9 +1,9 @@
 package dev.synod.cli.volume;
 
-import dev.synod.cli.CommandException;
-import dev.synod.cli.ExitStatus;
-import dev.synod.cli.Input;
 import dev.synod.cli.backup.BackupFolder;
+import dev.synod.cli.command.CommandException;
+import dev.synod.cli.command.ExitStatus;
+import dev.synod.cli.command.Input;
 import dev.synod.cli.output.Output;
 import dev.synod.storage.LostCluster;
 import dev.synod.storage.NotRecoverableException;

@@ -1,7 +1,7 @@
 package dev.synod.cli.volume;
 
-import dev.synod.cli.CommandException;
-import dev.synod.cli.ExitStatus;
+import dev.synod.cli.command.CommandException;
+import dev.synod.cli.command.ExitStatus;
 import dev.synod.state.InitialState;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

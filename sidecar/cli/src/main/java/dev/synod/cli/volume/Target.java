@@ -1,7 +1,7 @@
 package dev.synod.cli.volume;
 
-import dev.synod.cli.CommandException;
-import dev.synod.cli.ExitStatus;
+import dev.synod.cli.command.CommandException;
+import dev.synod.cli.command.ExitStatus;
 import dev.synod.cli.output.OutputOption;
 import dev.synod.cli.output.Tree;
 import dev.synod.node.HostPort;

@@ -1,9 +1,9 @@
 package dev.synod.cli.zookeeper;
 
-import dev.synod.cli.CommandException;
-import dev.synod.cli.ExitStatus;
 import dev.synod.cli.admin.AdminPort;
 import dev.synod.cli.cluster.ReceivedBackup;
+import dev.synod.cli.command.CommandException;
+import dev.synod.cli.command.ExitStatus;
 import dev.synod.member.tree.TreeRequest;
 import dev.synod.node.zookeeper.ClientForms;
 import dev.synod.state.tree.Acls;

@@ -1,8 +1,8 @@
 package dev.synod.cli.zookeeper;
 
-import dev.synod.cli.ExitStatus;
 import dev.synod.cli.admin.AdminPort;
 import dev.synod.cli.cluster.AdminOptions;
+import dev.synod.cli.command.ExitStatus;
 import dev.synod.cli.output.Output;
 import java.io.IOException;
 import java.util.concurrent.Callable;

@@ -1,9 +1,9 @@
 package dev.synod.cli.zookeeper;
 
-import dev.synod.cli.CommandException;
-import dev.synod.cli.ExitStatus;
 import dev.synod.cli.admin.AdminPort;
 import dev.synod.cli.cluster.AdminOptions;
+import dev.synod.cli.command.CommandException;
+import dev.synod.cli.command.ExitStatus;
 import dev.synod.cli.output.Output;
 import dev.synod.state.tree.Paths;
 import java.io.IOException;

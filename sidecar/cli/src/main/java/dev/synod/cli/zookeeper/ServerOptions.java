@@ -1,7 +1,7 @@
 package dev.synod.cli.zookeeper;
 
-import dev.synod.cli.CommandException;
-import dev.synod.cli.Spans;
+import dev.synod.cli.command.CommandException;
+import dev.synod.cli.command.Spans;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.synod.cli.zookeeper;
 
 import com.google.protobuf.ByteString;
-import dev.synod.cli.ExitStatus;
+import dev.synod.cli.command.ExitStatus;
 import dev.synod.cli.output.Output;
 import dev.synod.cli.output.OutputOption;
 import dev.synod.cli.output.Tree;

@@ -1,6 +1,6 @@
 package dev.synod.cli.zookeeper;
 
-import dev.synod.cli.ExitStatus;
+import dev.synod.cli.command.ExitStatus;
 import dev.synod.cli.output.OutputOption;
 import dev.synod.cli.output.Tree;
 import dev.synod.cli.values.Values;

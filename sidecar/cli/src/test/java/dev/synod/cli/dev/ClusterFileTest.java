@@ -3,8 +3,8 @@ package dev.synod.cli.dev;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.synod.cli.CommandException;
-import dev.synod.cli.ExitStatus;
+import dev.synod.cli.command.CommandException;
+import dev.synod.cli.command.ExitStatus;
 import dev.synod.spec.AccessRule;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package dev.synod.cli.inject;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.synod.cli.Version;
+import dev.synod.cli.command.Version;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,8 +3,8 @@ package dev.synod.cli.zookeeper;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.synod.cli.ExitStatus;
 import dev.synod.cli.Run;
+import dev.synod.cli.command.ExitStatus;
 import dev.synod.cli.output.Output;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package dev.synod.cli;
+package dev.synod.cli.command;
 
 /**
  * The exit statuses of {@code synodctl}, which follow {@code sysexits.h}. A command that runs a child process

@@ -1,4 +1,4 @@
-package dev.synod.cli;
+package dev.synod.cli.command;
 
 /** Ends a command with an exit status and a one-line message, which says what was wrong and what to do. */
 public final class CommandException extends RuntimeException {

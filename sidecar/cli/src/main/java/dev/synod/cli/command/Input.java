@@ -1,4 +1,4 @@
-package dev.synod.cli;
+package dev.synod.cli.command;
 
 import dev.synod.api.TextFile;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package dev.synod.cli;
+package dev.synod.cli.command;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,7 +10,7 @@ import picocli.CommandLine.IVersionProvider;
 public final class Version implements IVersionProvider {
     /** The version of this program and of its images. */
     public static String current() {
-        try (InputStream text = Version.class.getResourceAsStream("version.txt")) {
+        try (InputStream text = Version.class.getResourceAsStream("/dev/synod/cli/version.txt")) {
             return text == null ? "unknown" : new String(text.readAllBytes(), StandardCharsets.UTF_8).strip();
         } catch (IOException e) {
             throw new UncheckedIOException("version.txt cannot be read from the archive of this program", e);

@@ -1,4 +1,4 @@
-package dev.synod.cli;
+package dev.synod.cli.command;
 
 import java.time.Duration;
 import java.util.Locale;
