@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param access which client may do what
  * @param unused valid fields that have no effect without Kubernetes
  */
-record ClusterFile(
+public record ClusterFile(
         String name, int voters, int observers, Map<String, String> tuning, OptionalInt zookeeper,
         ClusterAccess access, List<String> unused) {
     private static final String KIND = "CoordinationCluster";
@@ -50,7 +50,7 @@ record ClusterFile(
     private static final Set<String> DIVIDED = Set.of("spec.storage", "spec.sidecar", "spec.sidecar.ports");
 
     /** Reads a file. */
-    static ClusterFile read(Path file) throws IOException {
+    public static ClusterFile read(Path file) throws IOException {
         if (!file.toString().equals("-") && !Files.isReadable(file)) {
             throw new CommandException(ExitStatus.CONFIGURATION, """
                     %s cannot be read: name a file that holds a CoordinationCluster, such as \
@@ -152,7 +152,7 @@ record ClusterFile(
     }
 
     /** The same cluster without access rules: every client may do everything. */
-    ClusterFile withoutRules() {
+    public ClusterFile withoutRules() {
         return new ClusterFile(name, voters, observers, tuning, zookeeper, ClusterAccess.NONE, unused);
     }
 

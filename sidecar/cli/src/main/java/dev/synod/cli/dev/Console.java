@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
 /** Prints the logs of all members and, on a terminal, a status line below them. Thread-safe. */
-final class Console {
+public final class Console {
     private static final String RESET = "\033[0m";
     private static final int[] COLOURS = {36, 33, 35, 32, 34, 31, 96, 93, 95, 92, 94, 91};
     private static final int WIDTH_MAX = 200;
@@ -22,7 +22,7 @@ final class Console {
     private @Nullable CommandException failure;
 
     /** Prints to the standard output of a command. */
-    Console(CommandLine command, boolean quiet) {
+    public Console(CommandLine command, boolean quiet) {
         this(command.getOut(), quiet, Output.isTerminal(command));
     }
 
@@ -46,12 +46,12 @@ final class Console {
     }
 
     /** Prints a message of this program. */
-    synchronized void say(String text) {
+    public synchronized void say(String text) {
         write(text);
     }
 
     /** Prints a warning of this program. */
-    synchronized void warn(String text) {
+    public synchronized void warn(String text) {
         write(paint(31, "! ") + text);
     }
 
@@ -71,7 +71,7 @@ final class Console {
      * Throws if something could not be written. The threads that read the members' logs must not fail,
      * because the members would block. So the thread that runs the command checks this.
      */
-    synchronized void ensureWritten() {
+    public synchronized void ensureWritten() {
         if (failure != null) {
             throw failure;
         }
@@ -114,15 +114,18 @@ final class Console {
         out.flush();
     }
 
-    String good(String text) {
+    /** Marks a text as good news. */
+    public String good(String text) {
         return paint(32, text);
     }
 
-    String bad(String text) {
+    /** Marks a text as bad news. */
+    public String bad(String text) {
         return paint(31, text);
     }
 
-    String strong(String text) {
+    /** Emphasizes a text. */
+    public String strong(String text) {
         return coloured ? "\033[1m" + text + RESET : text;
     }
 

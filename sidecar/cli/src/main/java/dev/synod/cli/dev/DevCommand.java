@@ -166,7 +166,8 @@ public final class DevCommand implements Callable<Integer> {
         return local;
     }
 
-    static int runUntilInterrupted(LocalCluster cluster, Console console)
+    /** Shows the status of a started cluster until the user ends the program. */
+    public static int runUntilInterrupted(LocalCluster cluster, Console console)
             throws InterruptedException {
         for (LocalMember member : cluster.members()) {
             say(member, console);

@@ -21,14 +21,15 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** A cluster whose members are processes on this machine. Thread-safe after the start. */
-final class LocalCluster implements AutoCloseable {
+public final class LocalCluster implements AutoCloseable {
     private static final Duration START_MAX = Duration.ofSeconds(60);
     private static final Duration END_MAX = Duration.ofSeconds(15);
     private static final long POLL_MILLIS = 10;
 
     /** A member: its plan, its process, and its admin port. */
-    record LocalMember(MemberPlan plan, Supervised process, AdminPort admin) {
-        String name() {
+    public record LocalMember(MemberPlan plan, Supervised process, AdminPort admin) {
+        /** The name of the member. */
+        public String name() {
             return plan.name();
         }
     }
@@ -54,7 +55,7 @@ final class LocalCluster implements AutoCloseable {
     }
 
     /** Prepares the cluster of a file, in a folder that may already contain it. Starts nothing. */
-    static LocalCluster of(StateFolder state, ClusterFile file, Console console) throws IOException {
+    public static LocalCluster of(StateFolder state, ClusterFile file, Console console) throws IOException {
         return new LocalCluster(state, file, console, plan(state, file));
     }
 
@@ -87,7 +88,7 @@ final class LocalCluster implements AutoCloseable {
     }
 
     /** Starts all members, creates the cluster if it does not exist, and returns when it works. */
-    void start() throws IOException, InterruptedException {
+    public void start() throws IOException, InterruptedException {
         Bootstrap bootstrap = new Bootstrap(state, plan);
         boolean begins = bootstrap.check();
         refuseTakenPorts();
@@ -150,7 +151,7 @@ final class LocalCluster implements AutoCloseable {
     }
 
     /** Time from the start of the member's process to its first response. */
-    Duration startTime(LocalMember member) {
+    public Duration startTime(LocalMember member) {
         return startTimes.getOrDefault(member.name(), Duration.ZERO);
     }
 
@@ -204,7 +205,7 @@ final class LocalCluster implements AutoCloseable {
     }
 
     /** Waits until a condition is true, and fails after a time. */
-    void await(String what, Duration patience, BooleanSupplier condition) throws InterruptedException {
+    public void await(String what, Duration patience, BooleanSupplier condition) throws InterruptedException {
         long until = System.nanoTime() + patience.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - until > 0) {
@@ -229,17 +230,18 @@ final class LocalCluster implements AutoCloseable {
         return zookeeper;
     }
 
-    StateFolder state() {
+    /** The folder of the cluster. */
+    public StateFolder state() {
         return state;
     }
 
-    List<LocalMember> members() {
+    /** All members. */
+    public List<LocalMember> members() {
         return List.copyOf(members.values());
     }
 
     /** The member that reports itself as the leader in the highest round; null if there is none. */
-    @Nullable
-    LocalMember leader() {
+    public @Nullable LocalMember leader() {
         LocalMember found = null;
         long round = -1;
         for (LocalMember member : members.values()) {
@@ -254,7 +256,7 @@ final class LocalCluster implements AutoCloseable {
     }
 
     /** Status of each member; null if it does not respond. */
-    Map<LocalMember, @Nullable MemberStatus> statuses() {
+    public Map<LocalMember, @Nullable MemberStatus> statuses() {
         Map<LocalMember, @Nullable MemberStatus> statuses = new LinkedHashMap<>();
         for (LocalMember member : members.values()) {
             statuses.put(member, member.process().isAlive() ? member.admin().statusIfAny() : null);

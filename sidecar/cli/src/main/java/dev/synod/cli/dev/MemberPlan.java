@@ -12,7 +12,7 @@ import java.util.UUID;
  * @param dialed the port at which its peers reach it. It never changes, and is the member's own port unless
  *     there is a proxy
  */
-record MemberPlan(String name, UUID id, boolean voter, Ports ports, int dialed) {
+public record MemberPlan(String name, UUID id, boolean voter, Ports ports, int dialed) {
     MemberPlan(String name, UUID id, boolean voter, Ports ports) {
         this(name, id, voter, ports, ports.peers());
     }
@@ -23,7 +23,7 @@ record MemberPlan(String name, UUID id, boolean voter, Ports ports, int dialed) 
     }
 
     /** Address for applications. */
-    String endpoint() {
+    public String endpoint() {
         return Ports.loopback(ports.api());
     }
 }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * The data of a local cluster: its members, whether it was created, and the volumes and logs of the members.
  * Only one {@code synodctl} can use a folder at a time.
  */
-final class StateFolder implements AutoCloseable {
+public final class StateFolder implements AutoCloseable {
     private static final String LATCH = "initialised";
     private static final String PLAN = "cluster";
 
@@ -36,7 +36,7 @@ final class StateFolder implements AutoCloseable {
     }
 
     /** A folder that is deleted with the cluster. */
-    static StateFolder temporary() throws IOException {
+    public static StateFolder temporary() throws IOException {
         Path folder = Files.createTempDirectory("synod-dev-");
         return new StateFolder(folder, false, locked(folder));
     }
@@ -77,7 +77,8 @@ final class StateFolder implements AutoCloseable {
         return channel;
     }
 
-    Path path() {
+    /** The path of the folder. */
+    public Path path() {
         return folder;
     }
 

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * A process that is restarted when it exits, with increasing delays until it has run for a while. It is not
  * restarted if its exit status says that a restart cannot help, or after {@link #kill}. Safe for threads.
  */
-final class Supervised implements AutoCloseable {
+public final class Supervised implements AutoCloseable {
     /**
      * Wrong settings, a damaged volume or a folder that cannot be used: a restart would fail in the same way.
      */
@@ -146,7 +146,7 @@ final class Supervised implements AutoCloseable {
     }
 
     /** The running process; null if there is none. */
-    synchronized @Nullable ProcessHandle handle() {
+    public synchronized @Nullable ProcessHandle handle() {
         return process == null ? null : process.toHandle();
     }
 
@@ -156,7 +156,7 @@ final class Supervised implements AutoCloseable {
     }
 
     /** Kills the process (SIGKILL). It is not restarted until {@link #startAgain}. */
-    synchronized void kill() {
+    public synchronized void kill() {
         wanted = false;
         if (process != null) {
             process.toHandle().destroyForcibly();
@@ -164,7 +164,7 @@ final class Supervised implements AutoCloseable {
     }
 
     /** Starts the process again after {@link #kill}. */
-    synchronized void startAgain() {
+    public synchronized void startAgain() {
         wanted = true;
         given = null;
         pause = PAUSE_FIRST;

@@ -1,4 +1,4 @@
-package dev.synod.cli.dev;
+package dev.synod.cli.quickstart;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,4 +1,4 @@
-package dev.synod.cli.dev;
+package dev.synod.cli.quickstart;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package dev.synod.cli.dev;
+package dev.synod.cli.quickstart;
 
 import dev.synod.cli.output.Tree;
 import java.time.Duration;

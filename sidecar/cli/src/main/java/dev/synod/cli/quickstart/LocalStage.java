@@ -1,8 +1,9 @@
-package dev.synod.cli.dev;
+package dev.synod.cli.quickstart;
 
 import dev.synod.admin.v1.GetDigestResponse;
 import dev.synod.admin.v1.MemberStatus;
 import dev.synod.cli.command.Spans;
+import dev.synod.cli.dev.LocalCluster;
 import dev.synod.cli.dev.LocalCluster.LocalMember;
 import java.io.IOException;
 import java.time.Duration;

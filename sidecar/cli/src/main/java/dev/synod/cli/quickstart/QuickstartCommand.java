@@ -1,9 +1,14 @@
-package dev.synod.cli.dev;
+package dev.synod.cli.quickstart;
 
 import com.google.gson.GsonBuilder;
 import dev.synod.cli.command.CommandException;
 import dev.synod.cli.command.ExitStatus;
 import dev.synod.cli.command.Spans;
+import dev.synod.cli.dev.ClusterFile;
+import dev.synod.cli.dev.Console;
+import dev.synod.cli.dev.DevCommand;
+import dev.synod.cli.dev.LocalCluster;
+import dev.synod.cli.dev.StateFolder;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,7 @@
-package dev.synod.cli.dev;
+package dev.synod.cli.quickstart;
 
 import dev.synod.cli.command.Spans;
+import dev.synod.cli.dev.Console;
 import dev.synod.client.Candidacy;
 import dev.synod.client.Coordination;
 import dev.synod.client.KeyRange;

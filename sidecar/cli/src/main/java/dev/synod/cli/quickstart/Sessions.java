@@ -1,4 +1,4 @@
-package dev.synod.cli.dev;
+package dev.synod.cli.quickstart;
 
 import dev.synod.client.Coordination;
 import dev.synod.client.CoordinationException;
