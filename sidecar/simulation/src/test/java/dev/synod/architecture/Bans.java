@@ -1,25 +1,25 @@
 package dev.synod.architecture;
 
-import static dev.synod.architecture.Room.AGENT;
-import static dev.synod.architecture.Room.MEMBER;
-import static dev.synod.architecture.Room.PAXOS;
-import static dev.synod.architecture.Room.SIMULATION;
-import static dev.synod.architecture.Room.STATE;
-import static dev.synod.architecture.Room.STORAGE;
-import static dev.synod.architecture.Room.TREE;
+import static dev.synod.architecture.Layer.AGENT;
+import static dev.synod.architecture.Layer.MEMBER;
+import static dev.synod.architecture.Layer.PAXOS;
+import static dev.synod.architecture.Layer.SIMULATION;
+import static dev.synod.architecture.Layer.STATE;
+import static dev.synod.architecture.Layer.STORAGE;
+import static dev.synod.architecture.Layer.TREE;
 
 import java.util.EnumSet;
 import java.util.List;
 
 /**
- * The calls that deterministic code must not make, and the classes that a room must not use. If the code read
+ * The calls that deterministic code must not make, and the classes that a layer must not use. If the code read
  * a clock or a file, a failed run of the simulator could not be repeated.
  */
 final class Bans {
 
-    private static final EnumSet<Room> EVERYWHERE =
+    private static final EnumSet<Layer> EVERYWHERE =
             EnumSet.of(PAXOS, TREE, STATE, STORAGE, MEMBER, AGENT, SIMULATION);
-    private static final EnumSet<Room> WHAT_DECIDES = EnumSet.of(PAXOS, TREE, STATE, STORAGE, MEMBER, AGENT);
+    private static final EnumSet<Layer> WHAT_DECIDES = EnumSet.of(PAXOS, TREE, STATE, STORAGE, MEMBER, AGENT);
 
     /**
      * The command line of the simulator, and the class that distributes a walk over several threads. They

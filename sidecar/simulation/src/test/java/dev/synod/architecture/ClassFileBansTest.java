@@ -20,43 +20,43 @@ final class ClassFileBansTest {
 
     @ParameterizedTest
     @EnumSource
-    void noClassMakesCallsThatItsPackageForbids(Room room) {
-        assertThat(ClassFileScan.violations(room.classes(), room, Bans.TABLE)).isEmpty();
+    void noClassMakesCallsThatItsPackageForbids(Layer layer) {
+        assertThat(ClassFileScan.violations(layer.classes(), layer, Bans.TABLE)).isEmpty();
     }
 
     @ParameterizedTest
     @FieldSource("BANS")
     void eachBanCatchesAClassPlantedToBreakIt(Ban ban) {
-        for (Room room : ban.rooms()) {
-            String planted = room.rootPackage() + ".part.Planted"; // the topmost package has exceptions
-            assertThat(ClassFileScan.violations(classThatUses(ban, planted), room, List.of(ban)))
+        for (Layer layer : ban.layers()) {
+            String planted = layer.rootPackage() + ".part.Planted"; // the topmost package has exceptions
+            assertThat(ClassFileScan.violations(classThatUses(ban, planted), layer, List.of(ban)))
                     .isNotEmpty()
                     .allMatch(line -> line.startsWith(planted + " uses ") && line.endsWith(": " + ban.why()));
         }
     }
 
     @Test
-    void aBanHoldsOnlyInItsRooms() {
+    void aBanHoldsOnlyInItsLayers() {
         byte[] hashing = classThatUses(ban("java.util.HashMap"), "dev.synod.simulation.Planted");
-        assertThat(ClassFileScan.violations(hashing, Room.SIMULATION, Bans.TABLE)).isEmpty();
-        assertThat(ClassFileScan.violations(hashing, Room.PAXOS, Bans.TABLE)).hasSize(1);
+        assertThat(ClassFileScan.violations(hashing, Layer.SIMULATION, Bans.TABLE)).isEmpty();
+        assertThat(ClassFileScan.violations(hashing, Layer.PAXOS, Bans.TABLE)).hasSize(1);
     }
 
     @Test
     void aClassThatIsExceptedIsLetThroughAndSoAreItsNestedOnes() {
         Ban threads = ban("java.lang.Thread*");
         for (String entry : List.of("dev.synod.simulation.Main", "dev.synod.simulation.Main$Progress")) {
-            assertThat(ClassFileScan.violations(classThatUses(threads, entry), Room.SIMULATION, Bans.TABLE))
+            assertThat(ClassFileScan.violations(classThatUses(threads, entry), Layer.SIMULATION, Bans.TABLE))
                     .isEmpty();
         }
         byte[] other = classThatUses(threads, "dev.synod.simulation.world.Main");
-        assertThat(ClassFileScan.violations(other, Room.SIMULATION, Bans.TABLE)).hasSize(1);
+        assertThat(ClassFileScan.violations(other, Layer.SIMULATION, Bans.TABLE)).hasSize(1);
     }
 
     @Test
     void aBannedUseIsSeenInWhateverFormItIsWritten() {
         var offender = new ClassFileImporter().importClasses(Offender.class);
-        assertThat(ClassFileScan.violations(offender, Room.PAXOS, Bans.TABLE))
+        assertThat(ClassFileScan.violations(offender, Layer.PAXOS, Bans.TABLE))
                 .map(line -> line.substring(line.indexOf(" uses ") + 6, line.indexOf(':')))
                 .contains(
                         "java.util.Random", // the type of a field

@@ -35,22 +35,22 @@ final class ClassFileScan {
 
     private ClassFileScan() {}
 
-    /** One line for each banned use in these classes of a room, sorted. */
-    static List<String> violations(Iterable<JavaClass> classes, Room room, List<Ban> bans) {
+    /** One line for each banned use in these classes of a layer, sorted. */
+    static List<String> violations(Iterable<JavaClass> classes, Layer layer, List<Ban> bans) {
         List<String> lines = new ArrayList<>();
         for (JavaClass scanned : classes) {
-            lines.addAll(violations(bytesOf(scanned), room, bans));
+            lines.addAll(violations(bytesOf(scanned), layer, bans));
         }
         lines.sort(Comparator.naturalOrder());
         return lines;
     }
 
     /** The same for one class file. */
-    static List<String> violations(byte[] classFile, Room room, List<Ban> bans) {
+    static List<String> violations(byte[] classFile, Layer layer, List<Ban> bans) {
         List<String> lines = new ArrayList<>();
         for (Reference reference : references(ClassFile.of().parse(classFile))) {
             for (Ban ban : bans) {
-                if (ban.forbids(reference, room)) {
+                if (ban.forbids(reference, layer)) {
                     lines.add(line(reference, ban.why()));
                 }
             }

@@ -22,7 +22,7 @@ final class SourceTreeTest {
     private static final Pattern UNFINISHED = Pattern.compile("\\b(TO" + "DO|FIX" + "ME|XX" + "X)\\b");
 
     /** A comment, a text block, a character or a string. Group 1 is a plus sign between two strings. */
-    private static final Pattern STRING = Pattern.compile("""
+    static final Pattern STRING = Pattern.compile("""
             //.*|/\\*(?s:.*?)\\*/|\"""(?s:.*?)(?<!\\\\)\"""|'(?:[^'\\\\]|\\\\.)+'|\
             "[^"\\\\\\n]*+(?:\\\\.[^"\\\\\\n]*+)*+"(\\s*\\+\\s*(?="))?""");
 
@@ -96,7 +96,7 @@ final class SourceTreeTest {
                 .allSatisfy(file -> assertThat(file.resolveSibling("package-info.java")).exists());
     }
 
-    private static List<Path> javaFiles() throws IOException {
+    static List<Path> javaFiles() throws IOException {
         Path tree = Path.of(System.getProperty("synod.tree", "../.."));
         List<Path> files = new ArrayList<>();
         for (String folder : FOLDERS) {

@@ -19,60 +19,60 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-final class RoomDoorsTest {
+final class LayerRulesTest {
 
     @ParameterizedTest
     @EnumSource
-    void aPackageUsesOnlyItsAllowedDependencies(Room room) {
-        doorsOf(room).check(room.classes());
+    void aPackageUsesOnlyItsAllowedDependencies(Layer layer) {
+        dependencyRuleOf(layer).check(layer.classes());
     }
 
     @ParameterizedTest
     @EnumSource
-    void everyPackageSaysWhatItIsForAndIsNullMarked(Room room) {
+    void everyPackageSaysWhatItIsForAndIsNullMarked(Layer layer) {
         var packages = new TreeSet<String>();
-        room.classes().forEach(type -> packages.add(type.getPackageName()));
+        layer.classes().forEach(type -> packages.add(type.getPackageName()));
         assertThat(packages).isNotEmpty().allSatisfy(
                 name -> assertThat(Class.forName(name + ".package-info")).hasAnnotation(NullMarked.class));
     }
 
     @ParameterizedTest
     @EnumSource
-    void aClassIsFinalUnlessItIsMadeToBeExtended(Room room) {
-        assertThat(room.classes()).filteredOn(RoomDoorsTest::isExtensibleByAccident).isEmpty();
+    void aClassIsFinalUnlessItIsMadeToBeExtended(Layer layer) {
+        assertThat(layer.classes()).filteredOn(LayerRulesTest::isExtensibleByAccident).isEmpty();
     }
 
     @ParameterizedTest
     @EnumSource
-    void aNameSaysWhatAClassIs(Room room) {
-        namesOf(room).check(room.classes());
+    void aNameSaysWhatAClassIs(Layer layer) {
+        namesOf(layer).check(layer.classes());
     }
 
     @Test
     void theRulesFailOnAClassThatBreaksThem() {
         JavaClasses offender = new ClassFileImporter().importClasses(Offender.class);
-        ArchRule doors = onlyTouching("..fixture..", List.of("java.lang..", "java.util"));
-        assertThatThrownBy(() -> doors.check(offender)).isInstanceOf(AssertionError.class)
+        ArchRule rule = onlyTouching("..fixture..", List.of("java.lang..", "java.util"));
+        assertThatThrownBy(() -> rule.check(offender)).isInstanceOf(AssertionError.class)
                 .hasMessageContaining("java.time.Instant")
                 .hasMessageContaining("java.io.IOException");
         assertThat(new ClassFileImporter().importClasses(ExtensibleByAccident.class))
-                .allMatch(RoomDoorsTest::isExtensibleByAccident);
+                .allMatch(LayerRulesTest::isExtensibleByAccident);
     }
 
-    private static ArchRule doorsOf(Room room) {
-        return onlyTouching(room.packages, room.doors);
+    private static ArchRule dependencyRuleOf(Layer layer) {
+        return onlyTouching(layer.packages, layer.dependencies);
     }
 
-    private static ArchRule onlyTouching(String packages, List<String> doors) {
-        var allowed = new ArrayList<>(doors);
+    private static ArchRule onlyTouching(String packages, List<String> dependencies) {
+        var allowed = new ArrayList<>(dependencies);
         allowed.add(packages);
         allowed.add("org.jspecify.annotations");
         return classes().that().resideInAPackage(packages)
                 .should().onlyDependOnClassesThat().resideInAnyPackage(allowed.toArray(String[]::new));
     }
 
-    private static ArchRule namesOf(Room room) {
-        return noClasses().that().resideInAPackage(room.packages)
+    private static ArchRule namesOf(Layer layer) {
+        return noClasses().that().resideInAPackage(layer.packages)
                 .should().haveNameMatching(".*(Manager|Helper|Utils?|Impl|Base)(\\$.*)?")
                 .because("a name that fits anything says nothing");
     }

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The rooms of the sidecar, from the ground floor up, each with the packages it may touch beside itself. */
-enum Room {
+/** The deterministic layers of the sidecar, lowest first, each with the other packages that it may use. */
+enum Layer {
     PAXOS("dev.synod.paxos", "java.lang..", "java.util", "java.util.function", "java.util.zip", "java.nio"),
     STATE("dev.synod.state", "dev.synod.paxos", "java.lang..", "java.util", "java.util.function",
             "java.security"), // SHA-256: keys of sessions
@@ -28,36 +28,33 @@ enum Room {
             "javax.tools", "com.sun.management",
             "picocli", "com.google.gson");
 
-    /** Several tests read the classes of a room, and importing them takes most of their time. */
-    private static final Map<Room, JavaClasses> IMPORTED = new ConcurrentHashMap<>();
+    /** Several tests read the classes of a layer, and importing them takes most of their time. */
+    private static final Map<Layer, JavaClasses> IMPORTED = new ConcurrentHashMap<>();
 
-    /** ArchUnit's pattern for the room's own packages. */
+    /** ArchUnit's pattern for the layer's own packages. */
     final String packages;
 
-    /**
-     * ArchUnit's patterns for what lies outside and may be used; the compile-time annotations go without
-     * saying.
-     */
+    /** ArchUnit's patterns for the other packages that it may use. Nullness annotations are always allowed. */
     @SuppressWarnings("ImmutableEnumChecker") // a List.of
-    final List<String> doors;
+    final List<String> dependencies;
 
-    Room(String packages, String... doors) {
+    Layer(String packages, String... dependencies) {
         this.packages = packages;
-        this.doors = List.of(doors);
+        this.dependencies = List.of(dependencies);
     }
 
-    /** The package that all others of this room lie in. */
+    /** The package that all others of this layer lie in. */
     String rootPackage() {
         return packages.endsWith("..") ? packages.substring(0, packages.length() - 2) : packages;
     }
 
-    /** The room's compiled main classes. */
+    /** The layer's compiled main classes. */
     JavaClasses classes() {
         return IMPORTED.computeIfAbsent(
                 this,
-                room -> new ClassFileImporter()
-                        .withImportOption(Room::isMain)
-                        .importPackages(room.rootPackage()));
+                layer -> new ClassFileImporter()
+                        .withImportOption(Layer::isMain)
+                        .importPackages(layer.rootPackage()));
     }
 
     private static boolean isMain(Location location) {
