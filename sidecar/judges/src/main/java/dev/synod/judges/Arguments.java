@@ -7,10 +7,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine;
 
 /**
  * The command line of {@code sidecar/judges/run}, which describes it in its help.
@@ -28,7 +28,8 @@ record Arguments(Set<Judge> judges, List<Selection> selected, boolean quick, int
         @Parameters List<String> judges = new ArrayList<>();
         @Option(names = "--class") List<String> classes = new ArrayList<>();
         @Option(names = "--quick") boolean quick;
-        @Option(names = "--jobs") @Nullable String jobs;
+        @Option(names = "--jobs")
+        @Nullable String jobs;
     }
 
     static Arguments parse(String... arguments) throws UsageException {

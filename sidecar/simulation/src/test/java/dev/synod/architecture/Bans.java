@@ -12,8 +12,8 @@ import java.util.EnumSet;
 import java.util.List;
 
 /**
- * The calls that deterministic code must not make, and the classes that a layer must not use. If the code read
- * a clock or a file, a failed run of the simulator could not be repeated.
+ * The calls that deterministic code must not make, and the classes that a layer must not use. If the code
+ * read a clock or a file, a failed run of the simulator could not be repeated.
  */
 final class Bans {
 

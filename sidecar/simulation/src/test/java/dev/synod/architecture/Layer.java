@@ -34,7 +34,9 @@ enum Layer {
     /** ArchUnit's pattern for the layer's own packages. */
     final String packages;
 
-    /** ArchUnit's patterns for the other packages that it may use. Nullness annotations are always allowed. */
+    /**
+     * ArchUnit's patterns for the other packages that it may use. Nullness annotations are always allowed.
+     */
     @SuppressWarnings("ImmutableEnumChecker") // a List.of
     final List<String> dependencies;
 

@@ -355,7 +355,7 @@ final class ClusterCopy implements CopyRounds.Copy {
         }
     }
 
-    /** Deletes what the server has no more. */
+    /** Deletes the copied nodes that no longer exist on the ZooKeeper server. */
     private void delete(Tree target, Map<String, Stat> nodes) {
         List<String> gone = new ArrayList<>();
         for (String path : copied.without(nodes.keySet())) {

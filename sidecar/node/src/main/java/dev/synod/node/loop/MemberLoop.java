@@ -148,7 +148,7 @@ public final class MemberLoop {
         if (phase == Phase.FAULTY || phase == Phase.STOPPED) {
             return;
         }
-        LOG.error("this member is FAULTY and silent from now on; have it replaced under a new UUID: {}", why);
+        LOG.error("this member is FAULTY and sends no more messages; replace it with a new member: {}", why);
         phase = Phase.FAULTY;
         fault = why;
         silence();

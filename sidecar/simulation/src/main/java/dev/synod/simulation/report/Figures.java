@@ -154,7 +154,7 @@ public final class Figures {
         json.addProperty("coreSeconds", rounded(coreSeconds()));
         json.addProperty("simulatedSecondsPerCoreSecond", rounded(perCoreSecond(simulatedSeconds())));
         json.addProperty("eventsPerCoreSecond",
-                        rounded(perCoreSecond((double) counters.get(Group.TOTAL, RunResult.EVENTS))));
+                rounded(perCoreSecond((double) counters.get(Group.TOTAL, RunResult.EVENTS))));
         json.addProperty("clientOperationsPerSimulatedSecond",
                 rounded(perSimulatedSecond(RunResult.OPERATIONS)));
         json.addProperty("messagesPerSimulatedSecond", rounded(perSimulatedSecond(RunResult.MESSAGES)));
