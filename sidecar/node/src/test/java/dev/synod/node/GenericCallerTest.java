@@ -18,15 +18,18 @@ import java.util.Base64;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.Assertions;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * A complete member, and a client that knows only its port: successful calls, and the errors for mistakes.
@@ -34,24 +37,28 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("whole")
 @Timeout(180)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SuppressWarnings("NullAway.Init") // JUnit sets the form and calls start
+@ParameterizedClass
+@EnumSource(Form.class)
 final class GenericCallerTest {
     @TempDir static Path folder;
 
+    @Parameter Form form;
     private WholeMember member;
     private WholeMember alone;
     private ReflectedCalls calls;
     private String stale;
 
-    @BeforeAll
+    @BeforeParameterizedClassInvocation
     void start() throws Exception {
-        member = new WholeMember(Form.MEMBER, folder.resolve("member"), 1);
-        alone = new WholeMember(Form.MEMBER, folder.resolve("alone"), 3);
+        member = new WholeMember(form, folder.resolve(form + "-member"), 1);
+        alone = new WholeMember(form, folder.resolve(form + "-alone"), 3);
         calls = new ReflectedCalls(member.channel, 30);
         stale = token("fenced");
         token("fenced");
     }
 
-    @AfterAll
+    @AfterParameterizedClassInvocation
     void stop() {
         member.close();
         alone.close();

@@ -13,8 +13,6 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -22,27 +20,36 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A complete member over HTTP, on the port of the HTTP API and on the probe port. */
 @Tag("whole")
 @Timeout(180)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SuppressWarnings("NullAway.Init") // JUnit sets the form and calls start
+@ParameterizedClass
+@EnumSource(Form.class)
 final class WholeDoorTest {
     @TempDir static Path folder;
 
     private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    @Parameter Form form;
     private WholeMember member;
     private WholeMember alone;
 
-    @BeforeAll
+    @BeforeParameterizedClassInvocation
     void start() throws Exception {
-        member = new WholeMember(Form.MEMBER, folder.resolve("member"), 1);
-        alone = new WholeMember(Form.MEMBER, folder.resolve("alone"), 3);
+        member = new WholeMember(form, folder.resolve(form + "-member"), 1);
+        alone = new WholeMember(form, folder.resolve(form + "-alone"), 3);
     }
 
-    @AfterAll
+    @AfterParameterizedClassInvocation
     void stop() {
         http.close();
         member.close();
@@ -56,7 +63,7 @@ final class WholeDoorTest {
     }
 
     private HttpResponse<String> send(String method, String path, String body) throws Exception {
-        return send(member.node.ports().ofHttp(), method, path, body);
+        return send(member.ports().ofHttp(), method, path, body);
     }
 
     private static JsonObject json(HttpResponse<String> response) {
@@ -65,8 +72,8 @@ final class WholeDoorTest {
 
     @Test
     void theHttpApiAndProbesReportWhetherTheLeaderIsLocal() throws Exception {
-        int door = member.node.ports().ofHttp();
-        int probes = member.node.ports().ofProbes();
+        int door = member.ports().ofHttp();
+        int probes = member.ports().ofProbes();
         assertThat(send(door, "GET", "/v1/elections/boss/is-leader", "").statusCode()).isEqualTo(409);
         assertThat(send(probes, "GET", "/v1/elections/boss/is-leader", "").statusCode()).isEqualTo(409);
         AttachedSession session = WholeMember.session(member.channel);
@@ -154,14 +161,14 @@ final class WholeDoorTest {
     @CsvSource({"GET, ''", "PUT, x"})
     @Execution(ExecutionMode.CONCURRENT) // each waits for 5 s
     void withoutAQuorumRequestsFailWith503(String method, String body) throws Exception {
-        int port = alone.node.ports().ofHttp();
+        int port = alone.ports().ofHttp();
         assertRefused(send(port, method, "/v1/values/a", body), 503, "NO_LEADER", "no quorum | try again");
     }
 
     @Test
     @Execution(ExecutionMode.CONCURRENT) // this waits for 5 s
     void withoutAQuorumNobodyLeads() throws Exception {
-        int port = alone.node.ports().ofHttp();
+        int port = alone.ports().ofHttp();
         assertThat(send(port, "GET", "/v1/elections/boss/is-leader", "").statusCode()).isNotEqualTo(200);
         assertThat(send(port, "GET", "/v1/status", "").body()).contains("\"ready\":false");
     }

@@ -1,0 +1,148 @@
+package dev.synod.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
+import static org.awaitility.Awaitility.await;
+
+import dev.synod.coordination.v1.GetValueRequest;
+import dev.synod.coordination.v1.ValueServiceGrpc;
+import dev.synod.node.api.Shown;
+import dev.synod.node.tls.PeerRole;
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.netty.NettyChannelBuilder;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** An agent that cannot use its members says why. */
+@Tag("whole")
+@Timeout(180)
+@Execution(ExecutionMode.CONCURRENT)
+final class AgentOutageTest {
+    @TempDir Path folder;
+
+    private final HttpClient http = HttpClient.newHttpClient();
+    private final List<AutoCloseable> started = new ArrayList<>();
+    private AgentNode agent;
+
+    @AfterEach
+    void stop() throws Exception {
+        http.close();
+        for (AutoCloseable next : started.reversed()) {
+            next.close();
+        }
+    }
+
+    private static Settings settings(String members) throws StartException {
+        return Cluster.settings(Path.of("unused"), "agent").with(Setting.FORM, "agent")
+                .with(Setting.MEMBERS, members);
+    }
+
+    private void start(Settings settings) throws StartException {
+        agent = AgentNode.start(settings, (code, message, cause) -> fail(message));
+        started.add(agent);
+    }
+
+    private String get(int port, String path) throws Exception {
+        var response = http.send(HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path)).build(),
+                BodyHandlers.ofString());
+        return response.statusCode() + " " + response.body();
+    }
+
+    private String probe(String path) throws Exception {
+        return get(agent.ports().ofProbes(), path);
+    }
+
+    private void awaitProbe(String path, String pattern) {
+        await().atMost(Cluster.PATIENCE).untilAsserted(() -> assertThat(probe(path)).containsPattern(pattern));
+    }
+
+    /** The error of a read with a deadline. A busy machine may deliver it too late, so it is repeated. */
+    private Shown errorOfRead() {
+        ManagedChannel channel =
+                NettyChannelBuilder.forAddress("127.0.0.1", agent.ports().ofNative()).usePlaintext().build();
+        started.add(channel::shutdownNow);
+        return await().atMost(Cluster.PATIENCE).until(
+                () -> Shown.of(() -> ValueServiceGrpc.newBlockingStub(channel)
+                        .withDeadlineAfter(500, TimeUnit.MILLISECONDS)
+                        .getValue(GetValueRequest.newBuilder().setKey("a").build())),
+                shown -> shown.code() != Status.Code.DEADLINE_EXCEEDED);
+    }
+
+    private String ask(String word) throws IOException {
+        try (var socket = new Socket(InetAddress.getLoopbackAddress(), agent.ports().ofZooKeeper())) {
+            socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+        }
+    }
+
+    @Test
+    void aRefusedConnectionIsReportedOnEveryPort() throws Exception {
+        var unused = new Socket(); // bound, so that nothing else listens there
+        started.add(unused);
+        unused.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        String member = "127.0.0.1:" + unused.getLocalPort();
+        String reason = member + ": the connection was refused";
+
+        start(settings(member));
+
+        awaitProbe("/healthz/started", "^503 starting: .*" + reason);
+        awaitProbe("/healthz/ready", "^503 not ready: .*" + reason);
+        awaitProbe("/metrics", "synod_agent_failures_total.reason=\"refused\". [1-9]");
+        assertThat(probe("/metrics")).contains("\nsynod_agent_connected 0");
+        assertThat(probe("/healthz/live")).startsWith("200");
+        Shown shown = errorOfRead();
+        assertThat(shown.reason()).isEqualTo("SIDECAR_UNAVAILABLE");
+        assertThat(shown.text()).contains(reason);
+        assertThat(get(agent.ports().ofHttp(), "/v1/values/a")).startsWith("503").contains(reason);
+        assertThat(ask("ruok")).isEqualTo("imok");
+        assertThat(ask("srvr\n")).contains("not currently serving");
+    }
+
+    @Test
+    void aCertificateOfAnotherClusterIsReported() throws Exception {
+        var own = new Certificates(Files.createDirectory(folder.resolve("own")));
+        var other = new Certificates(Files.createDirectory(folder.resolve("other")));
+        var cluster = new Cluster(folder, 1, own.issue(PeerRole.MEMBER));
+        started.add(cluster);
+        Settings settings = settings("127.0.0.1:" + cluster.nodes.getFirst().ports().ofPeers());
+
+        for (var files : List.of(other.issue(PeerRole.AGENT), own.issue(PeerRole.OPERATOR))) {
+            start(LoopbackMember.secured(settings, files));
+            awaitProbe("/healthz/started", "^503 .*a certificate was not accepted");
+        }
+    }
+
+    @Test
+    void anAgentStartsWhileItsClusterHasNoQuorumAndStaysStartedWithoutMembers() throws Exception {
+        try (var member = new WholeMember(Form.MEMBER, folder, 3)) {
+            start(settings("127.0.0.1:" + member.ports().ofPeers()));
+
+            awaitProbe("/healthz/started", "^200");
+            awaitProbe("/healthz/ready", "^503 .*it is not ready");
+            assertThat(errorOfRead().reason()).isEqualTo("NO_LEADER");
+        }
+
+        awaitProbe("/healthz/ready", "^503 .*refused");
+        assertThat(probe("/healthz/started")).startsWith("200");
+    }
+}
