@@ -48,7 +48,7 @@ spec:
                   path: /healthz/started
                   port: 7403
                 periodSeconds: 1
-                failureThreshold: 60
+                failureThreshold: 3600
               livenessProbe:
                 httpGet:
                   path: /healthz/live

@@ -61,7 +61,7 @@ record Agent(String cluster, int voters, int peersPort, String image, String sec
                     path: /healthz/started
                     port: 7403
                   periodSeconds: 1
-                  failureThreshold: 60
+                  failureThreshold: 3600
                 livenessProbe:
                   httpGet:
                     path: /healthz/live
