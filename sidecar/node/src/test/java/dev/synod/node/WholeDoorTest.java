@@ -38,13 +38,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class WholeDoorTest {
     @TempDir static Path folder;
 
-    private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private HttpClient http;
     @Parameter Form form;
     private WholeMember member;
     private WholeMember alone;
 
     @BeforeParameterizedClassInvocation
     void start() throws Exception {
+        http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
         member = new WholeMember(form, folder.resolve(form + "-member"), 1);
         alone = new WholeMember(form, folder.resolve(form + "-alone"), 3);
     }

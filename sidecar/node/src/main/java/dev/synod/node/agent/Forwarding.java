@@ -1,6 +1,7 @@
 package dev.synod.node.agent;
 
 import com.google.protobuf.Message;
+import dev.synod.coordination.v1.LockServiceGrpc;
 import dev.synod.member.Answer;
 import dev.synod.member.Failure;
 import dev.synod.node.api.Backlog;
@@ -8,6 +9,7 @@ import dev.synod.node.api.Errors;
 import dev.synod.node.api.Feed;
 import dev.synod.node.api.Uncaught;
 import dev.synod.node.api.Viewer;
+import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.Marshaller;
@@ -52,6 +54,7 @@ final class Forwarding {
     private final Supplier<Viewer> application;
     private final Backlog backlog;
     private final HeldRequests requests = new HeldRequests();
+    private final CallWindow window = new CallWindow();
     private final StreamAnswers.Copies copies = new StreamAnswers.Copies();
 
     /**
@@ -98,10 +101,13 @@ final class Forwarding {
     private final class Handler implements ServerCallHandler<byte[], byte[]> {
         private final ForwardedMethod method;
         private final Function<byte[], Message> parser;
+        private final boolean isShort;
 
         Handler(MethodDescriptor<byte[], byte[]> method, MethodDescriptor<?, ?> typed) {
             this.parser = answer -> (Message) typed.parseResponse(new ByteArrayInputStream(answer));
             this.method = new ForwardedMethod(method);
+            this.isShort = method.getType() == MethodType.UNARY
+                    && !isSame(method, LockServiceGrpc.getAcquireLockMethod());
         }
 
         @Override
@@ -124,7 +130,7 @@ final class Forwarding {
             ServerCall<byte[], byte[]> app;
             if (method.descriptor().getType() == MethodType.UNARY) {
                 out.setOnCancelHandler(() -> ended.complete(true));
-                app = new UnaryAnswer(call, release);
+                app = new UnaryAnswer(call, () -> ended.complete(true));
             } else {
                 var feed = new Feed<>(out, backlog, () -> ended.complete(true));
                 app = new StreamAnswers(call, feed, parser, copies, release);
@@ -135,7 +141,12 @@ final class Forwarding {
                 forwarded.onCancel();
             });
             forwarded.onMessage(request);
-            forwarded.onHalfClose();
+            Runnable start = forwarded::onHalfClose;
+            if (isShort) {
+                window.enter(application.get().name(), ended, Context.current().wrap(start));
+            } else {
+                start.run();
+            }
         }
     }
 }

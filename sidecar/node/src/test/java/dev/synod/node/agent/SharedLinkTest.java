@@ -140,6 +140,27 @@ final class SharedLinkTest {
         put.run();
     }
 
+    @Test
+    void callsBeyondTheWindowWaitInTheAgentAndAreAnsweredLater() {
+        served.coordinator.fallSilent();
+        var values = ValueServiceGrpc.newStub(served.channel).withDeadlineAfter(2, TimeUnit.MINUTES);
+        List<Received<PutValueResponse>> calls = new ArrayList<>();
+        for (int i = 0; i <= CallWindow.CALLS_MAX; i++) {
+            if (i == CallWindow.CALLS_MAX) {
+                awaitCallsAtMember(i); // calls can overtake each other while the channel connects
+            }
+            calls.add(new Received<>());
+            values.putValue(PutValueRequest.newBuilder().setKey("a").build(), calls.getLast());
+        }
+        await().until(() -> served.loop().submit(served.sidecar.common()::openCalls).get() == calls.size());
+        awaitCallsAtMember(CallWindow.CALLS_MAX);
+
+        served.coordinator.speakAgain();
+        calls.getFirst().cancel();
+
+        assertThat(calls.getLast().next().getRevision()).isPositive();
+    }
+
     private void awaitCallsAtMember(int number) {
         await().pollInterval(Duration.ofMillis(5))
                 .until(() -> served.loop().submit(served.api.common()::openCalls).get() == number);
