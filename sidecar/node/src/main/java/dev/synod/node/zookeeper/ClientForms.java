@@ -222,6 +222,10 @@ public final class ClientForms {
         TreeOutcome failed = null;
         for (int i = 0; i < operations.size(); i++) {
             Part part = Part.read(in);
+            if (part.type() == Opcode.CREATE) { // ZooKeeper before 3.7.2 and 3.8.2 answers without a stat
+                results.add(new TreeOutcome.Result(Jute.readText(in), null));
+                continue;
+            }
             if (part.type() != Opcode.ERROR) {
                 results.add(readResult(in, operations.get(i)));
                 continue;

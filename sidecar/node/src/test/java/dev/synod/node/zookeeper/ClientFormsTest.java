@@ -93,6 +93,16 @@ final class ClientFormsTest {
     }
 
     @Test
+    void anOldServerAnswersACreationInATransactionWithoutAStat() {
+        ByteBuf answered = Unpooled.buffer();
+        Jute.writeText(answered.writeInt(Opcode.CREATE).writeBoolean(false).writeInt(0), "/a");
+        answered.writeInt(Opcode.DELETE).writeBoolean(false).writeInt(0);
+        assertThat(ClientForms.readAnswer(answered, new TreeRequest.Change(List.of(CREATE, DELETE))))
+                .isEqualTo(new TreeAnswer.Changed(
+                        new TreeOutcome.Done(List.of(result("/a", null), result("/a", null)))));
+    }
+
+    @Test
     void aClientAsksForASessionAndShowsItsCredentials() {
         ByteBuf out = Unpooled.buffer();
         ClientForms.writeConnect(out, 10_000);
