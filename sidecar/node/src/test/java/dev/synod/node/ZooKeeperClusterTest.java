@@ -3,6 +3,9 @@ package dev.synod.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -97,6 +100,32 @@ final class ZooKeeperClusterTest {
         } catch (Exception e) {
             throw new AssertionError(e);
         }
+    }
+
+    @Test
+    void theLeaderReportsTheFollowersThatAnswer() {
+        await().atMost(PATIENCE_SECONDS, TimeUnit.SECONDS).until(() -> reportsFollowers(cluster.awaitLeader(), 2));
+        int gone = (cluster.awaitLeader() + 1) % VOTERS;
+        cluster.nodes.get(gone).close();
+        await().atMost(PATIENCE_SECONDS, TimeUnit.SECONDS).until(() -> reportsFollowers(cluster.awaitLeader(gone), 1));
+    }
+
+    private boolean reportsFollowers(int member, int count) throws IOException {
+        int port = cluster.nodes.get(member).ports().ofZooKeeper();
+        try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            socket.getOutputStream().write("mntr".getBytes(StandardCharsets.US_ASCII));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII)
+                    .contains("\nzk_synced_followers\t" + count + "\n");
+        }
+    }
+
+    @Test
+    void theReportedSizeOfTheStateCountsNodesAsItsLimitDoes() throws Exception {
+        CuratorFramework client = connect(leader);
+        long before = cluster.nodes.get(leader).status().stateBytes();
+        client.create().forPath("/small", new byte[0]);
+        await().atMost(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                .until(() -> cluster.nodes.get(leader).status().stateBytes() - before > 256);
     }
 
     @Test

@@ -84,6 +84,18 @@ final class Followers {
         return heard >= core.prepareQuorum();
     }
 
+    /** The voters that were heard within an election timeout, and whose log is a prefix of the leader's. */
+    int inSync() {
+        int inSync = 0;
+        for (Progress peer : all) {
+            if (core.isElector(peer.uuid) && peer.state == Progress.State.STREAMING
+                    && core.nowNanos - peer.heardNanos < core.options.electionTimeoutNanos()) {
+                inSync++;
+            }
+        }
+        return inSync;
+    }
+
     /** The highest index that an accept quorum holds at the leader's ballot, the leader {@code ownMatch}. */
     long heldByQuorum(long ownMatch) {
         long best = isHeld(ownMatch, ownMatch) ? ownMatch : 0;

@@ -402,6 +402,11 @@ public final class Replica {
         return !ProposalWindow.isFull(core, commands);
     }
 
+    /** The number of other voters that answer this leader and receive its entries; 0 if it does not lead. */
+    public int followersInSync() {
+        return role() == Role.LEADER ? core.leadership.followers().inSync() : 0;
+    }
+
     /** Own proposals that are not decided; bounded by {@link Options#windowEntries()} (I18). */
     public long proposalsUndecided() {
         return core.leadership.proposalsUndecided();

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param treeNodes nodes of the tree for clients of ZooKeeper
  * @param treeEphemerals those that end with a session
  * @param treeWatches watches of clients of ZooKeeper on this member
+ * @param followersInSync other voters that answer this leader and receive its entries
  * @param fault why it is FAULTY; otherwise null
  * @param ready whether it can serve requests
  */
@@ -62,6 +63,7 @@ public record NodeStatus(
         int treeNodes,
         int treeEphemerals,
         int treeWatches,
+        int followersInSync,
         int requestsWaiting,
         boolean diskFull,
         @Nullable String fault,

@@ -12,12 +12,7 @@ import java.util.function.IntSupplier;
  */
 final class ClientMeters {
     private final Timer requests;
-    private long received;
-    private long sent;
-    private long answered;
-    private long totalNanos;
-    private long minNanos;
-    private long maxNanos;
+    private final FrameCounts counts = new FrameCounts();
 
     /**
      * Registers the metrics.
@@ -31,49 +26,13 @@ final class ClientMeters {
                 .description("open connections of ZooKeeper clients").register(registry);
     }
 
-    void received() {
-        received++;
-    }
-
-    void sent() {
-        sent++;
+    /** The counts of all connections together. The metrics go on when they are reset. */
+    FrameCounts counts() {
+        return counts;
     }
 
     void answered(long nanos) {
         requests.record(nanos, TimeUnit.NANOSECONDS);
-        minNanos = answered == 0 ? nanos : Math.min(minNanos, nanos);
-        maxNanos = Math.max(maxNanos, nanos);
-        totalNanos += nanos;
-        answered++;
-    }
-
-    /** Starts again from zero. The metrics go on. */
-    void reset() {
-        received = 0;
-        sent = 0;
-        answered = 0;
-        totalNanos = 0;
-        minNanos = 0;
-        maxNanos = 0;
-    }
-
-    long framesReceived() {
-        return received;
-    }
-
-    long framesSent() {
-        return sent;
-    }
-
-    long minMillis() {
-        return TimeUnit.NANOSECONDS.toMillis(minNanos);
-    }
-
-    double meanMillis() {
-        return answered == 0 ? 0 : totalNanos / 1e6 / answered;
-    }
-
-    long maxMillis() {
-        return TimeUnit.NANOSECONDS.toMillis(maxNanos);
+        counts.answered(nanos);
     }
 }

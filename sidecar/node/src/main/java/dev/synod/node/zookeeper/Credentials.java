@@ -17,9 +17,10 @@ final class Credentials {
     /**
      * Reads the body of an {@link Opcode#AUTH} request.
      *
+     * @param address the identity that the client has by its address
      * @return the identity that it proves; null when the scheme is unknown or the credentials are malformed
      */
-    static @Nullable AuthId read(ByteBuf in) {
+    static @Nullable AuthId read(ByteBuf in, AuthId address) {
         String scheme;
         Bytes shown;
         try {
@@ -28,6 +29,9 @@ final class Credentials {
             shown = Jute.readBytes(in);
         } catch (MalformedException e) {
             return null;
+        }
+        if (scheme.equals(address.scheme())) {
+            return address; // as in ZooKeeper, the credentials of this scheme are ignored
         }
         if (shown == null || !scheme.equals("digest")) {
             return null;

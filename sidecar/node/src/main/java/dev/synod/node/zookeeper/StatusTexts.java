@@ -10,6 +10,7 @@ import dev.synod.state.tree.Tree;
 import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -17,11 +18,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /** The answers to four-letter words, in the form that monitoring of ZooKeeper expects. */
 final class StatusTexts {
-    /** Clients and scripts derive from it what the server can do. */
-    private static final String VERSION = "3.9.5-synod-" + Version.current();
+    /** Clients and scripts derive from it what the server can do. Some refuse it without a date. */
+    private static final String VERSION = "3.9.5-synod-%s, built on %s".formatted(Version.current(),
+            DateTimeFormatter.ofPattern("MM/dd/yyyy HH:mm 'UTC'", Locale.ROOT).format(Version.builtAt()));
 
     /** Longer lists are cut. */
     private static final int CHARACTERS_MAX = 1 << 20;
@@ -78,11 +81,12 @@ final class StatusTexts {
             case "stat" -> {
                 version();
                 text.append("Clients:\n");
-                connections(false);
+                connections(false, connection -> true);
                 server();
             }
             case "mntr" -> mntr();
-            case "cons" -> connections(true);
+            // The Go client refuses the short line of a connection without a session, such as its own.
+            case "cons" -> connections(true, connection -> connection.report().hasSession());
             case "dirs" -> line("datadir_size: ", status.stateBytes());
             case "wchs" -> {
                 Map<Long, Set<String>> watched = door.trees.watchedPaths();
@@ -96,9 +100,9 @@ final class StatusTexts {
             case "wchp" -> byPath(door.trees.watchedPaths()).forEach(this::list);
             case "srst", "crst" -> {
                 if (word.equals("srst")) {
-                    door.meters.reset();
+                    door.meters.counts().reset();
                 } else {
-                    door.connections().forEach(ZooKeeperConnection::resetCounts);
+                    door.connections().forEach(connection -> connection.report().counts().reset());
                 }
                 line(word.equals("srst") ? "Server" : "Connection", " stats reset.");
             }
@@ -117,7 +121,7 @@ final class StatusTexts {
             list(sessionName(session), tree.ephemerals(session));
         }
         line("Connections (", door.connections().size() + "):");
-        connections(true);
+        connections(true, connection -> true);
         return text.toString();
     }
 
@@ -181,7 +185,7 @@ final class StatusTexts {
     }
 
     private void server() {
-        ClientMeters meters = door.meters;
+        FrameCounts meters = door.meters.counts();
         text.append("Latency min/avg/max: ").append(meters.minMillis()).append('/')
                 .append(decimal(meters.meanMillis())).append('/').append(meters.maxMillis()).append('\n');
         line("Received: ", meters.framesReceived());
@@ -201,9 +205,9 @@ final class StatusTexts {
         return String.format(Locale.ROOT, "%.4f", number);
     }
 
-    private void connections(boolean whole) {
+    private void connections(boolean whole, Predicate<ZooKeeperConnection> listed) {
         for (ZooKeeperConnection connection : door.connections()) {
-            if (text.length() < CHARACTERS_MAX) {
+            if (text.length() < CHARACTERS_MAX && listed.test(connection)) {
                 text.append(' ').append(connection.describe(whole)).append('\n');
             }
         }
@@ -211,7 +215,7 @@ final class StatusTexts {
     }
 
     private void mntr() {
-        ClientMeters meters = door.meters;
+        FrameCounts meters = door.meters.counts();
         metric("version", VERSION);
         metric("server_state", mode());
         metric("min_latency", meters.minMillis());
@@ -228,6 +232,9 @@ final class StatusTexts {
         if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
             metric("open_file_descriptor_count", system.getOpenFileDescriptorCount());
             metric("max_file_descriptor_count", system.getMaxFileDescriptorCount());
+        }
+        if (mode().equals("leader")) {
+            metric("synced_followers", status.followersInSync());
         }
         metric("quorum_size", status.configuration().voters().size());
         metric("uptime", ManagementFactory.getRuntimeMXBean().getUptime());

@@ -88,7 +88,6 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> imp
     private final Outbox outbox;
     private List<AuthId> client;
     private Phase phase = Phase.NEW;
-    private long session;
     private long connection;
     private int openWeight;
     /** The part of the memory for requests that this connection has. */
@@ -102,8 +101,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> imp
     private boolean isDelayed;
     /** Whether the connection is closed once its last frames are written. */
     private boolean isDraining;
-    private long framesReceived;
-    private long framesSent;
+    private final ConnectionReport report = new ConnectionReport();
 
     /** @param address the address of the client */
     ZooKeeperConnection(ZooKeeperDoor door, Channel channel, AuthId address) {
@@ -289,7 +287,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> imp
             return;
         }
         phase = Phase.OPEN;
-        session = attached.session();
+        report.attached(attached.session(), attached.ttlMillis());
         send(out -> first.writeAnswer(out, attached.ttlMillis(), attached.session(), password));
         connection = door.trees.connect(attached.session(), attached.attachGeneration(), ttl, this::receive);
         readOn();
@@ -329,8 +327,8 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> imp
 
     private void ask(ByteBuf frame) {
         int bytes = frame.readableBytes();
-        door.meters.received();
-        framesReceived++;
+        door.meters.counts().received();
+        report.counts().received();
         Call call = Call.read(frame.duplicate(), client);
         if (call.opcode() == Opcode.AUTH) {
             call = authenticate(call, frame.skipBytes(2 * Integer.BYTES));
@@ -350,7 +348,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> imp
 
     /** What the client proves counts for the requests after this one. */
     private Call authenticate(Call call, ByteBuf body) {
-        AuthId proved = Credentials.read(body);
+        AuthId proved = Credentials.read(body, client.getFirst());
         if (proved == null) {
             return call.with(new TreeRequest.Settled(ErrorCode.AUTH_FAILED, true));
         }
@@ -424,7 +422,9 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> imp
     }
 
     private void answer(Open request, TreeOutput.Answered answered) {
-        door.meters.answered(System.nanoTime() - request.askedNanos());
+        long nowNanos = System.nanoTime();
+        door.meters.answered(nowNanos - request.askedNanos());
+        report.answered(request.call(), answered.revision(), request.askedNanos(), nowNanos);
         openWeight -= request.weight();
         long revision = request.call().opcode() == Opcode.AUTH ? 0 : answered.revision();
         outbox.add(AnswerForms.of(request.call(), revision, answered.answer()), request.weight());
@@ -440,8 +440,8 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> imp
 
     @Override
     public void frameSent() {
-        door.meters.sent();
-        framesSent++;
+        door.meters.counts().sent();
+        report.counts().sent();
     }
 
     @Override
@@ -465,20 +465,14 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> imp
         return open.size();
     }
 
-    /** Counts frames again from zero. */
-    void resetCounts() {
-        framesReceived = 0;
-        framesSent = 0;
+    ConnectionReport report() {
+        return report;
     }
 
     /** One line about this connection; {@code whole} adds its session. */
     String describe(boolean whole) {
-        String text = "%s[%s](queued=%s,recved=%s,sent=%s"
-                .formatted(channel.remoteAddress(), phase == Phase.OPEN ? 1 : 0, open.size(), framesReceived,
-                        framesSent);
-        return whole && session != 0
-                ? text + ",sid=0x" + Long.toHexString(session) + ")"
-                : text + ")";
+        return "%s[%s](%s)".formatted(channel.remoteAddress(), phase == Phase.OPEN ? 1 : 0,
+                report.fields(open.size(), whole));
     }
 
     // ---- the end ------------------------------------------------------------------------------------------

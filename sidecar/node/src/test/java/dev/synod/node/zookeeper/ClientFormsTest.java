@@ -119,7 +119,7 @@ final class ClientFormsTest {
                 Bytes.of("anna:secret".getBytes(StandardCharsets.UTF_8)));
         assertThat(out.readInt()).isEqualTo(ClientForms.AUTH);
         assertThat(out.readInt()).isEqualTo(Opcode.AUTH);
-        assertThat(Credentials.read(out)).extracting(AuthId::scheme).isEqualTo("digest");
+        assertThat(Credentials.read(out, new AuthId("ip", "::1"))).extracting(AuthId::scheme).isEqualTo("digest");
     }
 
     @Test

@@ -14,8 +14,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Credentials prove the same identities as at a ZooKeeper server. */
 final class CredentialsTest {
+    private static final AuthId ADDRESS = new AuthId("ip", "10.1.2.3");
+
     private static @Nullable AuthId read(String scheme, byte @Nullable [] shown) {
-        return Credentials.read(RequestFormsTest.written(new AuthPacket(0, scheme, shown)));
+        return Credentials.read(RequestFormsTest.written(new AuthPacket(0, scheme, shown)), ADDRESS);
     }
 
     @ParameterizedTest
@@ -29,6 +31,6 @@ final class CredentialsTest {
     void unknownSchemesAndMissingCredentialsProveNothing() {
         assertThat(read("kerberos", new byte[1])).isNull();
         assertThat(read("digest", null)).isNull();
-        assertThat(Credentials.read(Unpooled.EMPTY_BUFFER)).isNull();
+        assertThat(Credentials.read(Unpooled.EMPTY_BUFFER, ADDRESS)).isNull();
     }
 }

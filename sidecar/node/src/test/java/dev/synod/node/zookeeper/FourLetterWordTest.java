@@ -83,6 +83,7 @@ final class FourLetterWordTest {
     @Test
     void versionAndModeAreWhereScriptsLookForThem() throws IOException {
         assertThat(ask("srvr")).startsWith("Zookeeper version: 3.9.5-")
+                .containsPattern("^[^,]+, built on \\d\\d/\\d\\d/\\d{4} \\d\\d:\\d\\d UTC\nLatency")
                 .containsPattern("\nMode: standalone\n")
                 .containsPattern("\nNode count: \\d+\n");
         assertThat(ask("envi")).containsPattern("\nzookeeper.version=3.9.5-");
@@ -107,9 +108,13 @@ final class FourLetterWordTest {
             assertThat(ask("wchp")).isEqualTo("/mine\n\t" + session + "\n/none\n\t" + session + "\n");
             assertThat(ask("dump")).startsWith("Sessions with Ephemerals (1):\n" + session + "\n\t/mine\n")
                     .contains("Connections (2):\n", "sid=" + session);
-            assertThat(ask("cons")).contains("[1](queued=0,recved=3,sent=4,sid=" + session + ")\n");
+            assertThat(ask("cons")).matches("""
+                     /127.0.0.1:\\d+\\[1]\\(queued=0,recved=3,sent=4,sid=%s,lop=EXIS,est=\\d+,to=[1-9]\\d+,\
+                    lcxid=0x3,lzxid=0x\\w+,lresp=\\d+,llat=\\d+,minlat=\\d+,avglat=\\d+,maxlat=\\d+\\)
+
+                    """.formatted(session));
             assertThat(ask("crst")).isEqualTo("Connection stats reset.\n");
-            assertThat(ask("cons")).contains("[1](queued=0,recved=0,sent=0,sid=" + session + ")\n");
+            assertThat(ask("cons")).contains("[1](queued=0,recved=0,sent=0,sid=" + session + ",");
             assertThat(ask("stat")).contains("Clients:\n /127.0.0.1:");
             assertThat(ask("srst")).isEqualTo("Server stats reset.\n");
             assertThat(ask("srvr")).contains("Received: 0\n");

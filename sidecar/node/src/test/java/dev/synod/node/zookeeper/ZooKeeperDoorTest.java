@@ -247,6 +247,17 @@ final class ZooKeeperDoorTest {
     }
 
     @Test
+    void credentialsOfTheSchemeIpAreAcceptedButProveNoOtherAddress() throws IOException {
+        try (RawClient client = connect()) {
+            var before = read(new WhoAmIResponse(), client.ask(Opcode.WHO_AM_I)).getClientInfo();
+            var other = new AuthPacket(0, "ip", "10.9.9.9".getBytes(StandardCharsets.UTF_8));
+            assertThat(client.ask(Opcode.AUTH, other).header().getErr()).isZero();
+            assertThat(read(new WhoAmIResponse(), client.ask(Opcode.WHO_AM_I)).getClientInfo())
+                    .isEqualTo(before);
+        }
+    }
+
+    @Test
     void theSuperuserMayDoEverything() throws IOException {
         List<ACL> own = Collections.singletonList(new ACL(31, new Id("digest", "anna:x")));
         try (RawClient client = connect()) {

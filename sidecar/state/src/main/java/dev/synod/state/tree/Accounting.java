@@ -27,7 +27,7 @@ final class Accounting {
     }
 
     /** The part of {@link #weight()} beside the forms. */
-    private long overhead() {
+    long overhead() {
         return count * OVERHEAD_BYTES;
     }
 

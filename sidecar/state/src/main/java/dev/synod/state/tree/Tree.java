@@ -151,6 +151,11 @@ public final class Tree {
         return root == null ? 0 : 1 + root.descendants();
     }
 
+    /** What the tree counts beside the size of the state when it decides whether the state is full. */
+    public long overheadBytes() {
+        return accounting.overhead();
+    }
+
     /** Number of the nodes that end with their session. */
     public int ephemerals() {
         int count = 0;
