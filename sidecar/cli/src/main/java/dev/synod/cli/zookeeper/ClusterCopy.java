@@ -6,6 +6,7 @@ import dev.synod.cli.command.CommandException;
 import dev.synod.cli.command.ExitStatus;
 import dev.synod.member.tree.TreeRequest;
 import dev.synod.node.zookeeper.ClientForms;
+import dev.synod.spec.SidecarMemory;
 import dev.synod.state.tree.Acls;
 import dev.synod.state.tree.ErrorCode;
 import dev.synod.state.tree.Lifetime;
@@ -27,6 +28,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +55,7 @@ final class ClusterCopy implements CopyRounds.Copy {
     private final List<PathPattern> containers;
     private final boolean follow;
     private final Consumer<String> progress;
+    private final ImportedLists lists;
     private final CopiedNodes copied = new CopiedNodes();
     private final TreeSet<String> ancestors = new TreeSet<>();
     private final List<TreeElement> piece = new ArrayList<>();
@@ -80,6 +83,7 @@ final class ClusterCopy implements CopyRounds.Copy {
         this.containers = containers;
         this.follow = follow;
         this.progress = progress;
+        lists = new ImportedLists(progress);
     }
 
     @Override
@@ -98,11 +102,18 @@ final class ClusterCopy implements CopyRounds.Copy {
         client.changes().clear();
     }
 
-    /** Throws if the nodes exist already, or do not fit. */
+    /** Throws if the nodes exist already, do not fit, or would lock their owners out. */
     @Override
     public void check(ServerTree source) {
         expectNodes(source);
-        long bytes = bytes(source);
+        AtomicLong listBytes = new AtomicLong();
+        source.readLists((path, acl) -> {
+            lists.check(path, acl);
+            if (!acl.equals(Acls.OPEN)) {
+                acl.forEach(entry -> listBytes.addAndGet(ZkAcl.text(entry).length()));
+            }
+        });
+        long bytes = bytes(source) + listBytes.get();
         progress.accept(
                 "%s nodes to copy, about %s KiB; ephemeral nodes left out: %s"
                         .formatted(source.nodes().size(), bytes / 1_024, source.ephemerals()));
@@ -116,13 +127,22 @@ final class ClusterCopy implements CopyRounds.Copy {
             }
         }
         var status = admin.status();
-        long free = status.getStateBytesMax() - status.getStateBytes();
-        if (bytes > free) {
-            throw new CommandException(ExitStatus.NO, """
-                    the nodes need about %s of the state, but only %s are free: raise \
-                    spec.sidecar.stateSize, or import fewer nodes"""
-                    .formatted(kib(bytes), kib(free)));
+        if (bytes > status.getStateBytesMax() - status.getStateBytes()) {
+            throw tooLarge(bytes, status.getStateBytes(), status.getStateBytesMax());
         }
+    }
+
+    /** Names a size of which the state then uses four fifths, because alerts fire above that. */
+    static CommandException tooLarge(long bytes, long used, long size) {
+        long sizeMax = SidecarMemory.STATE_BYTES_MAX;
+        long enough = Math.ceilDiv(Math.min(sizeMax, (used + bytes) * 5 / 4), 1 << 20);
+        String remedy = used + bytes > sizeMax
+                ? "a state has at most %s MiB, so import fewer nodes".formatted(sizeMax >> 20)
+                : "set spec.sidecar.stateSize to %sMi, or outside Kubernetes --state-size to %sMiB"
+                        .formatted(enough, enough);
+        return new CommandException(ExitStatus.NO,
+                "the nodes need about %s of the state, but only %s are free: %s"
+                        .formatted(kib(bytes), kib(Math.max(0, size - used)), remedy));
     }
 
     private static void expectNodes(ServerTree source) {
@@ -227,11 +247,7 @@ final class ClusterCopy implements CopyRounds.Copy {
     }
 
     private void compare(ServerTree source, Tree target, String path, TreeElement.OfNode node) {
-        if (node.acl().isEmpty()) {
-            throw new CommandException(ExitStatus.DATA,
-                    "the access control list of %s is too long: a node of Synod has at most 64 entries"
-                            .formatted(source.onServer(path)));
-        }
+        lists.check(source.onServer(path), node.acl()); // it may be newer than the first check
         TreeNode found = target.find(path);
         if (found != null && isEqual(found, node)) {
             copied.found(path, node.data(), node.acl());

@@ -30,11 +30,14 @@ record ClusterTree(
 
     /** Reads the node {@code top} and all below it, at one revision. */
     static ClusterTree read(AdminPort admin, String top) {
+        return of(ReceivedBackup.of(admin.backup()), top);
+    }
+
+    static ClusterTree of(ReceivedBackup backup, String top) {
         TreeMap<String, TreeElement.OfNode> nodes = new TreeMap<>();
         Set<String> numbered = new HashSet<>();
         Map<String, Integer> creates = new HashMap<>();
         int[] ephemerals = new int[1];
-        ReceivedBackup backup = ReceivedBackup.of(admin.backup());
         backup.tree().forEach(element -> {
             if (element instanceof TreeElement.OfNode node && isBelow(node.path(), top)) {
                 if (node.lifetime() == Lifetime.EPHEMERAL) {
@@ -52,7 +55,7 @@ record ClusterTree(
         if (nodes.isEmpty()) {
             throw new CommandException(ExitStatus.NO, """
                     the cluster has no node %s, or it is ephemeral; synodctl zk ls shows the nodes, and \
-                    --from names another one"""
+                    an export takes another one with --from"""
                     .formatted(top));
         }
         return new ClusterTree(backup.revision(), nodes, creates, ephemerals[0]);

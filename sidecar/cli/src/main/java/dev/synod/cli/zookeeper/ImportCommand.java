@@ -32,8 +32,9 @@ import picocli.CommandLine.Spec;
         exitCodeList = {"0:both trees are equal", """
                 1:the nodes exist already, do not fit, or change all the time; see --follow; or applications \
                 use the copy already""",
-            "65:a node is too large",
-            "69:the server or the member does not answer"},
+            "65:a node is too large, or no client of Synod can satisfy its access control list",
+            "69:the server or the member does not answer",
+            "77:the server hides a node or its access control list; see --auth"},
         footer = {"", "Examples:",
             "  synodctl zookeeper import zookeeper:2181/orders",
             "  synodctl zookeeper import zookeeper:2181 --into /old",

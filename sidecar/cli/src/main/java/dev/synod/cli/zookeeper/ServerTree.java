@@ -97,6 +97,19 @@ final class ServerTree {
         return (stat.childrenVersion() + stat.children()) / 2;
     }
 
+    /** Reads the access control lists of all nodes that still exist, by their paths on the server. */
+    void readLists(BiConsumer<String, List<Acl>> sink) {
+        List<String> paths = nodes.keySet().stream().map(this::onServer).toList();
+        Iterator<String> answered = paths.iterator();
+        client.askAll(paths.stream().map(TreeRequest.GetAcl::new).toList(), answer -> {
+            String path = answered.next();
+            if (answer.error() != ErrorCode.NO_NODE
+                    && TreeOptions.content(path, answer) instanceof TreeAnswer.OfAcl list) {
+                sink.accept(path, list.acl());
+            }
+        });
+    }
+
     /** Reads the nodes that are asked for, parents first. Their revisions are those of the server. */
     void read(Predicate<String> which, BiConsumer<String, TreeElement.OfNode> sink) {
         List<String> piece = new ArrayList<>();

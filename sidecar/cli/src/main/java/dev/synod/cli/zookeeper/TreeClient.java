@@ -221,9 +221,14 @@ final class TreeClient implements AutoCloseable {
             return; // it comes after the end
         }
         ErrorCode error = ErrorCode.of(head.error());
-        first.answer().complete(new Answer(error, error == ErrorCode.OK
-                ? ClientForms.readAnswer(frame, first.request())
-                : new TreeAnswer.Nothing(error)));
+        try {
+            first.answer().complete(new Answer(error, error == ErrorCode.OK
+                    ? ClientForms.readAnswer(frame, first.request())
+                    : new TreeAnswer.Nothing(error)));
+        } catch (MalformedException e) {
+            first.answer().completeExceptionally(e); // the end of the connection no longer finds it
+            throw e;
+        }
     }
 
     private void end(@Nullable String why) {
@@ -288,7 +293,9 @@ final class TreeClient implements AutoCloseable {
         try {
             return answer.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
-            why = "%s closed the connection (%s): the cluster may have no leader; try again"
+            why = (e.getCause() instanceof MalformedException
+                    ? "the answer of %s cannot be read (%s): it must be Synod, or ZooKeeper 3.5 or later"
+                    : "%s closed the connection (%s): the cluster may have no leader; try again")
                     .formatted(host, reason(e));
         } catch (TimeoutException e) {
             why = "%s did not answer in time: the cluster may have no leader; use --timeout to wait longer"

@@ -62,7 +62,7 @@ final class ZkAcl implements Callable<Integer> {
         return ExitStatus.OK.status();
     }
 
-    private static Acl parse(String entry) {
+    static Acl parse(String entry) {
         int first = entry.indexOf(':');
         int last = entry.lastIndexOf(':');
         int permissions = 0;
@@ -79,7 +79,7 @@ final class ZkAcl implements Callable<Integer> {
         return new Acl(permissions, entry.substring(0, first), entry.substring(first + 1, last));
     }
 
-    private static String text(Acl entry) {
+    static String text(Acl entry) {
         StringBuilder permissions = new StringBuilder();
         for (int i = 0; i < PRINTED.length(); i++) {
             if ((entry.permissions() & 1 << LETTERS.indexOf(PRINTED.charAt(i))) != 0) {

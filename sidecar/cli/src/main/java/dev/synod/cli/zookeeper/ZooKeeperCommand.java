@@ -7,9 +7,9 @@ import picocli.CommandLine.Spec;
 
 /** The commands for moving from ZooKeeper and back. */
 @Command(name = "zookeeper",
-        description = "Copy nodes from a ZooKeeper server into a cluster, and back.",
+        description = "Copy nodes from a ZooKeeper server and back, and repair access lists.",
         synopsisSubcommandLabel = "COMMAND",
-        subcommands = {ImportCommand.class, ExportCommand.class},
+        subcommands = {ImportCommand.class, ExportCommand.class, SetAclCommand.class},
         footer = {"", "Examples:",
             "  synodctl zookeeper import zookeeper:2181/orders",
             "  synodctl zookeeper export zookeeper:2181/orders"})

@@ -83,7 +83,8 @@ public final class Acls {
         return settled.equals(OPEN) ? OPEN : Collections.unmodifiableList(settled);
     }
 
-    private static boolean isValid(Acl entry) {
+    /** Whether an entry can be stored as it is, and some client can match it. */
+    public static boolean isValid(Acl entry) {
         return switch (entry.scheme()) {
             case "world" -> isWorld(entry);
             case "digest" -> entry.id().split(":").length == 2; // as ZooKeeper does, also for "user:x:"
