@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.cli.Main;
 import dev.synod.node.LoopbackMember;
+import dev.synod.node.settings.Setting;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -81,7 +82,7 @@ final class ZooKeeperMoveTest {
         try (ZooKeeperServerEmbedded server = zooKeeper(folder.resolve("zookeeper"));
                 LoopbackMember member = member(folder.resolve("member"));
                 ZooKeeper source = client(server.getClientPort());
-                ZooKeeper copy = client(member.node().ports().ofZooKeeper())) {
+                ZooKeeper copy = client(member.node().ports().port(Setting.LISTEN_ZOOKEEPER))) {
             source.addAuthInfo("digest", "anna:secret".getBytes(UTF_8));
             copy.addAuthInfo("digest", "anna:secret".getBytes(UTF_8));
             source.create("/app", "é".getBytes(UTF_8), OPEN, CreateMode.PERSISTENT);
@@ -132,7 +133,7 @@ final class ZooKeeperMoveTest {
     void aTreeGoesBackToZooKeeper(@TempDir Path folder) throws Exception {
         try (ZooKeeperServerEmbedded server = zooKeeper(folder.resolve("zookeeper"));
                 LoopbackMember member = member(folder.resolve("member"));
-                ZooKeeper source = client(member.node().ports().ofZooKeeper());
+                ZooKeeper source = client(member.node().ports().port(Setting.LISTEN_ZOOKEEPER));
                 ZooKeeper copy = client(server.getClientPort())) {
             source.addAuthInfo("digest", "anna:secret".getBytes(UTF_8));
             copy.addAuthInfo("digest", "anna:secret".getBytes(UTF_8));

@@ -1,7 +1,7 @@
 package dev.synod.bench.cluster;
 
 import dev.synod.member.tree.TreeRequest;
-import dev.synod.node.zookeeper.ClientForms;
+import dev.synod.node.front.zookeeper.ClientForms;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.DataInputStream;

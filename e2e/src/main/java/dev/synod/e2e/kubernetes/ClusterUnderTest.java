@@ -61,7 +61,7 @@ public final class ClusterUnderTest implements AutoCloseable {
     public ClusterUnderTest(Stage stage, String name, int voters) {
         this.stage = stage;
         this.name = name;
-        logs = new PodLogs(client(), stage.doors(), stage.namespace(), APP, history);
+        logs = new PodLogs(client(), stage.access(), stage.namespace(), APP, history);
         watch = new ClusterMonitor(client(), stage.namespace(), name, voters, logs::follow);
     }
 
@@ -148,7 +148,7 @@ public final class ClusterUnderTest implements AutoCloseable {
 
     /** The processes of its pods, if they run on this machine. */
     public PodProcesses processes() {
-        return new PodProcesses(client(), stage.namespace(), stage.doors());
+        return new PodProcesses(client(), stage.namespace(), stage.access());
     }
 
     /** The client for its CoordinationCluster. */
@@ -309,7 +309,7 @@ public final class ClusterUnderTest implements AutoCloseable {
     }
 
     private Metrics metrics(Pod pod) throws IOException {
-        try (LocalPortForward way = stage.doors().open(pod, PROBES_PORT)) {
+        try (LocalPortForward way = stage.access().open(pod, PROBES_PORT)) {
             return Metrics.at(way.getLocalPort());
         }
     }
@@ -464,7 +464,7 @@ public final class ClusterUnderTest implements AutoCloseable {
 
     private Shown shownOnce() throws IOException {
         Pod pod = pods().stream().filter(PodView::isReady).findFirst().orElseThrow();
-        try (LocalPortForward way = stage.doors().open(pod, API_PORT);
+        try (LocalPortForward way = stage.access().open(pod, API_PORT);
                 Coordination coordination = Coordination.builder().withoutSession()
                         .endpoint("127.0.0.1:" + way.getLocalPort()).tokenFile(token())
                         .callTimeout(Duration.ofSeconds(20)).connect()) {

@@ -26,7 +26,7 @@ final class PodLogs implements AutoCloseable {
     private static final long AGAIN_MILLIS = 200;
 
     private final KubernetesClient client;
-    private final PodDoors doors;
+    private final PodAccess access;
     private final String namespace;
     private final String container;
     private final History history;
@@ -39,9 +39,9 @@ final class PodLogs implements AutoCloseable {
     private final List<String> faults = new CopyOnWriteArrayList<>();
     private volatile boolean closed;
 
-    PodLogs(KubernetesClient client, PodDoors doors, String namespace, String container, History history) {
+    PodLogs(KubernetesClient client, PodAccess access, String namespace, String container, History history) {
         this.client = client;
-        this.doors = doors;
+        this.access = access;
         this.namespace = namespace;
         this.container = container;
         this.history = history;
@@ -123,7 +123,7 @@ final class PodLogs implements AutoCloseable {
                 }
                 String now = begun(pod);
                 if (!before.isEmpty() && !now.equals(before)) {
-                    doors.logBefore(pod, container).lines().forEach(line -> add(uid, line));
+                    access.logBefore(pod, container).lines().forEach(line -> add(uid, line));
                 }
                 if (!now.isEmpty()) {
                     read(pod, uid);
@@ -138,7 +138,7 @@ final class PodLogs implements AutoCloseable {
 
     private void read(Pod pod, String uid) throws IOException {
         try (BufferedReader lines = new BufferedReader(
-                new InputStreamReader(doors.log(pod, container), StandardCharsets.UTF_8))) {
+                new InputStreamReader(access.log(pod, container), StandardCharsets.UTF_8))) {
             for (String line = lines.readLine(); line != null && !closed; line = lines.readLine()) {
                 add(uid, line);
             }

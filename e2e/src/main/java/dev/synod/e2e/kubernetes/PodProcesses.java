@@ -12,12 +12,12 @@ import java.util.concurrent.TimeUnit;
 public final class PodProcesses {
     private final KubernetesClient client;
     private final String namespace;
-    private final PodDoors doors;
+    private final PodAccess access;
 
-    PodProcesses(KubernetesClient client, String namespace, PodDoors doors) {
+    PodProcesses(KubernetesClient client, String namespace, PodAccess access) {
         this.client = client;
         this.namespace = namespace;
-        this.doors = doors;
+        this.access = access;
     }
 
     /**
@@ -36,7 +36,7 @@ public final class PodProcesses {
     }
 
     private Optional<ProcessHandle> process(String pod, String container) {
-        return doors.process(client.pods().inNamespace(namespace).withName(pod).require(), container);
+        return access.process(client.pods().inNamespace(namespace).withName(pod).require(), container);
     }
 
     /**

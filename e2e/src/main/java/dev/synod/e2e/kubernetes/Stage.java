@@ -19,7 +19,7 @@ public final class Stage implements AutoCloseable {
     private final KubernetesClient client = connect();
     private final TestNamespace namespace;
     private final LocalOperator operator;
-    private final PodDoors doors = new PodDoors(client);
+    private final PodAccess access = new PodAccess(client);
     private final Path traces;
 
     private Stage() {
@@ -89,8 +89,8 @@ public final class Stage implements AutoCloseable {
     }
 
     /** Access to pods. */
-    PodDoors doors() {
-        return doors;
+    PodAccess access() {
+        return access;
     }
 
     /** The folder for traces. */

@@ -4,9 +4,9 @@ import static org.awaitility.Awaitility.await;
 
 import dev.synod.node.LoopbackMember;
 import dev.synod.node.Node;
-import dev.synod.node.Setting;
-import dev.synod.node.Settings;
-import dev.synod.node.StartException;
+import dev.synod.node.core.StartException;
+import dev.synod.node.settings.Setting;
+import dev.synod.node.settings.Settings;
 import dev.synod.node.tls.CertificateFiles;
 import dev.synod.operator.act.CertificateProblems;
 import dev.synod.operator.act.MemberIssuer;

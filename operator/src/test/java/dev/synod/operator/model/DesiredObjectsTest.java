@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.crd.Annotations;
 import dev.synod.crd.CoordinationCluster;
-import dev.synod.node.Setting;
+import dev.synod.node.settings.Setting;
 import dev.synod.operator.plan.PodSet;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EnvVar;

@@ -3,7 +3,7 @@ package dev.synod.operator.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.crd.Tuning;
-import dev.synod.node.Setting;
+import dev.synod.node.settings.Setting;
 import dev.synod.spec.SettingFlags;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.cli.command.ExitStatus;
 import dev.synod.node.LoopbackMember;
-import dev.synod.node.Setting;
-import dev.synod.node.StartException;
+import dev.synod.node.core.StartException;
+import dev.synod.node.settings.Setting;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;

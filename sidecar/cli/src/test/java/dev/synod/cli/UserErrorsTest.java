@@ -63,7 +63,7 @@ final class UserErrorsTest {
         }
         known = Map.of("here", here,
                 "admin", whole.adminEndpoint(),
-                "door", whole.httpEndpoint(),
+                "http", whole.httpEndpoint(),
                 "alone", alone.endpoint(),
                 "admin-alone", alone.adminEndpoint(),
                 "nobody", "127.0.0.1:" + Run.freePort(),
@@ -275,7 +275,7 @@ final class UserErrorsTest {
         "kv get a --endpoint nowhere.invalid:1               ; nowhere.invalid:1 | unknown host",
         "kv get a --endpoint unix://{folder}/none            ; {folder}/none | does not answer",
         "kv get a --endpoint {admin}; {admin} | does not support this request | check the port",
-        "kv get a --endpoint {door}; {door} | does not support this request | check the port",
+        "kv get a --endpoint {http}; {http} | does not support this request | check the port",
     })
     void theErrorForAWrongAddressNamesIt(String line, String said) {
         assertSaid(line, 69, said);

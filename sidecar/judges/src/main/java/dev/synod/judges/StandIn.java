@@ -1,13 +1,13 @@
 package dev.synod.judges;
 
 import dev.synod.node.AgentNode;
-import dev.synod.node.Halt;
 import dev.synod.node.LoopbackMember;
 import dev.synod.node.Node;
-import dev.synod.node.Setting;
-import dev.synod.node.Settings;
-import dev.synod.node.StartException;
+import dev.synod.node.core.Halt;
+import dev.synod.node.core.StartException;
 import dev.synod.node.loop.MemberHost.Formatted;
+import dev.synod.node.settings.Setting;
+import dev.synod.node.settings.Settings;
 import dev.synod.paxos.Configuration;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -145,7 +145,7 @@ public final class StandIn implements AutoCloseable {
 
     /** Returns the port for clients. */
     public int port() {
-        return (agent == null ? node.ports() : agent.ports()).ofZooKeeper();
+        return (agent == null ? node.ports() : agent.ports()).port(Setting.LISTEN_ZOOKEEPER);
     }
 
     /** Ends the member as a crash would. */

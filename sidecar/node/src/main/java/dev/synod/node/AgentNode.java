@@ -2,11 +2,18 @@ package dev.synod.node;
 
 import dev.synod.node.agent.Agent;
 import dev.synod.node.agent.AgentSettings;
-import dev.synod.node.api.ServedApi;
-import dev.synod.node.door.Door;
+import dev.synod.node.core.Halt;
+import dev.synod.node.core.HostPort;
+import dev.synod.node.core.StartException;
+import dev.synod.node.front.Offers;
+import dev.synod.node.front.Sidecar;
 import dev.synod.node.probe.Metrics;
 import dev.synod.node.probe.ProbeServer;
 import dev.synod.node.probe.Probes;
+import dev.synod.node.registry.FrontEndRegistry;
+import dev.synod.node.rpc.ServedApi;
+import dev.synod.node.settings.Setting;
+import dev.synod.node.settings.Settings;
 import dev.synod.node.tls.PeerSecurity;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -50,7 +57,7 @@ public final class AgentNode implements Running {
      * @throws StartException if it cannot start; everything that was opened is closed again
      */
     public static AgentNode start(Settings settings, Halt halt) throws StartException {
-        settings.checkTogether();
+        FrontEndRegistry.check(settings);
         NodeRuntime runtime = NodeRuntime.of(settings, halt);
         Ports ports = new Ports(settings, runtime.loops());
         try {
@@ -70,17 +77,18 @@ public final class AgentNode implements Running {
         Agent agent = new Agent(settings.api(),
                 new AgentSettings(settings.members().stream().map(HostPort::unresolved).toList()),
                 security::client, runtime.loop());
-        Door door = new Door(agent);
+        Offers offers = new Offers();
+        Sidecar sidecar = new Sidecar(settings, agent, runtime.loops(), metrics, offers);
+        FrontEndRegistry.ALL.forEach(front -> front.atAgent(sidecar, agent.upstream()));
         agent.bindTo(metrics.registry());
         var probes = new Probes(runtime.probes().next(), runtime.loop(),
                 () -> ports.areOpen() && agent.wasAnswered(),
-                () -> ports.areOpen() && agent.connected() && !draining.get(), metrics, door::probe);
+                () -> ports.areOpen() && agent.connected() && !draining.get(), metrics, offers.probeRoutes());
         probes.explainBy(() -> agent.connected()
                 ? "its ports are not open, or it is stopping"
                 : agent.whyNotConnected());
         ports.probes(new ProbeServer(probes), runtime.probes());
-        ports.applications(agent, door);
-        ports.zookeeper(address -> agent.listenForZooKeeper(address, runtime.loops()));
+        ports.applications(agent, offers);
         security.ensureSound();
         ports.opened();
         runtime.bulk().every(REFRESH, security::refresh);

@@ -1,5 +1,8 @@
 package dev.synod.node;
 
+import dev.synod.node.core.ExitCode;
+import dev.synod.node.settings.Setting;
+
 /** The table of all settings, for {@code --help} and for the documentation. */
 final class HelpText {
     private HelpText() {}

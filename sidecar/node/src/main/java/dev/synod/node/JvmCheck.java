@@ -1,6 +1,8 @@
 package dev.synod.node;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
+import dev.synod.node.core.ExitCode;
+import dev.synod.node.core.StartException;
 import java.lang.management.ManagementFactory;
 import java.util.function.BooleanSupplier;
 

@@ -1,15 +1,21 @@
 package dev.synod.node;
 
+import dev.synod.node.core.Halt;
+import dev.synod.node.core.HostPort;
+import dev.synod.node.core.Resolver;
+import dev.synod.node.core.StartException;
 import dev.synod.node.loop.MemberHost.Formatted;
+import dev.synod.node.settings.Kind;
+import dev.synod.node.settings.Setting;
+import dev.synod.node.settings.Settings;
 import dev.synod.node.tls.CertificateFiles;
 import dev.synod.paxos.Configuration;
 import dev.synod.state.InitialState;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
-import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,13 +23,8 @@ import org.jspecify.annotations.Nullable;
  * members to applications, and the tests of Synod use them too.
  */
 public final class LoopbackMember implements AutoCloseable {
-    private static final Map<Setting, ToIntFunction<Ports>> LISTENERS = Map.of(
-            Setting.LISTEN_NATIVE, Ports::ofNative,
-            Setting.LISTEN_HTTP, Ports::ofHttp,
-            Setting.LISTEN_ZOOKEEPER, Ports::ofZooKeeper,
-            Setting.LISTEN_PEERS, Ports::ofPeers,
-            Setting.LISTEN_ADMIN, Ports::ofAdmin,
-            Setting.LISTEN_PROBES, Ports::ofProbes);
+    private static final List<Setting> LISTENERS =
+            Stream.of(Setting.values()).filter(setting -> setting.kind() instanceof Kind.Address).toList();
 
     private final UUID id = UUID.randomUUID();
     private final Halt halt;
@@ -41,10 +42,10 @@ public final class LoopbackMember implements AutoCloseable {
         this.resolver = resolver;
         node = Node.start(wanted, halt, resolver);
         Settings bound = wanted;
-        for (Map.Entry<Setting, ToIntFunction<Ports>> listener : LISTENERS.entrySet()) {
+        for (Setting listener : LISTENERS) {
             HostPort address = new HostPort(
-                    wanted.address(listener.getKey()).host(), listener.getValue().applyAsInt(node.ports()));
-            bound = bound.with(listener.getKey(), address.toString());
+                    wanted.address(listener).host(), node.ports().port(listener));
+            bound = bound.with(listener, address.toString());
         }
         settings = bound;
     }
@@ -60,7 +61,7 @@ public final class LoopbackMember implements AutoCloseable {
                 .with(Setting.MEMBER_NAME, name)
                 .with(Setting.INSECURE_PEERS, "true")
                 .with(Setting.SEGMENT_BYTES, "1MiB");
-        for (Setting listener : LISTENERS.keySet()) {
+        for (Setting listener : LISTENERS) {
             settings = settings.with(listener, host + ":0");
         }
         return settings;

@@ -2,6 +2,12 @@ package dev.synod.node;
 
 import dev.synod.log.LogBackend;
 import dev.synod.log.LogWriter;
+import dev.synod.node.core.ExitCode;
+import dev.synod.node.core.Halt;
+import dev.synod.node.core.StartException;
+import dev.synod.node.core.Version;
+import dev.synod.node.settings.Setting;
+import dev.synod.node.settings.Settings;
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
 import java.security.Security;

@@ -1,11 +1,18 @@
 package dev.synod.node;
 
 import dev.synod.member.MemberOptions;
-import dev.synod.member.tree.TreePart;
+import dev.synod.node.core.ExitCode;
+import dev.synod.node.core.StartException;
+import dev.synod.node.front.HeapPart;
+import dev.synod.node.registry.FrontEndRegistry;
+import dev.synod.node.rpc.CallLimits;
+import dev.synod.node.settings.Setting;
+import dev.synod.node.settings.Settings;
 import dev.synod.spec.SidecarMemory;
 import dev.synod.state.Limits;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * The heap that a member needs when each part is at its limit. A heap of this size is enough for any load: at
@@ -15,39 +22,13 @@ import java.util.List;
 public final class MemoryBudget {
     private static final long MIB = 1 << 20;
 
-    /**
-     * Heap memory for answers, watches and requests at the ports for applications.
-     */
-    private static final long ANSWERS_BYTES = 12 * MIB;
-
-    /**
-     * The part of it that clients of ZooKeeper get. They also get half of the memory for waiting requests,
-     * and for a larger state the heap has more memory for their watches.
-     */
-    private static final long ZOOKEEPER_BYTES = 4 * MIB;
-
-    /** Maximum memory for requests of ZooKeeper clients that arrive, or wait for their answer. */
-    public static final int ZOOKEEPER_REQUESTS_BYTES = 3 << 20;
-
-    /** Maximum memory for notifications that ZooKeeper clients have not read. */
-    public static final int ZOOKEEPER_NOTICES_BYTES = 2 << 20;
-
     /** The JVM does not count one space of the young generation, which is up to a thirtieth of the heap. */
     private static final long UNCOUNTED_PART = 20;
 
-    /**
-     * One line of the table.
-     *
-     * @param what the user of the memory
-     * @param bytes its maximum
-     * @param limit the setting or mechanism that enforces the maximum
-     */
-    public record Part(String what, long bytes, String limit) {}
-
     private final long stateBytes;
-    private final List<Part> parts;
+    private final List<HeapPart> parts;
 
-    private MemoryBudget(long stateBytes, List<Part> parts) {
+    private MemoryBudget(long stateBytes, List<HeapPart> parts) {
         this.stateBytes = stateBytes;
         this.parts = parts;
     }
@@ -56,52 +37,50 @@ public final class MemoryBudget {
     public static MemoryBudget of(Settings settings) {
         long stateBytes = settings.count(Setting.STATE_SIZE);
         long state = Limits.memoryMax(stateBytes);
-        MemberOptions member = settings.memberOptions();
-        boolean zooKeeper = settings.servesZooKeeper();
-        List<Part> parts = new ArrayList<>(List.of(
-                new Part("the JVM itself: classes, threads, short-lived objects", 12 * MIB, "measured"),
-                new Part("the state", state, "one and a half times `--state-size`"),
-                new Part(
+        MemberOptions member = memberOptions(settings);
+        List<HeapPart> parts = new ArrayList<>(List.of(
+                new HeapPart("the JVM itself: classes, threads, short-lived objects", 12 * MIB, "measured"),
+                new HeapPart("the state", state, "one and a half times `--state-size`"),
+                new HeapPart(
                         "an older state while a snapshot is written, or a second one while it is installed",
                         state, "as above"),
-                new Part("the log", member.logBytesMax(), """
+                new HeapPart("the log", member.logBytesMax(), """
                         `--snapshot-bytes`: 4 MiB before the snapshot, twice this setting after it, and 4 \
                         MiB of undecided entries"""),
-                new Part("waiting requests", member.waitingBytesMax() * 5 / 4,
+                new HeapPart("waiting requests", member.waitingBytesMax() * 5 / 4,
                         "further requests fail with `OVERLOADED`"),
-                new Part("answers and watches that clients have not read", answersBytes(zooKeeper),
+                new HeapPart("answers and watches that clients have not read",
+                        CallLimits.HEAP_BYTES - taken(settings).sum(),
                         "further answers wait, or the call ends"),
-                new Part("frames for two slow peers", 2L * settings.count(Setting.PEER_QUEUE_BYTES),
+                new HeapPart("frames for two slow peers", 2L * settings.count(Setting.PEER_QUEUE_BYTES),
                         "`--peer-queue-bytes` each"),
-                new Part("connections", 6 * MIB, "the limit on their number")));
-        if (zooKeeper) {
-            parts.add(new Part("watches of ZooKeeper clients", TreePart.watchesBytesMax(member),
-                    "further watches are refused"));
-            parts.add(new Part("requests of ZooKeeper clients", ZOOKEEPER_REQUESTS_BYTES,
-                    "further requests are read later"));
-            parts.add(new Part("notifications that ZooKeeper clients have not read", ZOOKEEPER_NOTICES_BYTES,
-                    "more borrow what the state does not use; then the slowest client is disconnected"));
-        }
+                new HeapPart("connections", 6 * MIB, "the limit on their number")));
+        FrontEndRegistry.ALL.forEach(front -> parts.addAll(front.memory(settings, member)));
         return new MemoryBudget(stateBytes, List.copyOf(parts));
     }
 
     /** All parts. */
-    public List<Part> parts() {
+    public List<HeapPart> parts() {
         return parts;
     }
 
     /** The sum of all maximums. */
     public long bytes() {
-        return parts.stream().mapToLong(Part::bytes).sum();
+        return parts.stream().mapToLong(HeapPart::bytes).sum();
     }
 
-    /**
-     * Maximum memory of the ports for applications for data that clients have not read.
-     *
-     * @param zooKeeper whether the member also serves clients of ZooKeeper
-     */
-    public static int answersBytes(boolean zooKeeper) {
-        return Math.toIntExact(zooKeeper ? ANSWERS_BYTES - ZOOKEEPER_BYTES : ANSWERS_BYTES);
+    /** The options of a member, whose front ends share the memory for waiting requests. */
+    static MemberOptions memberOptions(Settings settings) {
+        return settings.memberOptions(1 + (int) taken(settings).filter(bytes -> bytes > 0).count());
+    }
+
+    /** The limits for the clients of the native API at a member. */
+    static CallLimits callLimits(Settings settings) {
+        return CallLimits.without(taken(settings).sum());
+    }
+
+    private static IntStream taken(Settings settings) {
+        return FrontEndRegistry.ALL.stream().mapToInt(front -> front.takenBytes(settings));
     }
 
     /**
@@ -122,27 +101,5 @@ public final class MemoryBudget {
                 .formatted(heapBytes / MIB, stateBytes / MIB, bytes() / MIB, wanted,
                         Setting.STATE_SIZE.flag(), Setting.SNAPSHOT_BYTES.flag(),
                         Setting.PEER_QUEUE_BYTES.flag()));
-    }
-
-    /** The table in the documentation: members without and with clients of ZooKeeper. */
-    static String markdown() throws StartException {
-        MemoryBudget usual = of(Settings.defaults());
-        MemoryBudget zooKeeper = of(Settings.defaults().with(Setting.LISTEN_ZOOKEEPER, "localhost:2181"));
-        StringBuilder text = new StringBuilder("""
-                | Part of the heap | Maximum | With clients of ZooKeeper | Enforced by |
-                |---|---|---|---|
-                """);
-        for (int i = 0; i < zooKeeper.parts().size(); i++) {
-            Part part = zooKeeper.parts().get(i);
-            String without = i < usual.parts().size() ? mib(usual.parts().get(i).bytes()) : "–";
-            text.append("| ").append(part.what()).append(" | ").append(without).append(" | ")
-                    .append(mib(part.bytes())).append(" | ").append(part.limit()).append(" |\n");
-        }
-        return text.append("| total | ").append(mib(usual.bytes())).append(" | ")
-                .append(mib(zooKeeper.bytes())).append(" | `-Xmx` |\n").toString();
-    }
-
-    private static String mib(long bytes) {
-        return bytes / MIB + " MiB";
     }
 }

@@ -2,9 +2,14 @@ package dev.synod.node;
 
 import dev.synod.node.admin.AdminIdentity;
 import dev.synod.node.admin.AdminService;
-import dev.synod.node.api.ApiSettings;
-import dev.synod.node.api.NativeApi;
-import dev.synod.node.door.Door;
+import dev.synod.node.core.Coordinator;
+import dev.synod.node.core.Halt;
+import dev.synod.node.core.Resolver;
+import dev.synod.node.core.StartException;
+import dev.synod.node.core.Version;
+import dev.synod.node.front.Offers;
+import dev.synod.node.front.Sidecar;
+import dev.synod.node.front.grpc.NativeApi;
 import dev.synod.node.loop.LoopMeters;
 import dev.synod.node.loop.MemberHost;
 import dev.synod.node.loop.NodeStatus;
@@ -12,10 +17,13 @@ import dev.synod.node.loop.NodeStatus.Phase;
 import dev.synod.node.probe.Metrics;
 import dev.synod.node.probe.ProbeServer;
 import dev.synod.node.probe.Probes;
+import dev.synod.node.registry.FrontEndRegistry;
+import dev.synod.node.rpc.ApiSettings;
+import dev.synod.node.settings.Setting;
+import dev.synod.node.settings.Settings;
 import dev.synod.node.tls.PeerSecurity;
 import dev.synod.node.transport.Dialer;
 import dev.synod.node.transport.PeerLinks;
-import dev.synod.node.zookeeper.ZooKeeperDoor;
 import dev.synod.paxos.Configuration;
 import dev.synod.state.InitialState;
 import dev.synod.storage.VolumeKeys;
@@ -84,7 +92,7 @@ public final class Node implements Running {
      * @param resolver looks up the addresses of peers
      */
     public static Node start(Settings settings, Halt halt, Resolver resolver) throws StartException {
-        settings.checkTogether();
+        FrontEndRegistry.check(settings);
         NodeRuntime runtime = NodeRuntime.of(settings, halt);
         try {
             return start(settings, runtime, resolver);
@@ -96,7 +104,7 @@ public final class Node implements Running {
 
     private static Node start(Settings settings, NodeRuntime runtime, Resolver resolver)
             throws StartException {
-        ApiSettings forApplications = settings.api();
+        ApiSettings forApplications = settings.api().with(MemoryBudget.callLimits(settings));
         VolumeKeys keys = settings.volumeKeys();
         PeerSecurity security = settings.memberSecurity(keys);
         EventLoop loop = runtime.loop();
@@ -106,7 +114,7 @@ public final class Node implements Running {
         PeerLinks links = new PeerLinks(loop, dialer, metrics.registry(),
                 settings.count(Setting.PEER_QUEUE_BYTES));
         MemberHost host = MemberHost.open(runtime.name(), settings.volume(), keys,
-                settings.memberOptions(),
+                MemoryBudget.memberOptions(settings),
                 VolumeLimits.withSegments(settings.count(Setting.SEGMENT_BYTES)), loop, runtime.bulk(),
                 links, runtime.halt(), new LoopMeters(metrics.registry()));
         Ports ports = new Ports(settings, runtime.loops());
@@ -117,7 +125,9 @@ public final class Node implements Running {
             links.secure(security, host.loop()::led);
             host.start();
             NativeApi api = new NativeApi(host.coordinator(), forApplications, ready, loop);
-            Door door = new Door(api);
+            Offers offers = new Offers();
+            Sidecar sidecar = new Sidecar(settings, api, runtime.loops(), metrics, offers);
+            FrontEndRegistry.ALL.forEach(front -> front.atMember(sidecar, host));
             loop.execute(() -> {
                 host.loop().onReadiness(api::readinessChanged);
                 api.readinessChanged(); // the volume may have been read already
@@ -127,18 +137,12 @@ public final class Node implements Running {
                     settings.memberName(), Version.current(), System.nanoTime());
             ports.probes(new ProbeServer(new Probes(runtime.probes().next(), loop,
                     () -> ports.areOpen() && host.loop().phase() != Phase.STARTING,
-                    () -> ports.areOpen() && ready.getAsBoolean(), metrics, door::probe)), runtime.probes());
+                    () -> ports.areOpen() && ready.getAsBoolean(), metrics, offers.probeRoutes())),
+                    runtime.probes());
             ports.admin(new AdminService(host, links::connected, runtime.bulk(), loop, identity, security),
-                    security);
-            ZooKeeperDoor zooKeeper = settings.servesZooKeeper()
-                    ? new ZooKeeperDoor(host.coordinator(), host.treeCoordinator(), settings.zooKeeper(),
-                            host.loop()::status, metrics.registry(), loop)
-                    : null;
-            ports.peers(links, api, zooKeeper, security);
-            ports.applications(api, door);
-            if (zooKeeper != null) {
-                ports.zookeeper(address -> zooKeeper.listen(address, runtime.loops()));
-            }
+                    offers, security);
+            ports.peers(links, api, offers, security);
+            ports.applications(api, offers);
             ports.opened();
             runtime.bulk().execute(security::refresh);
             runtime.bulk().every(REFRESH, security::refresh);

@@ -1,6 +1,10 @@
 package dev.synod.node;
 
+import dev.synod.node.core.ExitCode;
+import dev.synod.node.core.Halt;
 import dev.synod.node.loop.BulkThread;
+import dev.synod.node.settings.Setting;
+import dev.synod.node.settings.Settings;
 import dev.synod.node.socket.Polling;
 import dev.synod.node.socket.Sockets;
 import io.netty.channel.EventLoop;

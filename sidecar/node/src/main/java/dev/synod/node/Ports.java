@@ -4,20 +4,25 @@ import dev.synod.node.access.AuditLog;
 import dev.synod.node.admin.AdminAudit;
 import dev.synod.node.admin.AdminRoles;
 import dev.synod.node.admin.AdminService;
-import dev.synod.node.api.CallLimits;
-import dev.synod.node.api.OpenFiles;
-import dev.synod.node.api.ReadableRequests;
-import dev.synod.node.api.ServedApi;
-import dev.synod.node.api.ServedApi.Trust;
-import dev.synod.node.door.Door;
+import dev.synod.node.core.ExitCode;
+import dev.synod.node.core.HostPort;
+import dev.synod.node.core.StartException;
+import dev.synod.node.front.Offers;
 import dev.synod.node.probe.ProbeServer;
+import dev.synod.node.rpc.CallLimits;
+import dev.synod.node.rpc.OpenFiles;
+import dev.synod.node.rpc.ReadableRequests;
+import dev.synod.node.rpc.ServedApi;
+import dev.synod.node.rpc.ServedApi.Trust;
+import dev.synod.node.settings.Kind;
+import dev.synod.node.settings.Setting;
+import dev.synod.node.settings.Settings;
 import dev.synod.node.socket.Sockets;
 import dev.synod.node.socket.SpareBuffers;
 import dev.synod.node.tls.NamedMember;
 import dev.synod.node.tls.PeerRole;
 import dev.synod.node.tls.PeerSecurity;
 import dev.synod.node.transport.PeerLinks;
-import dev.synod.node.zookeeper.ZooKeeperDoor;
 import io.grpc.Server;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
@@ -50,7 +55,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -119,11 +123,6 @@ public final class Ports implements AutoCloseable {
         return port(Setting.LISTEN_HTTP);
     }
 
-    /** The port of ZooKeeper's protocol for applications. */
-    public int ofZooKeeper() {
-        return port(Setting.LISTEN_ZOOKEEPER);
-    }
-
     /** The port for members and agents. */
     public int ofPeers() {
         return port(Setting.LISTEN_PEERS);
@@ -139,7 +138,8 @@ public final class Ports implements AutoCloseable {
         return port(Setting.LISTEN_PROBES);
     }
 
-    private int port(Setting setting) {
+    /** The port that was opened for a setting. */
+    public int port(Setting setting) {
         InetSocketAddress address = bound.get(setting);
         if (address == null) {
             throw new IllegalStateException("nothing listens on " + setting.key());
@@ -157,12 +157,12 @@ public final class Ports implements AutoCloseable {
         listen(Setting.LISTEN_PROBES, server.listen(address(Setting.LISTEN_PROBES), own));
     }
 
-    void admin(AdminService service, PeerSecurity security) throws StartException {
+    void admin(AdminService service, Offers offers, PeerSecurity security) throws StartException {
         ServerInterceptor lookers =
                 security.allow(EnumSet.of(PeerRole.OPERATOR, PeerRole.MEMBER), AdminService::noRole);
         ServerInterceptor actors = security.allow(EnumSet.of(PeerRole.OPERATOR), AdminService::noRole);
         serve(Setting.LISTEN_ADMIN, administrators, security.server(), server -> {
-            keepAlive(server).addService(ReadableRequests.of(service.bindService()));
+            keepAlive(server).addService(ReadableRequests.of(service.with(offers.forAdministrators)));
             if (lookers != null && actors != null) {
                 server.intercept(new AdminRoles(lookers, actors));
             }
@@ -173,10 +173,8 @@ public final class Ports implements AutoCloseable {
     /**
      * Opens the port for members, and for agents, which forward the calls of their applications. Both prove
      * their role.
-     *
-     * @param door serves clients of ZooKeeper that are beside agents; null for none
      */
-    void peers(PeerLinks links, ServedApi api, @Nullable ZooKeeperDoor door, PeerSecurity security)
+    void peers(PeerLinks links, ServedApi api, Offers offers, PeerSecurity security)
             throws StartException {
         links.connections(peers::from);
         ServerInterceptor members = security.allowPeers(EnumSet.of(PeerRole.MEMBER));
@@ -184,9 +182,8 @@ public final class Ports implements AutoCloseable {
         serve(Setting.LISTEN_PEERS, peers, security.server(), server -> {
             keepAlive(inTurns(server, PEER_READS)).maxInboundMessageSize(PEER_MESSAGE_BYTES_MAX)
                     .addService(checked(ReadableRequests.of(links.service().bindService()), members));
-            if (door != null) {
-                server.addService(checked(ReadableRequests.of(door.tunnels()), agents));
-            }
+            offers.forAgents
+                    .forEach(service -> server.addService(checked(ReadableRequests.of(service), agents)));
             api.serveAgentsBy(server, service -> checked(service, agents));
         });
     }
@@ -215,36 +212,29 @@ public final class Ports implements AutoCloseable {
         return check == null ? service : ServerInterceptors.intercept(service, check);
     }
 
-    void applications(ServedApi api, Door door) throws StartException {
-        serve(Setting.LISTEN_NATIVE, applications, null,
-                server -> api.serveBy(inTurns(server, APPLICATION_READS), Trust.TOKEN));
-        Path path = settings.path(Setting.NATIVE_SOCKET);
-        if (path != null) {
-            serve(path, api);
+    /** Opens the ports of the front ends. */
+    void applications(ServedApi api, Offers offers) throws StartException {
+        for (Offers.Port port : offers.ports) {
+            switch (port) {
+                case Offers.GrpcPort(Setting file) when file.kind() instanceof Kind.File ->
+                        serve(Path.of(settings.text(file)), api);
+                case Offers.GrpcPort(Setting address) -> serve(address, applications, null,
+                        server -> api.serveBy(inTurns(server, APPLICATION_READS), Trust.TOKEN));
+                case Offers.TcpPort tcp -> listen(tcp);
+            }
         }
-        listen(Setting.LISTEN_HTTP, door.listen(address(Setting.LISTEN_HTTP), loops));
     }
 
-    /**
-     * Opens the port of ZooKeeper's protocol; does nothing unless an address is set.
-     *
-     * @param door listens on an address; called once for each
-     */
-    void zookeeper(Function<InetSocketAddress, ChannelFuture> door) throws StartException {
-        if (settings.text(Setting.LISTEN_ZOOKEEPER).isEmpty()) {
+    private void listen(Offers.TcpPort port) throws StartException {
+        Setting setting = port.address();
+        InetSocketAddress address = address(setting);
+        if (!settings.address(setting).host().equalsIgnoreCase("localhost") || !hasIpv6Loopback()) {
+            listen(setting, port.listen().apply(address));
             return;
         }
-        InetSocketAddress address = address(Setting.LISTEN_ZOOKEEPER);
-        boolean isLocalhost = settings.address(Setting.LISTEN_ZOOKEEPER).host().equalsIgnoreCase("localhost");
-        if (!isLocalhost || !hasIpv6Loopback()) {
-            listen(Setting.LISTEN_ZOOKEEPER, door.apply(address));
-            return;
-        }
-        // A client picks one of the addresses of localhost at random, and waits up to 1 s if it is refused.
-        listen(Setting.LISTEN_ZOOKEEPER,
-                door.apply(new InetSocketAddress(NetUtil.LOCALHOST6, address.getPort())));
-        listen(Setting.LISTEN_ZOOKEEPER,
-                door.apply(new InetSocketAddress(NetUtil.LOCALHOST4, ofZooKeeper())));
+        // Some clients pick one of the addresses of localhost at random, and wait up to 1 s if it is refused.
+        listen(setting, port.listen().apply(new InetSocketAddress(NetUtil.LOCALHOST6, address.getPort())));
+        listen(setting, port.listen().apply(new InetSocketAddress(NetUtil.LOCALHOST4, port(setting))));
     }
 
     /** Records that all ports listen. */

@@ -6,7 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import dev.synod.coordination.v1.GetValueRequest;
 import dev.synod.coordination.v1.ValueServiceGrpc;
-import dev.synod.node.api.Shown;
+import dev.synod.node.core.StartException;
+import dev.synod.node.front.grpc.Shown;
+import dev.synod.node.settings.Setting;
+import dev.synod.node.settings.Settings;
 import dev.synod.node.tls.PeerRole;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
@@ -63,8 +66,9 @@ final class AgentOutageTest {
     }
 
     private String get(int port, String path) throws Exception {
-        var response = http.send(HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path)).build(),
-                BodyHandlers.ofString());
+        var response =
+                http.send(HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path)).build(),
+                        BodyHandlers.ofString());
         return response.statusCode() + " " + response.body();
     }
 
@@ -73,7 +77,8 @@ final class AgentOutageTest {
     }
 
     private void awaitProbe(String path, String pattern) {
-        await().atMost(Cluster.PATIENCE).untilAsserted(() -> assertThat(probe(path)).containsPattern(pattern));
+        await().atMost(Cluster.PATIENCE)
+                .untilAsserted(() -> assertThat(probe(path)).containsPattern(pattern));
     }
 
     /** The error of a read with a deadline. A busy machine may deliver it too late, so it is repeated. */
@@ -89,7 +94,8 @@ final class AgentOutageTest {
     }
 
     private String ask(String word) throws IOException {
-        try (var socket = new Socket(InetAddress.getLoopbackAddress(), agent.ports().ofZooKeeper())) {
+        try (var socket =
+                new Socket(InetAddress.getLoopbackAddress(), agent.ports().port(Setting.LISTEN_ZOOKEEPER))) {
             socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
         }

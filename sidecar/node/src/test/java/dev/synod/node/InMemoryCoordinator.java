@@ -8,6 +8,8 @@ import dev.synod.member.MemberEffects.SessionNotice;
 import dev.synod.member.MemberEffects.WatchNotice;
 import dev.synod.member.SessionStatus;
 import dev.synod.member.WatchTarget;
+import dev.synod.node.core.Coordinator;
+import dev.synod.node.core.RequestFailedException;
 import dev.synod.paxos.Ballot;
 import dev.synod.paxos.Bytes;
 import dev.synod.paxos.Entry;

@@ -3,6 +3,7 @@ package dev.synod.node;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.synod.node.core.StartException;
 import org.junit.jupiter.api.Test;
 
 final class JvmCheckTest {

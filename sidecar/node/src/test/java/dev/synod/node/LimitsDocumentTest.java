@@ -2,7 +2,7 @@ package dev.synod.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.synod.node.api.CallLimits;
+import dev.synod.node.rpc.CallLimits;
 import dev.synod.state.Limits;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.synod.node.core.StartException;
+import dev.synod.node.front.HeapPart;
+import dev.synod.node.settings.Setting;
+import dev.synod.node.settings.Settings;
 import dev.synod.spec.SidecarMemory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -26,7 +30,7 @@ final class MemoryBudgetTest {
         assertThat(MemoryBudget.of(settings).bytes()).isLessThanOrEqualTo(heap);
         Settings zooKeeper = settings.with(Setting.LISTEN_ZOOKEEPER, "localhost:2181");
         assertThat(MemoryBudget.of(zooKeeper).bytes()).isLessThanOrEqualTo(heap);
-        assertThat(MemoryBudget.of(zooKeeper).parts()).extracting(MemoryBudget.Part::what)
+        assertThat(MemoryBudget.of(zooKeeper).parts()).extracting(HeapPart::what)
                 .contains("watches of ZooKeeper clients", "requests of ZooKeeper clients",
                         "notifications that ZooKeeper clients have not read");
         assertThatCode(() -> MemoryBudget.of(zooKeeper).check(heap)).doesNotThrowAnyException();
@@ -42,7 +46,7 @@ final class MemoryBudgetTest {
     @Test
     void thePageShowsTheTable() throws Exception {
         Path page = TREE.resolve("docs/use/limits.md");
-        assertThat(Files.readString(page)).contains(MemoryBudget.markdown());
+        assertThat(Files.readString(page)).contains(markdown());
     }
 
     @Test
@@ -84,5 +88,28 @@ final class MemoryBudgetTest {
         String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).isZero();
         return out;
+    }
+
+    /** The table in the documentation: members without and with clients of ZooKeeper. */
+    private static String markdown() throws StartException {
+        MemoryBudget usual = MemoryBudget.of(Settings.defaults());
+        MemoryBudget zooKeeper =
+                MemoryBudget.of(Settings.defaults().with(Setting.LISTEN_ZOOKEEPER, "localhost:2181"));
+        StringBuilder text = new StringBuilder("""
+                | Part of the heap | Maximum | With clients of ZooKeeper | Enforced by |
+                |---|---|---|---|
+                """);
+        for (int i = 0; i < zooKeeper.parts().size(); i++) {
+            HeapPart part = zooKeeper.parts().get(i);
+            String without = i < usual.parts().size() ? mib(usual.parts().get(i).bytes()) : "–";
+            text.append("| ").append(part.what()).append(" | ").append(without).append(" | ")
+                    .append(mib(part.bytes())).append(" | ").append(part.limit()).append(" |\n");
+        }
+        return text.append("| total | ").append(mib(usual.bytes())).append(" | ")
+                .append(mib(zooKeeper.bytes())).append(" | `-Xmx` |\n").toString();
+    }
+
+    private static String mib(long bytes) {
+        return (bytes >> 20) + " MiB";
     }
 }

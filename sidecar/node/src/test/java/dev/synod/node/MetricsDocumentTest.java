@@ -2,6 +2,7 @@ package dev.synod.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.node.settings.Setting;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

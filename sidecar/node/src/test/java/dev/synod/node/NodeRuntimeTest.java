@@ -2,6 +2,9 @@ package dev.synod.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.node.core.StartException;
+import dev.synod.node.settings.Setting;
+import dev.synod.node.settings.Settings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;

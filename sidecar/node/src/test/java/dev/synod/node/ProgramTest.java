@@ -10,6 +10,7 @@ import dev.synod.admin.v1.GetStatusRequest;
 import dev.synod.admin.v1.InitialMember;
 import dev.synod.admin.v1.MemberStatus;
 import dev.synod.admin.v1.Phase;
+import dev.synod.node.core.ExitCode;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;

@@ -8,7 +8,7 @@ import dev.synod.admin.v1.AdminServiceGrpc;
 import dev.synod.admin.v1.GetStatusRequest;
 import dev.synod.admin.v1.TransferLeadershipRequest;
 import dev.synod.member.Answer;
-import dev.synod.node.api.Received;
+import dev.synod.node.front.grpc.Received;
 import dev.synod.node.tls.CertificateFiles;
 import dev.synod.node.tls.PeerRole;
 import dev.synod.node.tls.PeerSecurity;

@@ -4,6 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.synod.member.MemberOptions;
+import dev.synod.node.core.ExitCode;
+import dev.synod.node.core.KeyFile;
+import dev.synod.node.core.StartException;
+import dev.synod.node.registry.FrontEndRegistry;
+import dev.synod.node.settings.Setting;
+import dev.synod.node.settings.Settings;
 import dev.synod.state.Level;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -26,7 +32,9 @@ final class SettingsTest {
     private static Settings of(String... more) throws StartException {
         List<String> flags = new java.util.ArrayList<>(List.of(INSECURE, PEERS, ADMIN));
         flags.addAll(List.of(more));
-        return Settings.of(flags, Map.of());
+        Settings settings = Settings.of(flags, Map.of());
+        FrontEndRegistry.check(settings);
+        return settings;
     }
 
     private static AbstractThrowableAssert<?, ?> refused(String... more) {
@@ -194,10 +202,11 @@ final class SettingsTest {
     @Test
     void theStateSizeAndTheUpgradeDelayReachTheMember() throws Exception {
         MemberOptions options = Settings.defaults().with(Setting.STATE_SIZE, "64MiB")
-                .with(Setting.UPGRADE_AFTER, "3s").memberOptions();
+                .with(Setting.UPGRADE_AFTER, "3s").memberOptions(1);
         assertThat(options.stateBytes()).isEqualTo(64L << 20);
         assertThat(options.levelAfterNanos()).isEqualTo(3_000_000_000L);
-        assertThat(Settings.defaults().with(Setting.UPGRADE_AFTER, "never").memberOptions().levelAfterNanos())
+        assertThat(
+                Settings.defaults().with(Setting.UPGRADE_AFTER, "never").memberOptions(1).levelAfterNanos())
                 .isEqualTo(Long.MAX_VALUE);
         assertThat(options.levelMax()).isEqualTo(Level.KNOWN);
     }

@@ -10,7 +10,9 @@ import dev.synod.coordination.v1.GetValueRequest;
 import dev.synod.coordination.v1.LockServiceGrpc;
 import dev.synod.coordination.v1.PutValueRequest;
 import dev.synod.coordination.v1.ValueServiceGrpc;
-import dev.synod.node.api.AttachedSession;
+import dev.synod.node.front.grpc.AttachedSession;
+import dev.synod.node.settings.Setting;
+import dev.synod.node.settings.Settings;
 import dev.synod.node.tls.PeerRole;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
@@ -113,7 +115,8 @@ final class WholeAgentTest {
     @Test
     void aClientOfZooKeeperKeepsItsSessionWhicheverMemberFails() throws Exception {
         try (CuratorFramework client = CuratorFrameworkFactory
-                .newClient("127.0.0.1:" + agent.ports().ofZooKeeper(), new RetryForever(100))) {
+                .newClient("127.0.0.1:" + agent.ports().port(Setting.LISTEN_ZOOKEEPER),
+                        new RetryForever(100))) {
             client.start();
             client.create().withMode(CreateMode.EPHEMERAL).forPath("/mine");
             for (int member = 0; member < cluster.nodes.size(); member++) {

@@ -11,9 +11,12 @@ import dev.synod.coordination.v1.CreateSessionRequest;
 import dev.synod.coordination.v1.CreateSessionResponse;
 import dev.synod.coordination.v1.ElectionServiceGrpc;
 import dev.synod.coordination.v1.SessionServiceGrpc;
-import dev.synod.node.api.AttachedSession;
-import dev.synod.node.api.Received;
-import dev.synod.node.api.ServedApi;
+import dev.synod.node.core.StartException;
+import dev.synod.node.front.grpc.AttachedSession;
+import dev.synod.node.front.grpc.Received;
+import dev.synod.node.rpc.ServedApi;
+import dev.synod.node.settings.Setting;
+import dev.synod.node.settings.Settings;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.nio.file.Path;
@@ -82,7 +85,7 @@ public final class WholeMember implements AutoCloseable {
 
     /** Where clients of ZooKeeper connect. */
     public int zooKeeperPort() {
-        return ports().ofZooKeeper();
+        return ports().port(Setting.LISTEN_ZOOKEEPER);
     }
 
     /** See {@link Node#standStill}. */

@@ -3,6 +3,8 @@ package dev.synod.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.synod.node.core.StartException;
+import dev.synod.node.settings.Setting;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -58,7 +60,8 @@ final class ZooKeeperClusterTest {
     /** A client of these members, in any order. */
     private CuratorFramework connect(Integer... members) throws InterruptedException {
         String addresses = List.of(members).stream()
-                .map(member -> "127.0.0.1:" + cluster.nodes.get(member).ports().ofZooKeeper())
+                .map(member -> "127.0.0.1:"
+                        + cluster.nodes.get(member).ports().port(Setting.LISTEN_ZOOKEEPER))
                 .collect(Collectors.joining(","));
         CuratorFramework client = CuratorFrameworkFactory.builder().connectString(addresses)
                 .ensembleTracker(true).retryPolicy(new RetryForever(100)).build();
@@ -104,14 +107,16 @@ final class ZooKeeperClusterTest {
 
     @Test
     void theLeaderReportsTheFollowersThatAnswer() {
-        await().atMost(PATIENCE_SECONDS, TimeUnit.SECONDS).until(() -> reportsFollowers(cluster.awaitLeader(), 2));
+        await().atMost(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                .until(() -> reportsFollowers(cluster.awaitLeader(), 2));
         int gone = (cluster.awaitLeader() + 1) % VOTERS;
         cluster.nodes.get(gone).close();
-        await().atMost(PATIENCE_SECONDS, TimeUnit.SECONDS).until(() -> reportsFollowers(cluster.awaitLeader(gone), 1));
+        await().atMost(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                .until(() -> reportsFollowers(cluster.awaitLeader(gone), 1));
     }
 
     private boolean reportsFollowers(int member, int count) throws IOException {
-        int port = cluster.nodes.get(member).ports().ofZooKeeper();
+        int port = cluster.nodes.get(member).ports().port(Setting.LISTEN_ZOOKEEPER);
         try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.getOutputStream().write("mntr".getBytes(StandardCharsets.US_ASCII));
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII)
@@ -169,7 +174,7 @@ final class ZooKeeperClusterTest {
         long session = client.getZookeeperClient().getZooKeeper().getSessionId();
         client.create().withMode(CreateMode.EPHEMERAL).forPath("/mine");
         client.getZookeeperClient().getZooKeeper().updateServerList(
-                "127.0.0.1:" + cluster.nodes.get(leader).ports().ofZooKeeper());
+                "127.0.0.1:" + cluster.nodes.get(leader).ports().port(Setting.LISTEN_ZOOKEEPER));
         cluster.nodes.get(away).abandon();
         await().atMost(PATIENCE_SECONDS, TimeUnit.SECONDS)
                 .until(() -> states.contains(ConnectionState.RECONNECTED));

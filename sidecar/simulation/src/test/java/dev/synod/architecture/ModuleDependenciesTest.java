@@ -16,9 +16,6 @@ final class ModuleDependenciesTest {
     /** What every module may use. */
     private static final List<String> COMMON = List.of("java", "org.jspecify.annotations");
 
-    /** Modules whose packages still form cycles. */
-    private static final List<String> WITH_CYCLES = List.of("dev.synod.node");
-
     static final List<Rule> RULES = List.of(
             new Rule("dev.synod.api", "dev.synod.coordination.v1", "com.google.protobuf"),
             new Rule("dev.synod.spec"),
@@ -29,6 +26,20 @@ final class ModuleDependenciesTest {
                     "dev.synod.coordination.v1", "dev.synod.admin.v1", "dev.synod.paxos", "dev.synod.state",
                     "dev.synod.storage", "dev.synod.member", "dev.synod.node", "io.grpc", "io.netty.buffer",
                     "com.google.protobuf", "com.google.rpc", "com.google.gson", "org.snakeyaml", "picocli"),
+            new Rule("dev.synod.node", "dev.synod.api", "dev.synod.spec", "dev.synod.coordination.v1",
+                    "dev.synod.admin.v1", "dev.synod.transport.v1", "dev.synod.paxos", "dev.synod.state",
+                    "dev.synod.storage", "dev.synod.member", "dev.synod.agent", "dev.synod.log", "io.grpc",
+                    "io.netty", "io.micrometer", "io.prometheus", "com.google", "org.slf4j", "javax",
+                    "jdk.net",
+                    "com.sun.management"),
+            // The basic types and the way of a call know no front end, and no other part of the process.
+            new Rule("dev.synod.node.core", "dev.synod.api", "dev.synod.paxos", "dev.synod.state",
+                    "dev.synod.storage", "dev.synod.member"),
+            new Rule("dev.synod.node.rpc", "dev.synod.node.core", "dev.synod.node.access",
+                    "dev.synod.node.tls",
+                    "dev.synod.api", "dev.synod.coordination.v1", "dev.synod.state", "dev.synod.member",
+                    "io.grpc",
+                    "io.netty", "com.google", "org.slf4j", "javax", "jdk.net", "com.sun.management"),
             // These commands are ordinary clients: they do not use the code of a member.
             ofClientCommands("lock"), ofClientCommands("election"), ofClientCommands("session"));
 
@@ -68,9 +79,7 @@ final class ModuleDependenciesTest {
 
     @Test
     void noPackagesFormACycle() {
-        Map<String, String> cycles = imports.cycles();
-        cycles.keySet().removeIf(name -> WITH_CYCLES.stream().anyMatch(root -> isIn(name, root)));
-        assertThat(cycles.values()).isEmpty();
+        assertThat(imports.cycles().values()).isEmpty();
     }
 
     @Test

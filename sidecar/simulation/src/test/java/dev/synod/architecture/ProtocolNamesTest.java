@@ -20,7 +20,10 @@ final class ProtocolNamesTest {
 
     static final List<Module> MODULES = List.of(
             new Module("state", List.of("tree", "registry/StoreRegistry.java")),
-            new Module("member", List.of("tree", "registry/PartRegistry.java")));
+            new Module("member", List.of("tree", "registry/PartRegistry.java")),
+            // All settings are in one table, from which the help and the documentation are derived.
+            new Module("node",
+                    List.of("front/zookeeper", "registry/FrontEndRegistry.java", "settings/Setting.java")));
 
     /**
      * A module of the sidecar.

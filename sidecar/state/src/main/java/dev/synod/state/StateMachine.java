@@ -241,6 +241,11 @@ public final class StateMachine {
         return ledger.tally().bytes();
     }
 
+    /** The sum of {@link Store#overheadBytes}. */
+    public long overheadBytes() {
+        return stores.stream().mapToLong(Store::overheadBytes).sum();
+    }
+
     /** The limit of {@link #bytes()}. When it is reached, only commands that add nothing are accepted. */
     public long bytesMax() {
         return ledger.stateBytesMax();

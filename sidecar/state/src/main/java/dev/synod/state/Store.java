@@ -17,6 +17,13 @@ public interface Store {
      */
     void agreed();
 
+    /**
+     * The bytes that this store counts beside its encoded elements when it decides whether the state is full.
+     */
+    default long overheadBytes() {
+        return 0;
+    }
+
     /** Deletes everything that belongs to a session. Called before its locks are granted again. */
     void end(long session);
 

@@ -2,9 +2,9 @@ package dev.synod.testkit;
 
 import dev.synod.member.Answer;
 import dev.synod.member.Consistency;
-import dev.synod.node.Coordinator;
 import dev.synod.node.Node;
-import dev.synod.node.RequestFailedException;
+import dev.synod.node.core.Coordinator;
+import dev.synod.node.core.RequestFailedException;
 import dev.synod.state.Command;
 import dev.synod.state.Reply;
 import dev.synod.state.Session;

@@ -1,6 +1,6 @@
 package dev.synod.testkit;
 
-import dev.synod.node.Resolver;
+import dev.synod.node.core.Resolver;
 import dev.synod.testkit.link.LinkProxy;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -20,7 +20,7 @@ import dev.synod.admin.v1.TransferLeadershipRequest;
 import dev.synod.cli.command.CommandException;
 import dev.synod.cli.command.ExitStatus;
 import dev.synod.cli.sidecar.Unanswered;
-import dev.synod.node.StartException;
+import dev.synod.node.core.StartException;
 import dev.synod.node.tls.CertificateFiles;
 import dev.synod.paxos.ByteWriter;
 import dev.synod.state.InitialState;

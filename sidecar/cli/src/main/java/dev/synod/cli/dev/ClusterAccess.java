@@ -3,7 +3,7 @@ package dev.synod.cli.dev;
 import dev.synod.cli.command.CommandException;
 import dev.synod.cli.command.ExitStatus;
 import dev.synod.cli.yaml.YamlObject;
-import dev.synod.node.access.ClientFolder;
+import dev.synod.node.settings.ClientFolder;
 import dev.synod.spec.AccessRule;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.synod.cli.dev;
 
-import dev.synod.node.access.ClientFolder;
+import dev.synod.node.settings.ClientFolder;
 import dev.synod.spec.AccessRule;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package dev.synod.cli.volume;
 
 import dev.synod.cli.command.CommandException;
 import dev.synod.cli.command.ExitStatus;
-import dev.synod.node.KeyFile;
+import dev.synod.node.core.KeyFile;
 import dev.synod.storage.Disk;
 import dev.synod.storage.EncryptedDisk;
 import dev.synod.storage.FolderRefusedException;

@@ -4,7 +4,7 @@ import dev.synod.cli.command.CommandException;
 import dev.synod.cli.command.ExitStatus;
 import dev.synod.cli.output.OutputOption;
 import dev.synod.cli.output.Tree;
-import dev.synod.node.HostPort;
+import dev.synod.node.core.HostPort;
 import dev.synod.paxos.Codec;
 import dev.synod.paxos.Configuration;
 import dev.synod.storage.FileDisk;

@@ -5,7 +5,7 @@ import dev.synod.cli.cluster.ReceivedBackup;
 import dev.synod.cli.command.CommandException;
 import dev.synod.cli.command.ExitStatus;
 import dev.synod.member.tree.TreeRequest;
-import dev.synod.node.zookeeper.ClientForms;
+import dev.synod.node.front.zookeeper.ClientForms;
 import dev.synod.spec.SidecarMemory;
 import dev.synod.state.tree.Acls;
 import dev.synod.state.tree.ErrorCode;

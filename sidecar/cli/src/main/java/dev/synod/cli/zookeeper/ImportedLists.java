@@ -22,7 +22,8 @@ final class ImportedLists {
     /** Throws if a list cannot be copied, or gives a permission that no client of Synod can get. */
     void check(String path, List<Acl> acl) {
         // Lists and texts that are too long are read as empty.
-        if (acl.isEmpty() || acl.stream().anyMatch(entry -> entry.scheme().isEmpty() || entry.id().isEmpty())) {
+        if (acl.isEmpty()
+                || acl.stream().anyMatch(entry -> entry.scheme().isEmpty() || entry.id().isEmpty())) {
             throw new CommandException(ExitStatus.DATA, """
                     the access control list of %s is too long: a node of Synod has at most %s entries with \
                     ids of at most %s bytes; shorten it on the ZooKeeper server"""

@@ -2,7 +2,7 @@ package dev.synod.cli.zookeeper;
 
 import dev.synod.cli.command.CommandException;
 import dev.synod.cli.command.ExitStatus;
-import dev.synod.node.HostPort;
+import dev.synod.node.core.HostPort;
 import dev.synod.state.tree.Paths;
 import java.util.ArrayList;
 import java.util.List;

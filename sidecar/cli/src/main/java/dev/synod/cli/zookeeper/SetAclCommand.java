@@ -118,7 +118,8 @@ final class SetAclCommand implements Callable<Integer> {
         try {
             for (List<TreeElement.OfNode> piece : pieces) {
                 admin.importNodes(new TreeImport(backup.revision(), number++,
-                        piece.stream().map(node -> new TreeImport.Known(node.path(), node.aclVersion())).toList(),
+                        piece.stream().map(node -> new TreeImport.Known(node.path(), node.aclVersion()))
+                                .toList(),
                         List.of(), piece.stream().map(node -> with(node, acl)).toList()));
                 changed += piece.size();
             }

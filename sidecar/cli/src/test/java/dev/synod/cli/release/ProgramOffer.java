@@ -14,7 +14,7 @@ import dev.synod.coordination.v1.ElectionServiceProto;
 import dev.synod.coordination.v1.LockServiceProto;
 import dev.synod.coordination.v1.SessionServiceProto;
 import dev.synod.coordination.v1.ValueServiceProto;
-import dev.synod.node.Setting;
+import dev.synod.node.settings.Setting;
 import dev.synod.transport.v1.TransportServiceProto;
 import java.io.IOException;
 import java.lang.reflect.Constructor;

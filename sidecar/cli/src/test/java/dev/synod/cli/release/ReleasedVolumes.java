@@ -1,8 +1,8 @@
 package dev.synod.cli.release;
 
 import dev.synod.cli.Run;
-import dev.synod.node.KeyFile;
-import dev.synod.node.Setting;
+import dev.synod.node.core.KeyFile;
+import dev.synod.node.settings.Setting;
 import dev.synod.paxos.Entry;
 import dev.synod.paxos.Recovered;
 import dev.synod.paxos.Snapshot;

@@ -31,22 +31,22 @@ final class ServedOffer implements AutoCloseable {
     }
 
     void read() throws Exception {
-        door("GET", "/v1/elections/old/election", "");
-        door("GET", "/v1/elections/old/election/is-leader", "");
-        door("GET", "/v1/elections/old/election/is-leader?identity=owner", "");
-        door("GET", "/v1/elections/none", "");
-        door("GET", "/v1/locks/old/lock", "");
-        door("POST", "/v1/locks/old/lock/check-token?token=1", "");
-        door("POST", "/v1/locks/old/lock/check-token", "{\"token\":2}");
-        door("GET", "/v1/values/old/changed", "");
-        door("GET", "/v1/values/none", "");
-        door("PUT", "/v1/values/door", "a");
-        door("PUT", "/v1/values/door?if_mod_revision=0", "b");
-        door("DELETE", "/v1/values/door?namespace=default", "");
-        door("GET", "/v1/status", "");
-        door("POST", "/v1/LockService/ListLocks", "{}");
-        door("POST", "/v1/SessionService/CreateSession", "{\"ttl\":\"30s\",\"identity\":\"a\"}");
-        door("POST", "/v1/LockService/AcquireLock", "{\"nonsense\":1}");
+        http("GET", "/v1/elections/old/election", "");
+        http("GET", "/v1/elections/old/election/is-leader", "");
+        http("GET", "/v1/elections/old/election/is-leader?identity=owner", "");
+        http("GET", "/v1/elections/none", "");
+        http("GET", "/v1/locks/old/lock", "");
+        http("POST", "/v1/locks/old/lock/check-token?token=1", "");
+        http("POST", "/v1/locks/old/lock/check-token", "{\"token\":2}");
+        http("GET", "/v1/values/old/changed", "");
+        http("GET", "/v1/values/none", "");
+        http("PUT", "/v1/values/door", "a");
+        http("PUT", "/v1/values/door?if_mod_revision=0", "b");
+        http("DELETE", "/v1/values/door?namespace=default", "");
+        http("GET", "/v1/status", "");
+        http("POST", "/v1/LockService/ListLocks", "{}");
+        http("POST", "/v1/SessionService/CreateSession", "{\"ttl\":\"30s\",\"identity\":\"a\"}");
+        http("POST", "/v1/LockService/AcquireLock", "{\"nonsense\":1}");
         probes("/v1/elections/old/election/is-leader");
         probes("/healthz/live");
         probes("/healthz/started");
@@ -73,7 +73,7 @@ final class ServedOffer implements AutoCloseable {
                 .build(), BodyHandlers.ofString());
     }
 
-    private void door(String method, String path, String body) throws Exception {
+    private void http(String method, String path, String body) throws Exception {
         answer("http " + method + " " + path + (body.isEmpty() ? "" : " " + body),
                 ask(method, nodes.getFirst().ports().ofHttp(), path, body));
     }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Floods of connections: idle ones, slow ones, and ones with unread answers. */
 final class ConnectionFloods {
-    private static final int DOOR_READS = 90;
+    private static final int HTTP_READS = 90;
     private static final int IDLE = 6_000;
     private static final int FRAME_HEADER_BYTES = 9;
     /** The type of the frame in which a server sends the reason for closing a connection (GOAWAY). */
@@ -30,8 +30,8 @@ final class ConnectionFloods {
 
     static List<Flood> all() {
         return List.of(
-                new Flood("door", DOOR_READS + " pipelined reads of 0.7 MB, read 5 s late",
-                        ConnectionFloods::door),
+                new Flood("http-reads", HTTP_READS + " pipelined reads of 0.7 MB, read 5 s late",
+                        ConnectionFloods::httpReads),
                 new Flood("probes", "64 slow and 8 unread connections to each probe port",
                         ConnectionFloods::probes),
                 new Flood("idle", "6,000 idle gRPC connections", ConnectionFloods::idle));
@@ -51,21 +51,21 @@ final class ConnectionFloods {
         }
     }
 
-    private static void door(Members members, Tally tally) throws IOException, InterruptedException {
+    private static void httpReads(Members members, Tally tally) throws IOException, InterruptedException {
         MemberProcess target = members.target();
         try (Calls calls = new Calls(target, 1)) {
-            calls.write("flood/door", Calls.random(700_000));
+            calls.write("flood/http", Calls.random(700_000));
         }
         try (Socket socket = connect(target.httpPort())) {
             socket.setSoTimeout((int) TimeUnit.SECONDS.toMillis(20));
-            for (int i = 0; i < DOOR_READS; i++) {
-                socket.getOutputStream().write(get("/v1/values/flood/door"));
+            for (int i = 0; i < HTTP_READS; i++) {
+                socket.getOutputStream().write(get("/v1/values/flood/http"));
             }
             Calls.hold(5);
             InputStream in = new BufferedInputStream(socket.getInputStream());
-            for (int i = 0; i < DOOR_READS; i++) {
+            for (int i = 0; i < HTTP_READS; i++) {
                 String answer = answer(in);
-                if (!answer.startsWith("{\"key\":\"flood/door\"") || !answer.endsWith("}\n")) {
+                if (!answer.startsWith("{\"key\":\"flood/http\"") || !answer.endsWith("}\n")) {
                     tally.wrong("answer " + i + " of the HTTP API is incomplete");
                     return;
                 }
@@ -74,7 +74,7 @@ final class ConnectionFloods {
         } catch (IOException e) {
             tally.wrong(
                     "the HTTP API answered %s of %s reads: %s"
-                            .formatted(tally.taken(), DOOR_READS, e.getMessage()));
+                            .formatted(tally.taken(), HTTP_READS, e.getMessage()));
         }
     }
 

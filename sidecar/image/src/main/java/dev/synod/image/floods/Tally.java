@@ -2,7 +2,7 @@ package dev.synod.image.floods;
 
 import com.google.rpc.ErrorInfo;
 import dev.synod.client.CoordinationException;
-import dev.synod.node.api.Errors;
+import dev.synod.node.rpc.Errors;
 import io.grpc.StatusRuntimeException;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,9 +1,8 @@
 package dev.synod.node.access;
 
-import dev.synod.node.ExitCode;
-import dev.synod.node.StartException;
 import dev.synod.node.access.Rules.WrongRuleException;
-import io.grpc.MethodDescriptor;
+import dev.synod.node.core.ExitCode;
+import dev.synod.node.core.StartException;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -86,9 +85,9 @@ public final class Access {
         return file == null || caller.key() == Caller.MEMBER.key() ? Rights.ALL : file.rules().of(caller);
     }
 
-    /** The check of the calls of one method. */
-    public CallCheck checkOf(MethodDescriptor<?, ?> method) {
-        return new CallCheck(this, method.getFullMethodName(), needs);
+    /** The check of the calls of one method. Allowed reads are not written to the audit log. */
+    public CallCheck checkOf(CallRule rule, boolean isRead) {
+        return new CallCheck(this, rule, isRead, needs);
     }
 
     /**

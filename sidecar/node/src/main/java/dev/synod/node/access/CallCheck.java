@@ -6,23 +6,20 @@ import org.jspecify.annotations.Nullable;
 /** Checks the calls of one method against the rules. Call it on the event loop, for one call at a time. */
 public final class CallCheck {
     private final Access access;
-    private final String method;
-    private final @Nullable CallRule rule;
+    private final CallRule rule;
     private final Needs needs;
     private final boolean isRead;
 
-    CallCheck(Access access, String method, Needs needs) {
+    CallCheck(Access access, CallRule rule, boolean isRead, Needs needs) {
         this.access = access;
-        this.method =
-                method.startsWith(CallRule.PACKAGE) ? method.substring(CallRule.PACKAGE.length()) : method;
-        this.rule = CallRules.of(this.method);
+        this.rule = rule;
         this.needs = needs;
-        this.isRead = method.contains("/List") || method.contains("/Get");
+        this.isRead = isRead;
     }
 
     /** The name of the method, for example {@code LockService/GetLock}. */
     public String method() {
-        return method;
+        return rule.method();
     }
 
     /**
@@ -33,11 +30,7 @@ public final class CallCheck {
     public @Nullable String denial(Caller caller, Message request) {
         Rights rights = access.rightsOf(caller);
         needs.begin(rights);
-        if (rule == null) {
-            needs.all(Verb.ADMINISTER);
-        } else {
-            rule.needs().accept(request, needs);
-        }
+        rule.needs().accept(request, needs);
         Verb denied = needs.denied();
         return denied == null ? null : Access.denial(caller, rights, denied, needs.deniedNames());
     }
@@ -55,9 +48,7 @@ public final class CallCheck {
     /** The names that a call uses. */
     public String names(Message request) {
         needs.beginNaming();
-        if (rule != null) {
-            rule.needs().accept(request, needs);
-        }
+        rule.needs().accept(request, needs);
         return needs.names();
     }
 }

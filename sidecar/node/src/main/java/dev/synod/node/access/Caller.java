@@ -15,12 +15,15 @@ import java.util.List;
  */
 @SuppressWarnings("ImmutableRecord") // principals are values
 public record Caller(String name, Proof proof, Object key) {
+    /** The name of the client with the one token that all containers share. */
+    public static final String APPLICATION_NAME = "application";
+
     /** A client that has proved no name. */
     public static final Caller UNKNOWN = new Caller("", Proof.NONE, "");
 
     /** The client with the token of {@code --token-file}. */
     static final Caller APPLICATION = new Caller(
-            ClientFolder.APPLICATION, Proof.TOKEN, ClientFolder.APPLICATION);
+            APPLICATION_NAME, Proof.TOKEN, APPLICATION_NAME);
 
     /** An agent without a name in its certificate. */
     public static final Caller AGENT = new Caller("agent:default", Proof.CERTIFICATE, "agent:default");
@@ -31,7 +34,7 @@ public record Caller(String name, Proof proof, Object key) {
     /** Prefix of the URI that contains the name in the certificate of an agent. */
     private static final String CLIENT_URI = "urn:synod:client:";
 
-    static Caller container(String name) {
+    public static Caller container(String name) {
         String whole = "container:" + name;
         return new Caller(whole, Proof.TOKEN, whole);
     }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Compares the rights that a call needs with the rights of its client. The event loop uses one object for all
  * calls, so that an allowed call allocates no memory.
  */
-final class Needs {
+public final class Needs {
     private static final String DEFAULT = "default";
     private static final int SHOWN_MAX = 5;
 
@@ -23,7 +23,7 @@ final class Needs {
     private @Nullable List<String> names;
 
     /** Starts the check of a call whose client has the rights {@code given}. */
-    void begin(Rights given) {
+    public void begin(Rights given) {
         rights = given;
         verbs = 0;
         denied = null;
@@ -39,13 +39,13 @@ final class Needs {
     // ---- called by rules ----------------------------------------------------------------------------------
 
     /** The call needs the verb for one name. */
-    void name(Verb verb, String namespace, String name) {
+    public void name(Verb verb, String namespace, String name) {
         String stored = namespace.isEmpty() ? DEFAULT : namespace;
         ask(verb, rights.allow(verb, stored, name), stored, name, "");
     }
 
     /** The call needs the verb for every key of a range. A range that is not set is the whole namespace. */
-    void range(Verb verb, String namespace, KeyRange range) {
+    public void range(Verb verb, String namespace, KeyRange range) {
         switch (range.getRangeCase()) {
             case KEY -> name(verb, namespace, range.getKey());
             case PREFIX -> prefix(verb, namespace, range.getPrefix());
@@ -55,7 +55,7 @@ final class Needs {
     }
 
     /** The call needs the verb for every name with this prefix. */
-    void prefix(Verb verb, String namespace, String prefix) {
+    public void prefix(Verb verb, String namespace, String prefix) {
         String stored = namespace.isEmpty() ? DEFAULT : namespace;
         ask(verb, rights.allow(verb, stored, prefix), stored, prefix, "*");
     }
@@ -69,7 +69,7 @@ final class Needs {
     }
 
     /** The call deletes a range or one key. */
-    void deletion(String namespace, KeyRange range) {
+    public void deletion(String namespace, KeyRange range) {
         range(Verb.WRITE, namespace, range);
         if (range.getRangeCase() != KeyRange.RangeCase.KEY) {
             range(Verb.BREAK, namespace, range);
@@ -77,14 +77,14 @@ final class Needs {
     }
 
     /** The call checks a fencing token, which needs the right to hold or to read the lock or election. */
-    void fence(String namespace, Fence fence) {
+    public void fence(String namespace, Fence fence) {
         String stored = namespace.isEmpty() ? DEFAULT : namespace;
         boolean holds = rights.allow(Verb.HOLD, stored, fence.getName());
         name(holds ? Verb.HOLD : Verb.READ, namespace, fence.getName());
     }
 
     /** The call needs the verb for all names. */
-    void all(Verb verb) {
+    public void all(Verb verb) {
         ask(verb, rights.allowsAll(verb), "", "", "*");
     }
 
@@ -92,7 +92,7 @@ final class Needs {
      * The call needs the verb for all names, because a session can own any name. Messages never contain its
      * key.
      */
-    void session(Verb verb, long id) {
+    public void session(Verb verb, long id) {
         ask(verb, rights.allowsAll(verb), "", "", SessionKey.isKey(id) ? "*" : "session " + id);
     }
 
@@ -122,13 +122,12 @@ final class Needs {
     // ---- result -------------------------------------------------------------------------------------------
 
     /** Whether the call needs the verb. */
-    boolean include(Verb verb) {
+    public boolean include(Verb verb) {
         return (verbs & 1 << verb.ordinal()) != 0;
     }
 
     /** The first verb that is not allowed; null if the call is allowed. */
-    @Nullable
-    Verb denied() {
+    public @Nullable Verb denied() {
         return denied;
     }
 

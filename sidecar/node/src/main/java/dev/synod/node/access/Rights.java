@@ -15,7 +15,7 @@ public final class Rights {
     public static final Rights ALL = everything();
 
     /** Nothing is allowed. */
-    static final Rights NONE = new Rights(Map.of());
+    public static final Rights NONE = new Rights(Map.of());
 
     /** Limits the length of messages, because gRPC sends them in headers, which are limited to 8 KiB. */
     private static final int NAMES_SHOWN_MAX = 3;

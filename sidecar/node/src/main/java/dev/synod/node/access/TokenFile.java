@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a token from a file, without leading and trailing white space. */
-final class TokenFile {
+public final class TokenFile {
     static final int BYTES_MAX = 16 << 10;
 
     private TokenFile() {}
@@ -18,7 +18,7 @@ final class TokenFile {
      * The token; null if the file cannot be read, is empty or too long, or contains a text that no client can
      * send in a header.
      */
-    static byte @Nullable [] read(Path path) {
+    public static byte @Nullable [] read(Path path) {
         try (InputStream in = Files.newInputStream(path)) {
             byte[] bytes = in.readNBytes(BYTES_MAX + 1);
             String text = new String(TextFile.inUtf8(bytes), StandardCharsets.UTF_8).strip();

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.UUID;
 
 /** Creates the statuses of failed calls. Each has a reason for programs and a message for people. */
-final class AdminErrors {
+public final class AdminErrors {
     private static final String DOMAIN = "admin.synod.dev";
     private static final String PREFIX = "ERROR_REASON_";
 
@@ -46,7 +46,7 @@ final class AdminErrors {
                 : bytes.substring(0, TEXT_BYTES_MAX).toStringUtf8() + "…";
     }
 
-    static StatusException of(Code code, ErrorReason reason, String text) {
+    public static StatusException of(Code code, ErrorReason reason, String text) {
         return of(code, reason, text, Map.of());
     }
 
@@ -58,7 +58,7 @@ final class AdminErrors {
                 .setCode(code.getNumber()).setMessage(limited(text)).addDetails(Any.pack(info)).build());
     }
 
-    static StatusException invalid(String text) {
+    public static StatusException invalid(String text) {
         return of(Code.INVALID_ARGUMENT, ErrorReason.ERROR_REASON_INVALID_REQUEST, text);
     }
 
@@ -81,7 +81,7 @@ final class AdminErrors {
     }
 
     /** The status of a change that was not made. */
-    static StatusException of(Answer answer, NodeStatus status) {
+    public static StatusException of(Answer answer, NodeStatus status) {
         return switch (answer) {
             case Answer.NotAllowed refused ->
                     of(Code.FAILED_PRECONDITION, ErrorReason.ERROR_REASON_NOT_ALLOWED, refused.text());
@@ -102,7 +102,7 @@ final class AdminErrors {
                 : of(failed, status);
     }
 
-    static StatusException of(Answer.Failed failed, NodeStatus status) {
+    public static StatusException of(Answer.Failed failed, NodeStatus status) {
         return switch (failed.reason()) {
             case UNAVAILABLE -> noMember(status);
             case DISK_FULL -> of(Code.RESOURCE_EXHAUSTED, ErrorReason.ERROR_REASON_DISK_FULL,

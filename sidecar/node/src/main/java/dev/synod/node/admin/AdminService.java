@@ -15,8 +15,6 @@ import dev.synod.admin.v1.GetDigestRequest;
 import dev.synod.admin.v1.GetDigestResponse;
 import dev.synod.admin.v1.GetStatusRequest;
 import dev.synod.admin.v1.GetStatusResponse;
-import dev.synod.admin.v1.ImportNodesRequest;
-import dev.synod.admin.v1.ImportNodesResponse;
 import dev.synod.admin.v1.InitialMember;
 import dev.synod.admin.v1.InstallCertificateRequest;
 import dev.synod.admin.v1.InstallCertificateResponse;
@@ -34,26 +32,21 @@ import dev.synod.admin.v1.TransferLeadershipRequest;
 import dev.synod.admin.v1.TransferLeadershipResponse;
 import dev.synod.member.Answer;
 import dev.synod.member.Consistency;
-import dev.synod.node.HostPort;
-import dev.synod.node.RequestFailedException;
+import dev.synod.node.core.HostPort;
+import dev.synod.node.core.RequestFailedException;
 import dev.synod.node.loop.BulkThread;
 import dev.synod.node.loop.MemberHost;
 import dev.synod.node.loop.NodeStatus;
 import dev.synod.node.tls.PeerSecurity;
-import dev.synod.paxos.ByteReader;
 import dev.synod.paxos.Codec;
 import dev.synod.paxos.Configuration;
-import dev.synod.paxos.MalformedException;
 import dev.synod.paxos.Role;
-import dev.synod.state.Command;
 import dev.synod.state.InitialState;
 import dev.synod.state.Reply;
-import dev.synod.state.tree.TreeCommand;
-import dev.synod.state.tree.TreeForms;
-import dev.synod.state.tree.TreeImport;
-import dev.synod.state.tree.TreeLevel;
 import io.grpc.Context;
 import io.grpc.Deadline;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.StatusException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -61,8 +54,10 @@ import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -70,6 +65,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The administration service of one member. Runs on the event loop. */
@@ -161,13 +157,23 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
     }
 
     /** The time until the deadline of the client, at most {@link #TIMEOUT}. */
-    private static Duration timeout() {
+    public static Duration timeout() {
         Deadline deadline = Context.current().getDeadline();
         if (deadline == null) {
             return TIMEOUT;
         }
         Duration left = Duration.ofNanos(Math.max(1, deadline.timeRemaining(TimeUnit.NANOSECONDS)));
         return left.compareTo(TIMEOUT) < 0 ? left : TIMEOUT;
+    }
+
+    /** This service, with the methods that front ends implement. */
+    public ServerServiceDefinition with(List<ServerMethodDefinition<?, ?>> more) {
+        Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
+        Stream.concat(bindService().getMethods().stream(), more.stream())
+                .forEach(method -> methods.put(method.getMethodDescriptor().getFullMethodName(), method));
+        var service = ServerServiceDefinition.builder(AdminServiceGrpc.getServiceDescriptor());
+        methods.values().forEach(service::addMethod);
+        return service.build();
     }
 
     // ---- new members --------------------------------------------------------------------------------------
@@ -407,42 +413,6 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
         } catch (StatusException e) {
             responses.onError(e);
         }
-    }
-
-    @Override
-    public void importNodes(ImportNodesRequest request, StreamObserver<ImportNodesResponse> responses) {
-        NodeStatus status = status();
-        if (status.role() != null && status.level() < TreeLevel.IMPORTS) {
-            responses.onError(AdminErrors.of(Code.FAILED_PRECONDITION, ErrorReason.ERROR_REASON_NOT_ALLOWED,
-                    """
-                            the cluster is at level %s, and imports need level %s: upgrade all members and \
-                            wait, or run synodctl upgrade --finish"""
-                            .formatted(status.level(), TreeLevel.IMPORTS)));
-            return;
-        }
-        TreeImport nodes;
-        try {
-            ByteReader reader = new ByteReader(request.getNodes().toByteArray());
-            nodes = TreeForms.readImport(reader);
-            reader.expectEnd();
-        } catch (MalformedException e) {
-            responses.onError(AdminErrors.invalid(
-                    "nodes cannot be read (%s): use synodctl of the same release as the member"
-                            .formatted(e.getMessage())));
-            return;
-        }
-        Command command = new TreeCommand.ImportTree(nodes).asCommand();
-        host.coordinator().submit(command, timeout()).thenAccept(answer -> {
-            if (answer instanceof Answer.Replied(long _, Reply.Done(boolean written)) && !written) {
-                responses.onError(AdminErrors.of(Code.ABORTED, ErrorReason.ERROR_REASON_NOT_ALLOWED, """
-                        the nodes were changed, or another import has begun, since revision %s: read them \
-                        again"""
-                        .formatted(nodes.revision())));
-                return;
-            }
-            changed(responses, CompletableFuture.completedFuture(answer),
-                    _ -> ImportNodesResponse.getDefaultInstance());
-        });
     }
 
     private void transferred(StreamObserver<TransferLeadershipResponse> responses, boolean handedOver) {

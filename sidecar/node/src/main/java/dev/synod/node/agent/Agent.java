@@ -9,12 +9,13 @@ import dev.synod.coordination.v1.LockServiceGrpc;
 import dev.synod.coordination.v1.SessionServiceGrpc;
 import dev.synod.coordination.v1.ValueServiceGrpc;
 import dev.synod.node.agent.LinkFailure.Reason;
-import dev.synod.node.api.ApiSettings;
-import dev.synod.node.api.Backlog;
-import dev.synod.node.api.CommonApi;
-import dev.synod.node.api.LocalSessions;
-import dev.synod.node.api.ServedApi;
-import dev.synod.node.api.SidecarStatus;
+import dev.synod.node.rpc.ApiSettings;
+import dev.synod.node.rpc.Backlog;
+import dev.synod.node.rpc.CommonApi;
+import dev.synod.node.rpc.LocalSessions;
+import dev.synod.node.rpc.Methods;
+import dev.synod.node.rpc.ServedApi;
+import dev.synod.node.rpc.SidecarStatus;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -23,12 +24,9 @@ import io.grpc.stub.StreamObserver;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.EventLoop;
-import io.netty.channel.EventLoopGroup;
 import io.netty.handler.ssl.SslContext;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +38,6 @@ import org.jspecify.annotations.Nullable;
 public final class Agent implements ServedApi, AutoCloseable {
     private final ApiSettings settings;
     private final Upstream upstream;
-    private final Tunnels tunnels;
     private final CoreDriver driver;
     private final CommonApi common;
     private final Backlog backlog;
@@ -60,7 +57,6 @@ public final class Agent implements ServedApi, AutoCloseable {
         this.settings = settings;
         this.upstream = new Upstream(
                 agent.members(), InetAddress::getAllByName, tls, eventLoop, this::linkChanged);
-        this.tunnels = new Tunnels(upstream);
         this.driver = new CoreDriver(upstream, eventLoop, settings.unaryTimeout());
         this.common = new CommonApi(settings, this::connected, eventLoop);
         this.backlog = common.backlog();
@@ -71,7 +67,7 @@ public final class Agent implements ServedApi, AutoCloseable {
         all.add(forwarding.service(ElectionServiceGrpc.getServiceDescriptor()));
         all.add(forwarding.service(ValueServiceGrpc.getServiceDescriptor()));
         all.add(forwarding.service(AccessServiceGrpc.getServiceDescriptor()));
-        this.services = List.copyOf(all);
+        this.services = Methods.declared(all);
         eventLoop.execute(upstream::begin);
     }
 
@@ -90,9 +86,9 @@ public final class Agent implements ServedApi, AutoCloseable {
         driver.linkChanged();
     }
 
-    /** Listens for clients of ZooKeeper, and connects each with a member. */
-    public ChannelFuture listenForZooKeeper(InetSocketAddress address, EventLoopGroup loops) {
-        return tunnels.listen(address, loops);
+    /** The links to the members. */
+    public Upstream upstream() {
+        return upstream;
     }
 
     /** Whether the agent is connected to a member that is ready. */

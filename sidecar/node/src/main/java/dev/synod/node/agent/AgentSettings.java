@@ -4,7 +4,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 
 /**
- * Settings of an agent in addition to {@link dev.synod.node.api.ApiSettings}.
+ * Settings of an agent in addition to {@link dev.synod.node.rpc.ApiSettings}.
  *
  * @param members addresses of the port for members and agents (7401). Host names are looked up again for each
  *     attempt, and all addresses of a name are members

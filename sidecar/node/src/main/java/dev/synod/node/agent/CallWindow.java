@@ -1,6 +1,6 @@
 package dev.synod.node.agent;
 
-import dev.synod.node.api.Uncaught;
+import dev.synod.node.rpc.Uncaught;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;

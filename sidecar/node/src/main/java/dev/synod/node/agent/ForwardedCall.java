@@ -5,9 +5,9 @@ import dev.synod.agent.AgentEvent;
 import dev.synod.agent.Opaque;
 import dev.synod.member.Answer;
 import dev.synod.member.Failure;
-import dev.synod.node.api.Errors;
-import dev.synod.node.api.UnaryCalls;
-import dev.synod.node.api.Viewer;
+import dev.synod.node.rpc.CallDeadline;
+import dev.synod.node.rpc.Errors;
+import dev.synod.node.rpc.Viewer;
 import dev.synod.state.Cause;
 import io.grpc.Context;
 import io.grpc.Deadline;
@@ -58,7 +58,7 @@ final class ForwardedCall extends ServerCall.Listener<byte[]> {
             close(Errors.malformed("the call ended without a request"));
             return;
         }
-        Duration remaining = UnaryCalls.remaining();
+        Duration remaining = CallDeadline.remaining();
         number = driver.add(this);
         long timeoutNanos = remaining == null ? Long.MAX_VALUE : remaining.toNanos();
         driver.happened(method.called(number, whole, timeoutNanos));

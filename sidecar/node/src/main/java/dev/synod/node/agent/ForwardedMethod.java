@@ -8,17 +8,16 @@ import dev.synod.agent.AgentEvent;
 import dev.synod.agent.AgentEvent.Repetition;
 import dev.synod.coordination.v1.AcquireLockResponse;
 import dev.synod.coordination.v1.CampaignResponse;
-import dev.synod.coordination.v1.ElectionServiceGrpc;
-import dev.synod.coordination.v1.LockServiceGrpc;
 import dev.synod.coordination.v1.Request;
+import dev.synod.node.rpc.CallKind;
+import dev.synod.node.rpc.Method;
+import dev.synod.node.rpc.Methods;
 import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import java.io.IOException;
 
 /** Reads from the bytes of a method's messages the few facts that the core needs. */
 final class ForwardedMethod {
-    private static final String READS = "(Get|List|Check|Watch|Observe|WhoAmI).*";
-
     private final MethodDescriptor<byte[], byte[]> descriptor;
     private final boolean reads;
     private final boolean acquires;
@@ -28,13 +27,15 @@ final class ForwardedMethod {
     private final int requestTag;
 
     ForwardedMethod(MethodDescriptor<byte[], byte[]> descriptor) {
-        String name = descriptor.getFullMethodName();
+        Method method = Methods.of(descriptor);
         this.descriptor = descriptor;
-        this.reads = String.valueOf(descriptor.getBareMethodName()).matches(READS);
-        this.acquires = name.equals(LockServiceGrpc.getAcquireLockMethod().getFullMethodName());
-        this.campaigns = name.equals(ElectionServiceGrpc.getCampaignMethod().getFullMethodName());
+        this.reads = method.repetition() == Method.Repetition.READS;
+        this.acquires = method.kind() == CallKind.ACQUIRE;
+        this.campaigns = method.kind() == CallKind.CAMPAIGN;
         this.sessionTag = acquires || campaigns ? tag("session_id", WireFormat.WIRETYPE_VARINT) : 0;
-        this.requestTag = tag("request", WireFormat.WIRETYPE_LENGTH_DELIMITED);
+        this.requestTag = method.repetition() == Method.Repetition.BY_REQUEST_ID
+                ? tag("request", WireFormat.WIRETYPE_LENGTH_DELIMITED)
+                : 0;
     }
 
     private int tag(String name, int wireType) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Tunnels have a second connection, which outlives the link. Their clients decide by their own timeouts
  * whether a member is gone, and would lose their leaderships if a short pause of the member ended them.
  */
-final class Link {
+public final class Link {
     private static final String READY = "ready";
     private static final int LINGER_SECONDS = 10;
     private static final int HEARTBEAT_MILLIS = 1_000;
@@ -126,7 +126,7 @@ final class Link {
     }
 
     /** The connection for tunnels. It is closed when the link and the last tunnel have ended. */
-    ManagedChannel tunnels() {
+    public ManagedChannel tunnels() {
         if (tunnels == null) {
             tunnels = closed ? channel : channels.get();
         }

@@ -4,7 +4,7 @@ import com.google.rpc.ErrorInfo;
 import dev.synod.agent.AgentEvent;
 import dev.synod.agent.AgentEvent.Ending;
 import dev.synod.agent.Opaque;
-import dev.synod.node.api.Errors;
+import dev.synod.node.rpc.Errors;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ClientStreamTracer;

@@ -3,7 +3,7 @@ package dev.synod.node.agent;
 import dev.synod.member.Answer;
 import dev.synod.member.Failure;
 import dev.synod.node.agent.LinkFailure.Reason;
-import dev.synod.node.api.Errors;
+import dev.synod.node.rpc.Errors;
 import io.grpc.StatusRuntimeException;
 import java.util.EnumMap;
 import java.util.EnumSet;

@@ -14,7 +14,7 @@ import dev.synod.coordination.v1.GetSessionRequest;
 import dev.synod.coordination.v1.SessionServiceGrpc;
 import dev.synod.coordination.v1.SessionState;
 import dev.synod.member.SessionStatus;
-import dev.synod.node.api.Viewer;
+import dev.synod.node.rpc.Viewer;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import org.jspecify.annotations.Nullable;

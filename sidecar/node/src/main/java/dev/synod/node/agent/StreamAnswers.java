@@ -5,7 +5,7 @@ import dev.synod.coordination.v1.CampaignResponse;
 import dev.synod.coordination.v1.ObserveElectionResponse;
 import dev.synod.coordination.v1.WatchLockResponse;
 import dev.synod.coordination.v1.WatchValuesResponse;
-import dev.synod.node.api.Feed;
+import dev.synod.node.rpc.Feed;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;

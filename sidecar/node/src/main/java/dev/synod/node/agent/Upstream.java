@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * because an attempt takes 2 s if the member has disappeared.
  * </ol>
  */
-final class Upstream {
+public final class Upstream {
     private static final Logger LOG = LoggerFactory.getLogger(Upstream.class);
     private static final int CONNECT_MILLIS = 2_000;
     private static final long DELAY_MILLIS_MIN = 50;
@@ -127,7 +127,7 @@ final class Upstream {
      * Returns a link to a member that is ready, at once or as soon as there is one; null if there is none in
      * time.
      */
-    CompletableFuture<@Nullable Link> ready(Duration within) {
+    public CompletableFuture<@Nullable Link> ready(Duration within) {
         if (current != null) {
             return CompletableFuture.completedFuture(current);
         }

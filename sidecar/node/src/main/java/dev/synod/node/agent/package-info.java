@@ -3,7 +3,7 @@
  *
  * <p>In: calls of the applications of one pod. Out: the same calls, to one member at a time. It chooses the
  * member and moves bytes; {@link dev.synod.agent.AgentCore} decides about sessions and calls. May touch:
- * grpc, the stubs, and the classes of {@code api} for calls and errors. It runs on the event loop.
+ * grpc, the stubs, and the classes of {@code rpc} for calls and errors. It runs on the event loop.
  */
 @NullMarked
 package dev.synod.node.agent;

@@ -1,7 +1,7 @@
 package dev.synod.node.loop;
 
-import dev.synod.node.ExitCode;
-import dev.synod.node.Halt;
+import dev.synod.node.core.ExitCode;
+import dev.synod.node.core.Halt;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;

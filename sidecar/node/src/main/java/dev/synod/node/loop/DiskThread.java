@@ -1,8 +1,8 @@
 package dev.synod.node.loop;
 
 import dev.synod.member.MemberEffects.Batch;
-import dev.synod.node.ExitCode;
-import dev.synod.node.Halt;
+import dev.synod.node.core.ExitCode;
+import dev.synod.node.core.Halt;
 import dev.synod.paxos.InvariantViolation;
 import dev.synod.paxos.WalRecord;
 import dev.synod.storage.DiskFailedException;

@@ -10,23 +10,15 @@ import dev.synod.member.MemberEffects.WatchNotice;
 import dev.synod.member.MemberEvent;
 import dev.synod.member.SessionStatus;
 import dev.synod.member.WatchTarget;
-import dev.synod.member.tree.TreeInput;
-import dev.synod.member.tree.TreeOutput;
-import dev.synod.member.tree.TreePart;
-import dev.synod.member.tree.TreeRequest;
-import dev.synod.node.Coordinator;
-import dev.synod.node.RequestFailedException;
-import dev.synod.node.TreeCoordinator;
+import dev.synod.node.core.Coordinator;
+import dev.synod.node.core.RequestFailedException;
 import dev.synod.state.Command;
 import dev.synod.state.StateMachine;
 import dev.synod.state.registry.StoreRegistry;
-import dev.synod.state.tree.AuthId;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
@@ -41,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The interface of the member for the services: it receives calls and returns answers, all on the event loop.
  */
-final class LoopCoordinator implements Coordinator, TreeCoordinator {
+final class LoopCoordinator implements Coordinator {
     private final MemberLoop loop;
     private final EventLoop eventLoop;
     private final Requests requests;
@@ -165,35 +157,6 @@ final class LoopCoordinator implements Coordinator, TreeCoordinator {
         }
         long left = Math.max(0, member.guaranteedForNanos(session, System.nanoTime()));
         return new Standing(status, Duration.ofNanos(left), member.state().revision());
-    }
-
-    @Override
-    public long connect(long session, long attachGeneration, Duration ttl, Consumer<TreeOutput> output) {
-        long id = ids.incrementAndGet();
-        requests.connect(id, output);
-        if (loop.member() == null) {
-            requests.told(new TreeOutput.HungUp(id, "there is no member yet, or no more"));
-        } else {
-            loop.add(new TreeInput.Connected(id, session, attachGeneration, nanos(ttl)));
-        }
-        return id;
-    }
-
-    @Override
-    public void ask(long connection, List<AuthId> client, TreeRequest request, int bytes) {
-        loop.add(new TreeInput.Asked(connection, client, request, bytes));
-    }
-
-    @Override
-    public void disconnect(long connection, @Nullable Duration grace) {
-        requests.disconnect(connection);
-        loop.add(new TreeInput.Disconnected(connection, grace == null ? Long.MAX_VALUE : nanos(grace)));
-    }
-
-    @Override
-    public Map<Long, Set<String>> watchedPaths() {
-        Member member = loop.member();
-        return member == null ? Map.of() : member.part(TreePart.class).watchedPaths();
     }
 
     /** See {@link MemberEvent.Activate}. */

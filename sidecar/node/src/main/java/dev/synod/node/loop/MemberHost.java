@@ -2,11 +2,10 @@ package dev.synod.node.loop;
 
 import dev.synod.member.Answer;
 import dev.synod.member.MemberOptions;
-import dev.synod.node.Coordinator;
-import dev.synod.node.ExitCode;
-import dev.synod.node.Halt;
-import dev.synod.node.StartException;
-import dev.synod.node.TreeCoordinator;
+import dev.synod.node.core.Coordinator;
+import dev.synod.node.core.ExitCode;
+import dev.synod.node.core.Halt;
+import dev.synod.node.core.StartException;
 import dev.synod.node.loop.NodeStatus.Phase;
 import dev.synod.paxos.Configuration;
 import dev.synod.paxos.MalformedException;
@@ -185,11 +184,6 @@ public final class MemberHost {
 
     /** The interface for services. */
     public Coordinator coordinator() {
-        return coordinator;
-    }
-
-    /** The interface of the member for clients of the tree. */
-    public TreeCoordinator treeCoordinator() {
         return coordinator;
     }
 

@@ -7,10 +7,8 @@ import dev.synod.member.MemberEvent;
 import dev.synod.member.MemberOptions;
 import dev.synod.member.Part;
 import dev.synod.member.registry.PartRegistry;
-import dev.synod.member.tree.TreeOutput;
-import dev.synod.member.tree.TreePart;
-import dev.synod.node.ExitCode;
-import dev.synod.node.Halt;
+import dev.synod.node.core.ExitCode;
+import dev.synod.node.core.Halt;
 import dev.synod.node.loop.NodeStatus.Phase;
 import dev.synod.paxos.Ballot;
 import dev.synod.paxos.Configuration;
@@ -25,7 +23,6 @@ import dev.synod.paxos.SnapshotAction;
 import dev.synod.state.Limits;
 import dev.synod.state.StateMachine;
 import dev.synod.state.registry.StoreRegistry;
-import dev.synod.state.tree.Tree;
 import io.netty.channel.EventLoop;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -34,6 +31,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -74,6 +72,7 @@ public final class MemberLoop {
     private final Runnable waking = this::wake;
     private final TimeOfDay timeOfDay = new TimeOfDay();
     private volatile Phase phase = Phase.STARTING;
+    private final List<PartClients> parts = new CopyOnWriteArrayList<>();
     private @Nullable Member member;
     private @Nullable Recovered recovered;
     private @Nullable Configuration configuration;
@@ -166,6 +165,7 @@ public final class MemberLoop {
             wake = null;
         }
         requests.endAll(last == null ? nothing : last.state());
+        parts.forEach(PartClients::memberEnded);
     }
 
     // ---- what happens -------------------------------------------------------------------------------------
@@ -185,7 +185,7 @@ public final class MemberLoop {
     }
 
     /** Adds an event, which the member receives at the end of this turn. */
-    void add(MemberEvent event) {
+    public void add(MemberEvent event) {
         if (member == null) {
             return;
         }
@@ -307,9 +307,7 @@ public final class MemberLoop {
             requests.told(notice);
         }
         for (Part.Output output : effects.partOutput()) {
-            if (output instanceof TreeOutput tree) {
-                requests.told(tree);
-            }
+            parts.forEach(clients -> clients.output(output));
         }
     }
 
@@ -417,8 +415,7 @@ public final class MemberLoop {
     }
 
     /** The running member; null if there is none. */
-    @Nullable
-    Member member() {
+    public @Nullable Member member() {
         return member;
     }
 
@@ -470,6 +467,11 @@ public final class MemberLoop {
         return running != null && running.leader() != null;
     }
 
+    /** Passes the output of the member's parts to {@code clients} from now on. Any thread may call it. */
+    public void serve(PartClients clients) {
+        parts.add(clients);
+    }
+
     /** The current status of the member. */
     public NodeStatus status() {
         Member running = member;
@@ -497,15 +499,12 @@ public final class MemberLoop {
                 running == null ? 0 : state.level(),
                 running == null ? options.levelMax() : running.levelSupported(),
                 running == null ? Long.MAX_VALUE : running.raisesLevelAfterNanos(),
-                state.bytes() + Tree.of(state).overheadBytes(),
+                state.bytes() + state.overheadBytes(),
                 state.bytesMax(),
                 state.memoryBytes(),
                 Limits.memoryMax(state.bytesMax()),
                 running == null ? 0 : running.sessionsAttached(),
                 running == null ? 0 : running.watches(),
-                Tree.of(state).size(),
-                Tree.of(state).ephemerals(),
-                running == null ? 0 : running.part(TreePart.class).watches(),
                 replica == null ? 0 : replica.followersInSync(),
                 running == null ? 0 : running.requestsWaiting(),
                 diskFull,

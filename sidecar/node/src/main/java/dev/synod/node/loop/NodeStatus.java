@@ -26,9 +26,6 @@ import org.jspecify.annotations.Nullable;
  *     does not
  * @param stateBytes size of the state, limited by {@code stateBytesMax}
  * @param stateMemoryBytes memory that the state uses, limited by {@code stateMemoryBytesMax}
- * @param treeNodes nodes of the tree for clients of ZooKeeper
- * @param treeEphemerals those that end with a session
- * @param treeWatches watches of clients of ZooKeeper on this member
  * @param followersInSync other voters that answer this leader and receive its entries
  * @param fault why it is FAULTY; otherwise null
  * @param ready whether it can serve requests
@@ -60,9 +57,6 @@ public record NodeStatus(
         long stateMemoryBytesMax,
         int sessionsAttached,
         int watches,
-        int treeNodes,
-        int treeEphemerals,
-        int treeWatches,
         int followersInSync,
         int requestsWaiting,
         boolean diskFull,

@@ -6,8 +6,7 @@ import dev.synod.member.MemberEffects.ClaimNotice;
 import dev.synod.member.MemberEffects.SessionNotice;
 import dev.synod.member.MemberEffects.WatchNotice;
 import dev.synod.member.SessionStatus;
-import dev.synod.member.tree.TreeOutput;
-import dev.synod.node.RequestFailedException;
+import dev.synod.node.core.RequestFailedException;
 import dev.synod.state.Cause;
 import dev.synod.state.Reply;
 import dev.synod.state.StateMachine;
@@ -46,24 +45,6 @@ final class Requests {
 
     private final LongObjectHashMap<Pending> pending = new LongObjectHashMap<>();
     private final LongObjectHashMap<List<Attachment>> attachments = new LongObjectHashMap<>();
-    private final LongObjectHashMap<Consumer<TreeOutput>> trees = new LongObjectHashMap<>();
-
-    void connect(long id, Consumer<TreeOutput> output) {
-        trees.put(id, output);
-    }
-
-    void disconnect(long id) {
-        trees.remove(id);
-    }
-
-    void told(TreeOutput output) {
-        Consumer<TreeOutput> client = output instanceof TreeOutput.HungUp
-                ? trees.remove(output.connection())
-                : trees.get(output.connection());
-        if (client != null) {
-            client.accept(output);
-        }
-    }
 
     void ask(long id, CompletableFuture<Answer> answer) {
         pending.put(id, new Pending.Asked(answer, null));
@@ -195,8 +176,5 @@ final class Requests {
             }
         }
         attachments.clear();
-        for (long id : List.copyOf(trees.keySet())) {
-            told(new TreeOutput.HungUp(id, "this member does not serve any more"));
-        }
     }
 }

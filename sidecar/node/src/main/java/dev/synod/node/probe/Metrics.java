@@ -14,9 +14,12 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.netty.util.internal.PlatformDependent;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
@@ -28,6 +31,7 @@ public final class Metrics implements AutoCloseable {
 
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final BulkThread bulk;
+    private final List<Runnable> samplers = new CopyOnWriteArrayList<>();
     private @Nullable Supplier<@Nullable NodeStatus> status;
     private volatile @Nullable NodeStatus latest;
     private @Nullable JvmGcMetrics collections;
@@ -88,8 +92,6 @@ public final class Metrics implements AutoCloseable {
         gauge("synod.sessions.attached", "sessions attached to this member",
                 NodeStatus::sessionsAttached);
         gauge("synod.watches", "open watches on this member", NodeStatus::watches);
-        gauge("synod.tree.nodes", "nodes of the tree for ZooKeeper clients", NodeStatus::treeNodes);
-        gauge("synod.tree.watches", "watches of ZooKeeper clients on this member", NodeStatus::treeWatches);
         gauge("synod.requests.waiting", "requests waiting on this member", NodeStatus::requestsWaiting);
         gauge("synod.disk.full", "1 while commands are refused because a disk is full",
                 s -> s.diskFull() ? 1 : 0);
@@ -103,6 +105,13 @@ public final class Metrics implements AutoCloseable {
     private double value(ToDoubleFunction<NodeStatus> of) {
         NodeStatus seen = latest;
         return seen == null ? Double.NaN : of.applyAsDouble(seen);
+    }
+
+    /** Adds a gauge whose value can only be read on the event loop. */
+    public void gaugeOfLoop(String name, String description, LongSupplier value) {
+        AtomicLong sample = new AtomicLong();
+        samplers.add(() -> sample.set(value.getAsLong()));
+        Gauge.builder(name, sample::get).description(description).register(registry);
     }
 
     /** Counts log lines that were dropped. */
@@ -122,6 +131,7 @@ public final class Metrics implements AutoCloseable {
             return last;
         }
         latest = status == null ? null : status.get();
+        samplers.forEach(Runnable::run);
         CompletableFuture<byte[]> next = new CompletableFuture<>();
         text = next;
         textNanos = now;

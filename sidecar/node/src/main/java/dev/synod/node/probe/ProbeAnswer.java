@@ -9,8 +9,8 @@ import java.nio.charset.StandardCharsets;
  * @param type the content type of the body
  */
 @SuppressWarnings("ArrayRecordComponent") // passed on, never compared
-record ProbeAnswer(int status, String type, byte[] body) {
-    static ProbeAnswer text(int status, String text) {
+public record ProbeAnswer(int status, String type, byte[] body) {
+    public static ProbeAnswer text(int status, String text) {
         return new ProbeAnswer(status, "text/plain; charset=utf-8",
                 (text + "\n").getBytes(StandardCharsets.UTF_8));
     }

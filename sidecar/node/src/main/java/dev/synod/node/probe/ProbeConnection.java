@@ -1,8 +1,8 @@
 package dev.synod.node.probe;
 
-import dev.synod.node.api.Uncaught;
 import dev.synod.node.http.ConnectionLimit;
 import dev.synod.node.http.PacedAnswer;
+import dev.synod.node.rpc.Uncaught;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.http.FullHttpRequest;

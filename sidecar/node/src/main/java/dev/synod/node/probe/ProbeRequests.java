@@ -1,6 +1,6 @@
 package dev.synod.node.probe;
 
-import dev.synod.node.api.Uncaught;
+import dev.synod.node.rpc.Uncaught;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;

@@ -1,11 +1,9 @@
 package dev.synod.node.probe;
 
-import dev.synod.node.door.DoorReply;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -31,8 +29,14 @@ public final class Probes {
     private final BooleanSupplier started;
     private final BooleanSupplier ready;
     private final Metrics metrics;
-    private final BiFunction<String, String, CompletableFuture<DoorReply>> elections;
+    private final Routes elections;
     private @Nullable Supplier<String> reason;
+
+    /** Answers the requests below {@code /v1/}. */
+    public interface Routes {
+        /** The answer to a request; it never fails. */
+        CompletableFuture<ProbeAnswer> answer(String method, String uri);
+    }
 
     /**
      * Creates the probes of a process.
@@ -42,10 +46,10 @@ public final class Probes {
      * @param started whether the process has read its volume, or waits for a format; called on any thread
      * @param ready whether it can serve requests; called on any thread
      * @param metrics called on {@code loop}
-     * @param elections answers reads of elections, like {@code Door.probe}; called on {@code loop}
+     * @param elections answers reads of elections; called on {@code loop}
      */
     public Probes(EventExecutor own, Executor loop, BooleanSupplier started, BooleanSupplier ready,
-            Metrics metrics, BiFunction<String, String, CompletableFuture<DoorReply>> elections) {
+            Metrics metrics, Routes elections) {
         this.own = own;
         this.pulse = new Pulse(loop);
         this.requests = new ProbeRequests(own, loop);
@@ -78,8 +82,7 @@ public final class Probes {
         int query = uri.indexOf('?');
         String path = query < 0 ? uri : uri.substring(0, query);
         if (path.startsWith("/v1/")) {
-            return requests.put(() -> elections.apply(method, uri).thenApply(
-                    reply -> new ProbeAnswer(reply.status(), "application/json", reply.json().array())));
+            return requests.put(() -> elections.answer(method, uri));
         }
         if (!method.equals("GET") && !method.equals("HEAD")) {
             return now(405, "only GET is allowed here");

@@ -1,8 +1,8 @@
 package dev.synod.node.tls;
 
 import dev.synod.api.TextFile;
-import dev.synod.node.ExitCode;
-import dev.synod.node.StartException;
+import dev.synod.node.core.ExitCode;
+import dev.synod.node.core.StartException;
 import io.grpc.ChannelCredentials;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.util.AdvancedTlsX509KeyManager;

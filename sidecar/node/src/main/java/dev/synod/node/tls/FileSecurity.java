@@ -1,7 +1,7 @@
 package dev.synod.node.tls;
 
-import dev.synod.node.ExitCode;
-import dev.synod.node.StartException;
+import dev.synod.node.core.ExitCode;
+import dev.synod.node.core.StartException;
 import io.grpc.ServerInterceptor;
 import io.grpc.StatusException;
 import io.grpc.netty.GrpcSslContexts;

@@ -1,6 +1,6 @@
 package dev.synod.node.tls;
 
-import dev.synod.node.StartException;
+import dev.synod.node.core.StartException;
 import dev.synod.storage.VolumeKeys;
 import io.grpc.ServerInterceptor;
 import io.grpc.StatusException;

@@ -1,7 +1,7 @@
 package dev.synod.node.transport;
 
-import dev.synod.node.HostPort;
-import dev.synod.node.Resolver;
+import dev.synod.node.core.HostPort;
+import dev.synod.node.core.Resolver;
 import dev.synod.node.socket.Sockets;
 import dev.synod.node.socket.SpareBuffers;
 import io.grpc.ManagedChannel;

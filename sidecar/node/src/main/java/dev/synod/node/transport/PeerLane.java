@@ -1,7 +1,7 @@
 package dev.synod.node.transport;
 
 import com.google.protobuf.ByteString;
-import dev.synod.node.HostPort;
+import dev.synod.node.core.HostPort;
 import dev.synod.node.tls.NamedMember;
 import dev.synod.transport.v1.ConnectRequest;
 import dev.synod.transport.v1.ConnectResponse;

@@ -1,6 +1,6 @@
 package dev.synod.node.transport;
 
-import dev.synod.node.HostPort;
+import dev.synod.node.core.HostPort;
 import dev.synod.node.loop.FrameSender;
 import dev.synod.node.tls.NamedMember;
 import dev.synod.node.tls.PeerSecurity;

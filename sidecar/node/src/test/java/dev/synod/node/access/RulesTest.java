@@ -3,8 +3,8 @@ package dev.synod.node.access;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.synod.node.StartException;
 import dev.synod.node.access.Rules.WrongRuleException;
+import dev.synod.node.core.StartException;
 import dev.synod.spec.AccessRule;
 import java.io.IOException;
 import java.nio.file.Files;

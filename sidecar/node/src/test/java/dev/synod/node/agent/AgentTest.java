@@ -29,13 +29,13 @@ import dev.synod.coordination.v1.ValueServiceGrpc;
 import dev.synod.coordination.v1.WatchLockRequest;
 import dev.synod.coordination.v1.WatchLockResponse;
 import dev.synod.member.Failure;
-import dev.synod.node.api.ApiSettings;
-import dev.synod.node.api.AttachedSession;
-import dev.synod.node.api.NativeApi;
-import dev.synod.node.api.Received;
-import dev.synod.node.api.ServedCoordinator;
-import dev.synod.node.api.Shown;
-import dev.synod.node.door.Door;
+import dev.synod.node.front.grpc.AttachedSession;
+import dev.synod.node.front.grpc.NativeApi;
+import dev.synod.node.front.grpc.Received;
+import dev.synod.node.front.grpc.ServedCoordinator;
+import dev.synod.node.front.grpc.Shown;
+import dev.synod.node.front.http.HttpApi;
+import dev.synod.node.rpc.ApiSettings;
 import dev.synod.node.socket.Sockets;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
@@ -510,10 +510,10 @@ class AgentTest {
     }
 
     @Test
-    void theDoorOfAnAgentAnswersAsThatOfAMember() {
+    void theHttpApiOfAnAgentAnswersAsThatOfAMember() {
         AttachedSession session = session();
         session.received().next();
-        var door = CompletableFuture.supplyAsync(() -> new Door(agent), first.group()).join();
+        var door = CompletableFuture.supplyAsync(() -> new HttpApi(agent), first.group()).join();
         var campaign = new Received<dev.synod.coordination.v1.CampaignResponse>();
         dev.synod.coordination.v1.ElectionServiceGrpc.newStub(channel).campaign(
                 dev.synod.coordination.v1.CampaignRequest.newBuilder().setSessionId(session.id())

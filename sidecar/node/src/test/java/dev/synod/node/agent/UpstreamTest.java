@@ -3,7 +3,7 @@ package dev.synod.node.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.synod.node.api.ServedCoordinator;
+import dev.synod.node.front.grpc.ServedCoordinator;
 import dev.synod.node.socket.Sockets;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import java.net.InetAddress;

@@ -3,10 +3,8 @@ package dev.synod.node.probe;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.synod.node.door.DoorReply;
 import dev.synod.node.http.RawAnswer;
 import dev.synod.node.loop.BulkThread;
-import dev.synod.paxos.Bytes;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -46,8 +44,7 @@ class ProbeServerTest {
         probes = new Probes(own.next(), members.next(), () -> true, () -> true, metrics, (method, uri) -> {
             asked.incrementAndGet();
             return CompletableFuture.completedFuture(
-                    new DoorReply(200,
-                            Bytes.of("x".repeat(ANSWER_BYTES).getBytes(StandardCharsets.US_ASCII))));
+                    ProbeAnswer.text(200, "x".repeat(ANSWER_BYTES - 1)));
         });
         var channel = new ProbeServer(probes)
                 .listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), own)

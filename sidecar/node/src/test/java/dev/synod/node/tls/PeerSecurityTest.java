@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.synod.node.Certificates;
-import dev.synod.node.ExitCode;
-import dev.synod.node.StartException;
+import dev.synod.node.core.ExitCode;
+import dev.synod.node.core.StartException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package dev.synod.node.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.synod.node.HostPort;
-import dev.synod.node.Resolver;
+import dev.synod.node.core.HostPort;
+import dev.synod.node.core.Resolver;
 import dev.synod.node.socket.Sockets;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;

@@ -107,6 +107,11 @@ public final class TreeStore implements Store {
     }
 
     @Override
+    public long overheadBytes() {
+        return tree.overheadBytes();
+    }
+
+    @Override
     public void end(long session) {
         tree.end(session);
     }

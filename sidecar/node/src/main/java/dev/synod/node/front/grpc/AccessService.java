@@ -1,0 +1,100 @@
+package dev.synod.node.front.grpc;
+
+import dev.synod.coordination.v1.AccessServiceGrpc;
+import dev.synod.coordination.v1.CheckAccessRequest;
+import dev.synod.coordination.v1.CheckAccessResponse;
+import dev.synod.coordination.v1.NameProof;
+import dev.synod.coordination.v1.Right;
+import dev.synod.coordination.v1.WhoAmIRequest;
+import dev.synod.coordination.v1.WhoAmIResponse;
+import dev.synod.node.access.Access;
+import dev.synod.node.access.Caller;
+import dev.synod.node.access.Rights;
+import dev.synod.node.access.Verb;
+import dev.synod.node.rpc.Callers;
+import io.grpc.stub.StreamObserver;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Reports the names and rights of clients. */
+final class AccessService extends AccessServiceGrpc.AccessServiceImplBase {
+    private final Access access;
+    private final UnaryCalls calls;
+
+    AccessService(Access access, UnaryCalls calls) {
+        this.access = access;
+        this.calls = calls;
+    }
+
+    @Override
+    public void whoAmI(WhoAmIRequest request, StreamObserver<WhoAmIResponse> out) {
+        Caller caller = Callers.current();
+        Rights rights = access.rightsOf(caller);
+        var response = WhoAmIResponse.newBuilder().setClient(caller.name()).setProof(proof(caller))
+                .setUnrestricted(!access.hasRules());
+        for (Verb verb : Verb.values()) {
+            List<String> prefixes = rights.prefixes(verb);
+            if (!prefixes.isEmpty()) {
+                response.addRights(Right.newBuilder().setVerb(shown(verb)).addAllPrefixes(prefixes));
+            }
+        }
+        calls.answer(out, fields -> CompletableFuture.completedFuture(response.build()));
+    }
+
+    private static NameProof proof(Caller caller) {
+        return switch (caller.proof()) {
+            case NONE -> NameProof.NAME_PROOF_UNSPECIFIED;
+            case TOKEN -> NameProof.NAME_PROOF_TOKEN;
+            case CERTIFICATE -> NameProof.NAME_PROOF_CERTIFICATE;
+            case SOCKET -> NameProof.NAME_PROOF_SOCKET;
+        };
+    }
+
+    private static dev.synod.coordination.v1.Verb shown(Verb verb) {
+        return switch (verb) {
+            case READ -> dev.synod.coordination.v1.Verb.VERB_READ;
+            case WRITE -> dev.synod.coordination.v1.Verb.VERB_WRITE;
+            case HOLD -> dev.synod.coordination.v1.Verb.VERB_HOLD;
+            case BREAK -> dev.synod.coordination.v1.Verb.VERB_BREAK;
+            case ADMINISTER -> dev.synod.coordination.v1.Verb.VERB_ADMINISTER;
+        };
+    }
+
+    @Override
+    public void checkAccess(CheckAccessRequest request, StreamObserver<CheckAccessResponse> out) {
+        calls.answer(out, fields -> {
+            Namespace namespace = fields.namespace(request.getNamespace());
+            fields.prefix(namespace, "name", request.getName());
+            Verb verb = asked(request.getVerb());
+            if (verb == null) {
+                fields.invalid("verb", "is " + request.getVerbValue() + "; allowed: 1 to "
+                        + Verb.values().length);
+            }
+            fields.check();
+            return CompletableFuture.completedFuture(
+                    decision(Callers.current(), Objects.requireNonNull(verb), namespace, request.getName()));
+        });
+    }
+
+    private CheckAccessResponse decision(Caller caller, Verb verb, Namespace namespace, String name) {
+        String denial = access.denial(caller, verb, namespace.name(), name);
+        if (denial != null) {
+            return CheckAccessResponse.newBuilder().setReason(denial).build();
+        }
+        String what = verb.word() + " " + namespace.stored(name);
+        return CheckAccessResponse.newBuilder().setAllowed(true).setReason(access.hasRules()
+                ? "the client " + caller.shownName() + " may " + what
+                : "every client may " + what + ", because this sidecar has no access rules").build();
+    }
+
+    private static @Nullable Verb asked(dev.synod.coordination.v1.Verb verb) {
+        for (Verb one : Verb.values()) {
+            if (shown(one) == verb) {
+                return one;
+            }
+        }
+        return null;
+    }
+}

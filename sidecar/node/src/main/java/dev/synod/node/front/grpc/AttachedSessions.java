@@ -1,0 +1,224 @@
+package dev.synod.node.front.grpc;
+
+import dev.synod.member.Answer;
+import dev.synod.member.SessionStatus;
+import dev.synod.node.core.Coordinator;
+import dev.synod.node.rpc.Errors;
+import dev.synod.node.rpc.LocalSessions;
+import dev.synod.node.rpc.Presence;
+import dev.synod.node.rpc.Viewer;
+import dev.synod.paxos.Bytes;
+import dev.synod.state.Command;
+import dev.synod.state.Reply;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The sessions that are attached to this process. If the client of a session has left ({@link Presence}), the
+ * session is detached with the grace time that the client requested. Otherwise it is detached one TTL after
+ * the last heartbeat, whether its stream is still open or not. Its locks are no longer guaranteed by then,
+ * because each guarantee starts with a heartbeat.
+ */
+final class AttachedSessions implements LocalSessions {
+    private final Coordinator coordinator;
+    private final UnaryCalls calls;
+    private final ScheduledExecutorService eventLoop;
+    private final Map<Long, Attachment> bySession = new HashMap<>();
+    /** The same sessions by {@link Attachment#id}. */
+    private final Map<Long, Attachment> byId = new HashMap<>();
+    private boolean ending;
+
+    AttachedSessions(Coordinator coordinator, UnaryCalls calls, ScheduledExecutorService eventLoop) {
+        this.coordinator = coordinator;
+        this.calls = calls;
+        this.eventLoop = eventLoop;
+    }
+
+    @Override
+    public boolean guarantees(long session) {
+        Attachment attachment = bySession.get(session);
+        return attachment != null && attachment.hasStream()
+                && (attachment.status == SessionStatus.ACTIVE
+                        || attachment.status == SessionStatus.SUSPENDED);
+    }
+
+    /** The number of an attached session, by the id that its client uses; 0 for other sessions. */
+    long numberOf(long id) {
+        Attachment attachment = byId.get(id);
+        return attachment == null ? 0 : attachment.session;
+    }
+
+    int count() {
+        return bySession.size();
+    }
+
+    /** Opens a session. Its client must open the stream within the TTL. */
+    CompletableFuture<Attachment> open(Command.OpenSession command, Duration grace, Viewer client) {
+        return begin(command, new Attachment(this, command.secretHash(), grace, client));
+    }
+
+    /**
+     * Attaches to a session. A session that was opened here and has no stream yet is already attached, so
+     * this needs no command.
+     */
+    CompletableFuture<Attachment> attach(Command.AttachSession command, Duration grace,
+            Viewer client) {
+        Attachment opened = bySession.get(command.session());
+        if (opened != null && !opened.hasStream() && isEqual(opened.secretHash, command.secretHash())) {
+            opened.connection.remove(opened);
+            opened.connection = client.connection();
+            opened.application = client.application();
+            opened.grace = atMostTtl(grace, opened);
+            opened.connection.add(opened);
+            return CompletableFuture.completedFuture(opened);
+        }
+        return begin(command, new Attachment(this, command.secretHash(), grace, client));
+    }
+
+    private static boolean isEqual(Bytes one, Bytes other) {
+        return MessageDigest.isEqual(one.array(), other.array());
+    }
+
+    private CompletableFuture<Attachment> begin(Command command, Attachment attachment) {
+        attachment.connection.asksForSession(attachment);
+        return coordinator.attach(command, calls.firstTimeout(), attachment::hear).thenApply(answer -> {
+            attachment.connection.asked(attachment);
+            Answer.Replied replied = UnaryCalls.replied(answer);
+            Reply.Attached attached = UnaryCalls.as(Reply.Attached.class, replied);
+            attachment.session = attached.session();
+            attachment.key = attached.key();
+            attachment.generation = attached.attachGeneration();
+            attachment.ttlMillis = attached.ttlMillis();
+            attachment.grace = atMostTtl(attachment.grace, attachment);
+            enter(attachment);
+            return attachment;
+        });
+    }
+
+    private static Duration atMostTtl(Duration grace, Attachment attachment) {
+        Duration ttl = Duration.ofMillis(attachment.ttlMillis);
+        return grace.compareTo(ttl) < 0 ? grace : ttl;
+    }
+
+    private void enter(Attachment attachment) {
+        Attachment before = bySession.put(attachment.session, attachment);
+        if (before != null) {
+            before.status = SessionStatus.MOVED;
+            SessionStream stream = before.stream();
+            leave(before);
+            if (stream != null) {
+                stream.changed(SessionStatus.MOVED, false);
+            }
+        }
+        byId.put(attachment.id(), attachment);
+        attachment.connection.add(attachment);
+        attachment.heardNanos = System.nanoTime();
+        listen(attachment, Duration.ofMillis(attachment.ttlMillis).toNanos());
+    }
+
+    private void listen(Attachment attachment, long nanos) {
+        attachment.silence = eventLoop.schedule(() -> checkSilence(attachment), nanos, TimeUnit.NANOSECONDS);
+    }
+
+    private void checkSilence(Attachment attachment) {
+        if (attachment.over) {
+            return;
+        }
+        long ttlNanos = Duration.ofMillis(attachment.ttlMillis).toNanos();
+        long silentNanos = System.nanoTime() - attachment.heardNanos;
+        if (silentNanos < ttlNanos) {
+            listen(attachment, ttlNanos - silentNanos);
+            return;
+        }
+        SessionStream stream = attachment.stream();
+        giveUp(attachment, Duration.ZERO);
+        if (stream != null) {
+            stream.fail(Errors.abandoned("""
+                    session %s sent no heartbeat for its TTL of %s ms, so the sidecar ended it; send a \
+                    heartbeat every tenth of the TTL"""
+                    .formatted(attachment.session, attachment.ttlMillis)));
+        }
+    }
+
+    /** Records a sign of life of the application. */
+    void heard(Attachment attachment) {
+        attachment.heardNanos = System.nanoTime();
+    }
+
+    /** Detaches a session whose application has gone, and which may return within {@code grace}. */
+    void giveUp(Attachment attachment, Duration grace) {
+        if (!attachment.over) {
+            forget(attachment);
+            coordinator.detach(attachment.session, attachment.generation, grace);
+        }
+    }
+
+    /** Handles a client that has left. An agent reports that only after it has waited for the grace time. */
+    void left(Attachment attachment) {
+        detach(attachment, Viewer.isBehindAgent(attachment.application) ? Duration.ZERO : attachment.grace);
+    }
+
+    /** Handles the end of a stream or connection whose client may live, and may rely on its guarantee. */
+    void disconnected(Attachment attachment) {
+        Duration guaranteed =
+                Duration.ofMillis(attachment.ttlMillis).minusNanos(System.nanoTime() - attachment.heardNanos);
+        detach(attachment, guaranteed.compareTo(attachment.grace) > 0 ? guaranteed : attachment.grace);
+    }
+
+    private void detach(Attachment attachment, Duration grace) {
+        if (ending) {
+            forget(attachment);
+        } else {
+            giveUp(attachment, grace);
+        }
+    }
+
+    /** See {@link NativeApi#ending}. */
+    void ending() {
+        ending = true;
+    }
+
+    /** Forgets a session that this process no longer serves. */
+    void forget(Attachment attachment) {
+        bySession.remove(attachment.session, attachment);
+        byId.remove(attachment.id(), attachment);
+        leave(attachment);
+    }
+
+    private static void leave(Attachment attachment) {
+        attachment.over = true;
+        attachment.connection.remove(attachment);
+        attachment.leave();
+        Future<?> silence = attachment.silence;
+        if (silence != null) {
+            silence.cancel(false);
+        }
+    }
+
+    /** Notes whether a call to this process is closing the session. */
+    void closing(long session, boolean closing) {
+        Attachment attachment = bySession.get(session);
+        if (attachment != null) {
+            attachment.closing = closing;
+        }
+    }
+
+    /** Notifies every application that the process will stop soon. */
+    void drain(Duration stopsWithin) {
+        List<Attachment> present = new ArrayList<>(bySession.values());
+        for (Attachment attachment : present) {
+            SessionStream stream = attachment.stream();
+            if (stream != null) {
+                stream.draining(stopsWithin);
+            }
+        }
+    }
+}

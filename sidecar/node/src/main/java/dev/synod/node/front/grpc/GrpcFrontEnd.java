@@ -1,0 +1,28 @@
+package dev.synod.node.front.grpc;
+
+import dev.synod.node.agent.Upstream;
+import dev.synod.node.front.FrontEnd;
+import dev.synod.node.front.Offers;
+import dev.synod.node.front.Sidecar;
+import dev.synod.node.loop.MemberHost;
+import dev.synod.node.settings.Setting;
+
+/** The native API over gRPC, on a port and optionally on a Unix socket. */
+public final class GrpcFrontEnd implements FrontEnd {
+    @Override
+    public void atMember(Sidecar sidecar, MemberHost member) {
+        offer(sidecar);
+    }
+
+    @Override
+    public void atAgent(Sidecar sidecar, Upstream members) {
+        offer(sidecar);
+    }
+
+    private static void offer(Sidecar sidecar) {
+        sidecar.offers().ports.add(new Offers.GrpcPort(Setting.LISTEN_NATIVE));
+        if (sidecar.settings().path(Setting.NATIVE_SOCKET) != null) {
+            sidecar.offers().ports.add(new Offers.GrpcPort(Setting.NATIVE_SOCKET));
+        }
+    }
+}

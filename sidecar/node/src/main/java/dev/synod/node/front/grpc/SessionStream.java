@@ -1,0 +1,238 @@
+package dev.synod.node.front.grpc;
+
+import com.google.protobuf.Duration;
+import dev.synod.coordination.v1.AttachSessionRequest;
+import dev.synod.coordination.v1.AttachSessionResponse;
+import dev.synod.coordination.v1.AttachSessionResponse.StateChange;
+import dev.synod.coordination.v1.Cause;
+import dev.synod.coordination.v1.ClaimKind;
+import dev.synod.coordination.v1.SessionState;
+import dev.synod.member.Answer;
+import dev.synod.member.Failure;
+import dev.synod.member.MemberEffects.SessionNotice;
+import dev.synod.member.SessionStatus;
+import dev.synod.node.core.Coordinator;
+import dev.synod.node.core.Coordinator.Standing;
+import dev.synod.node.rpc.Backlog;
+import dev.synod.node.rpc.Errors;
+import dev.synod.node.rpc.Feed;
+import dev.synod.node.rpc.Presence;
+import dev.synod.node.rpc.Uncaught;
+import dev.synod.state.Command;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The stream between an application and its sidecar. The sidecar requests heartbeats one by one. So it does
+ * not receive heartbeats of an application that does not read the replies, and the session of that
+ * application ends.
+ */
+final class SessionStream implements StreamObserver<AttachSessionRequest> {
+    private final Coordinator coordinator;
+    private final UnaryCalls calls;
+    private final AttachedSessions attachments;
+    private final ServerCallStreamObserver<AttachSessionResponse> out;
+    private final Feed<AttachSessionResponse> feed;
+    private final OrderedSteps steps = new OrderedSteps();
+    private final Presence presence;
+    private @Nullable Attachment attachment;
+    private boolean attaching;
+    private boolean gone;
+
+    SessionStream(ServerCallStreamObserver<AttachSessionResponse> out, Backlog backlog,
+            Coordinator coordinator, UnaryCalls calls, AttachedSessions attachments) {
+        this.out = out;
+        this.coordinator = coordinator;
+        this.calls = calls;
+        this.attachments = attachments;
+        this.presence = new Presence(calls.viewer());
+        this.feed = new Feed<>(out, backlog, this::leave);
+        out.disableAutoRequest();
+        out.request(1);
+    }
+
+    // From the application.
+
+    @Override
+    public void onNext(AttachSessionRequest request) {
+        if (gone) {
+            return;
+        }
+        switch (request.getMessageCase()) {
+            case ATTACH -> attach(request.getAttach());
+            case HEARTBEAT -> heartbeat(request.getHeartbeat());
+            case MESSAGE_NOT_SET -> fail(Errors.malformed("""
+                    a message of AttachSession is empty; set attach in the first message, and heartbeat in \
+                    later ones"""));
+        }
+    }
+
+    @Override
+    public void onError(Throwable error) {
+        leave();
+    }
+
+    @Override
+    public void onCompleted() {
+        presence.saysGoodbye();
+        leave();
+        feed.complete();
+    }
+
+    private void attach(AttachSessionRequest.Attach attach) {
+        if (attaching) {
+            fail(Errors.malformed("the stream has a second attach; open a separate stream for each session"));
+            return;
+        }
+        attaching = true;
+        CompletableFuture<Attachment> attached = calls.ask(fields -> {
+            long session = fields.any(attach.getSessionId());
+            java.time.Duration grace = SessionService.grace(
+                    fields, attach.hasOnDisconnectGrace(), attach.getOnDisconnectGrace());
+            if (session == SessionIds.ENDED) {
+                throw Errors.sessionEnded();
+            }
+            var command = new Command.AttachSession(session, Secrets.hash(attach.getSecret()));
+            return attachments.attach(fields.checked(command), grace, fields.viewer());
+        });
+        Uncaught.whenDone(attached, (done, error) -> {
+            if (error != null || done == null) {
+                fail(UnaryCalls.status(error == null ? UnaryCalls.unexpected("nothing") : error));
+            } else if (gone) {
+                attachments.disconnected(done); // the client may rely on a guarantee of another sidecar
+            } else {
+                join(done);
+            }
+        });
+    }
+
+    private void join(Attachment joined) {
+        attachment = joined;
+        attachments.heard(joined);
+        withStanding(joined, standing -> {
+            AttachSessionResponse.Builder response = AttachSessionResponse.newBuilder();
+            response.getAttachedBuilder()
+                    .setAttachGeneration(joined.generation)
+                    .setTtl(Views.millis(joined.ttlMillis))
+                    .setState(state(standing.status()))
+                    .setGuaranteedFor(Views.duration(standing.guaranteedFor()))
+                    .setSessionNumber(joined.session);
+            return response;
+        });
+        joined.join(this);
+        out.request(1);
+    }
+
+    private void heartbeat(AttachSessionRequest.Heartbeat heartbeat) {
+        Attachment alive = attachment;
+        if (alive == null) {
+            fail(Errors.malformed(
+                    "the stream has a heartbeat before attach; set attach in the first message"));
+            return;
+        }
+        attachments.heard(alive);
+        presence.heartbeat(heartbeat);
+        withStanding(alive, standing -> {
+            out.request(1);
+            AttachSessionResponse.Builder response = AttachSessionResponse.newBuilder();
+            response.getHeartbeatReplyBuilder()
+                    .setSequence(heartbeat.getSequence())
+                    .setState(state(standing.status()))
+                    .setGuaranteedFor(Views.duration(standing.guaranteedFor()));
+            return response;
+        });
+    }
+
+    // To the application.
+
+    /** Reports a new state of the session. */
+    void changed(SessionStatus status, boolean closed) {
+        boolean last = status == SessionStatus.EXPIRED || status == SessionStatus.MOVED;
+        if (!last && attachment != null) {
+            withStanding(attachment, standing -> stateChange(standing.status(), standing.guaranteedFor()));
+            return;
+        }
+        AttachSessionResponse.Builder response = stateChange(status, java.time.Duration.ZERO);
+        if (status == SessionStatus.EXPIRED) {
+            response.getStateChangeBuilder().setCause(
+                    closed ? Cause.CAUSE_SESSION_CLOSED : Cause.CAUSE_SESSION_EXPIRED);
+        }
+        say(response);
+        steps.then(feed::complete);
+    }
+
+    private static AttachSessionResponse.Builder stateChange(SessionStatus status,
+            java.time.Duration guaranteedFor) {
+        return AttachSessionResponse.newBuilder().setStateChange(StateChange.newBuilder()
+                .setState(state(status)).setGuaranteedFor(Views.duration(guaranteedFor)));
+    }
+
+    /** Reports that the session lost a claim. */
+    void lost(SessionNotice.ClaimLost notice) {
+        Namespace namespace = Namespace.of(notice.name());
+        AttachSessionResponse.Builder response = AttachSessionResponse.newBuilder();
+        response.getClaimLostBuilder()
+                .setKind(notice.election() ? ClaimKind.CLAIM_KIND_ELECTION : ClaimKind.CLAIM_KIND_LOCK)
+                .setNamespace(namespace.name())
+                .setName(namespace.shown(notice.name()))
+                .setOwnerId(notice.owner())
+                .setFencingToken(notice.token())
+                .setCause(Views.cause(notice.cause()))
+                .setReason(notice.reason());
+        say(response);
+    }
+
+    /** Reports that the process will stop soon. */
+    void draining(java.time.Duration stopsWithin) {
+        AttachSessionResponse.Builder response = AttachSessionResponse.newBuilder();
+        Duration within = Views.duration(stopsWithin);
+        response.getDrainingBuilder().setStopsWithin(within);
+        say(response);
+    }
+
+    void fail(StatusRuntimeException status) {
+        steps.then(() -> feed.fail(status));
+    }
+
+    private void say(AttachSessionResponse.Builder response) {
+        steps.then(calls.revision(), at -> feed.add(response.setRevision(at).build(), 1, at));
+    }
+
+    /** Reports the current state of the session, before anything that happens in the meantime. */
+    private void withStanding(Attachment of, Function<Standing, AttachSessionResponse.Builder> words) {
+        steps.then(coordinator.standing(of.session), standing -> {
+            if (standing != null) {
+                long revision = standing.revision();
+                feed.add(words.apply(standing).setRevision(revision).build(), 1, revision);
+            } else if (!of.over) {
+                feed.fail(Errors.failed(new Answer.Failed(Failure.SESSION_NOT_ATTACHED, false, null, 0)));
+            }
+        });
+    }
+
+    /** Detaches the session, whose stream has ended, unless the session has ended too. */
+    private void leave() {
+        if (!gone) {
+            gone = true;
+            if (attachment != null && presence.hasLeft()) {
+                attachments.left(attachment);
+            } else if (attachment != null) {
+                attachments.disconnected(attachment);
+            }
+        }
+    }
+
+    private static SessionState state(SessionStatus status) {
+        return switch (status) {
+            case ACTIVE -> SessionState.SESSION_STATE_ACTIVE;
+            case SUSPENDED -> SessionState.SESSION_STATE_SUSPENDED;
+            case JEOPARDY -> SessionState.SESSION_STATE_JEOPARDY;
+            case EXPIRED -> SessionState.SESSION_STATE_EXPIRED;
+            case MOVED -> SessionState.SESSION_STATE_MOVED;
+        };
+    }
+}

@@ -1,0 +1,218 @@
+package dev.synod.node.front.grpc;
+
+import dev.synod.member.Answer;
+import dev.synod.member.Consistency;
+import dev.synod.node.core.Coordinator;
+import dev.synod.node.core.RequestFailedException;
+import dev.synod.node.rpc.CallDeadline;
+import dev.synod.node.rpc.Errors;
+import dev.synod.node.rpc.Uncaught;
+import dev.synod.node.rpc.Viewer;
+import dev.synod.state.Command;
+import dev.synod.state.Reply;
+import dev.synod.state.StateMachine;
+import io.grpc.Context;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import java.util.function.LongUnaryOperator;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Passes unary calls to the coordinator, and turns its answers into responses and errors. */
+public final class UnaryCalls {
+
+    private final Coordinator coordinator;
+    private final Duration unaryTimeout;
+    private final SessionIds sessions;
+    private final Supplier<Viewer> viewer;
+
+    /**
+     * Creates an object that passes calls to {@code coordinator}.
+     *
+     * @param attached see {@link SessionIds}
+     * @param viewer the client of the call that is being handled
+     */
+    UnaryCalls(Coordinator coordinator, Duration unaryTimeout, LongUnaryOperator attached,
+            Supplier<Viewer> viewer) {
+        this.coordinator = coordinator;
+        this.unaryTimeout = unaryTimeout;
+        this.sessions = new SessionIds(this, attached);
+        this.viewer = viewer;
+    }
+
+    /** The fields of the current call, which does not act for a session. */
+    RequestFields fields() {
+        return new RequestFields(sessions, Map.of(), viewer.get());
+    }
+
+    /** The client of the call that is being handled. */
+    Viewer viewer() {
+        return viewer.get();
+    }
+
+    /** Answers a call with the result of {@code question}, or with the status that it throws. */
+    <T> void answer(StreamObserver<T> out, Function<RequestFields, CompletableFuture<T>> question) {
+        var call = (ServerCallStreamObserver<T>) out;
+        CompletableFuture<T> answer = ask(question);
+        call.setOnCancelHandler(() -> answer.cancel(false));
+        Uncaught.whenDone(answer, (response, error) -> {
+            if (call.isCancelled()) {
+                return;
+            }
+            if (error == null && response != null) {
+                call.onNext(response);
+                call.onCompleted();
+            } else {
+                call.onError(status(error == null ? unexpected("nothing") : error));
+            }
+        });
+    }
+
+    /**
+     * Runs {@code question}. If it names sessions that are not attached here, this method looks them up and
+     * runs it again. So {@code question} must not change anything before it has checked the fields.
+     *
+     * @return the result, or the status that {@code question} throws
+     */
+    <T extends @Nullable Object> CompletableFuture<T> ask(
+            Function<RequestFields, CompletableFuture<T>> question) {
+        return ask(question, Map.of(), viewer.get());
+    }
+
+    private <T extends @Nullable Object> CompletableFuture<T> ask(
+            Function<RequestFields, CompletableFuture<T>> question, Map<Long, Long> found, Viewer client) {
+        try {
+            return question.apply(new RequestFields(sessions, found, client));
+        } catch (UnknownSessionsException e) {
+            return later(question, found, e.ids(), client);
+        } catch (StatusRuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private <T extends @Nullable Object> CompletableFuture<T> later(
+            Function<RequestFields, CompletableFuture<T>> question, Map<Long, Long> found, Set<Long> unknown,
+            Viewer client) {
+        var result = new CompletableFuture<T>();
+        Context context = Context.current();
+        Uncaught.whenDone(sessions.find(unknown), (more, error) -> {
+            if (result.isDone()) {
+                return;
+            }
+            if (more == null) {
+                result.completeExceptionally(error == null ? unexpected("nothing") : error);
+                return;
+            }
+            more.putAll(found);
+            context.run(() -> pass(ask(question, more, client), result));
+        });
+        return result;
+    }
+
+    /**
+     * Completes {@code result} with the result of {@code call}. Cancelling {@code result} cancels
+     * {@code call}.
+     */
+    private static <T extends @Nullable Object> void pass(CompletableFuture<T> call,
+            CompletableFuture<T> result) {
+        result.whenComplete((value, error) -> {
+            if (result.isCancelled()) {
+                call.cancel(false);
+            }
+        });
+        call.whenComplete((value, error) -> {
+            if (error == null) {
+                result.complete(value);
+            } else {
+                result.completeExceptionally(error);
+            }
+        });
+    }
+
+    /** How long the current call may take: until its deadline, or the default time. */
+    Duration timeout() {
+        Duration remaining = CallDeadline.remaining();
+        return remaining == null ? unaryTimeout : remaining;
+    }
+
+    /**
+     * The shorter of the default time and {@link CallDeadline#remaining}, for the command that a longer call
+     * starts with.
+     */
+    Duration firstTimeout() {
+        Duration remaining = CallDeadline.remaining();
+        return remaining == null || remaining.compareTo(unaryTimeout) > 0 ? unaryTimeout : remaining;
+    }
+
+    /** Submits a command, and maps its reply with {@code response}; a refusal becomes a status instead. */
+    <T> CompletableFuture<T> submit(Command command, Function<Answer.Replied, T> response) {
+        return coordinator.submit(command, timeout())
+                .thenApply(answer -> response.apply(replied(answer, command)));
+    }
+
+    /** Reads the state with {@code query}, which may throw a status. */
+    <T> CompletableFuture<T> read(Consistency consistency, Function<StateMachine, T> query) {
+        CompletableFuture<T> read = coordinator.read(consistency, timeout(), query);
+        // This returns a new future, because a cancelled call must not complete the future of the member.
+        return read.thenApply(Function.identity());
+    }
+
+    /** The newest revision that this member has applied; 0 if it does not answer. */
+    CompletableFuture<Long> revision() {
+        return coordinator.read(Consistency.stale(), unaryTimeout, StateMachine::revision)
+                .exceptionally(error -> 0L);
+    }
+
+    /** The reply to a command. Throws a status for a refusal or a failure. */
+    static Answer.Replied replied(Answer answer, Command command) {
+        return replied(answer instanceof Answer.Replied(long revision, Reply.Refused refused)
+                ? new Answer.Replied(revision, Namespace.shown(refused, command))
+                : answer);
+    }
+
+    /** The reply in an answer. Throws a status for a refusal or a failure. */
+    static Answer.Replied replied(Answer answer) {
+        return switch (answer) {
+            case Answer.Replied(long revision, Reply.Refused refused) -> throw Errors.refused(refused);
+            case Answer.Replied replied -> replied;
+            case Answer.Failed failed -> throw Errors.failed(failed);
+            case Answer.MayRead a -> throw unexpected(a);
+            case Answer.Changed a -> throw unexpected(a);
+            case Answer.NotAllowed a -> throw unexpected(a);
+        };
+    }
+
+    /** The reply, which must have that type. */
+    static <R extends Reply> R as(Class<R> type, Answer.Replied replied) {
+        if (!type.isInstance(replied.reply())) {
+            throw unexpected(replied.reply());
+        }
+        return type.cast(replied.reply());
+    }
+
+    static IllegalStateException unexpected(Object answer) {
+        return new IllegalStateException("unexpected answer: " + answer);
+    }
+
+    /** The status for an error. An unexpected exception ends the process. */
+    static StatusRuntimeException status(Throwable error) {
+        Throwable cause = error instanceof CompletionException && error.getCause() != null
+                ? error.getCause()
+                : error;
+        return switch (cause) {
+            case StatusRuntimeException e -> e;
+            case RequestFailedException e -> Errors.failed(e.failed());
+            default -> {
+                Uncaught.report(cause);
+                yield Errors.defect(cause);
+            }
+        };
+    }
+}

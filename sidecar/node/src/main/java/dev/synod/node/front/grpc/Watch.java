@@ -1,0 +1,123 @@
+package dev.synod.node.front.grpc;
+
+import com.google.protobuf.MessageLite;
+import dev.synod.member.Answer;
+import dev.synod.member.Failure;
+import dev.synod.member.MemberEffects.WatchNotice;
+import dev.synod.member.WatchTarget;
+import dev.synod.node.core.Coordinator;
+import dev.synod.node.rpc.Backlog;
+import dev.synod.node.rpc.Errors;
+import dev.synod.node.rpc.Feed;
+import dev.synod.node.rpc.Viewer;
+import dev.synod.state.StateEvent;
+import dev.synod.state.StateMachine;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ServerCallStreamObserver;
+import java.time.Duration;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The stream of a watch, which sends the notices of the member until either side closes it. */
+final class Watch<T extends MessageLite> {
+    /** Builds the messages of a watch. Equal instances build equal messages from the same changes. */
+    interface Words<T> {
+        /** The first message, and the first one after a gap. */
+        T started(StateMachine state, long revision, Viewer viewer);
+
+        /** A message with changes. */
+        T changes(StateMachine state, long revision, Iterable<StateEvent> events, Viewer viewer);
+
+        /** A bookmark. */
+        T bookmark(long revision);
+    }
+
+    /**
+     * A requested watch.
+     *
+     * @param bookmarkInterval the shortest time between two bookmarks
+     */
+    record Plan<T>(WatchTarget target, Words<T> words, Viewer viewer, Duration bookmarkInterval) {}
+
+    /**
+     * After this many revisions, a client gets a bookmark even if it asked for fewer. If its watch breaks, it
+     * continues from the last bookmark, and older history may be deleted by then.
+     */
+    private static final int REVISIONS_WITHOUT_BOOKMARK_MAX = 1_000;
+
+    private final Feed<T> feed;
+    private final Backlog backlog;
+    private final Words<T> words;
+    private final Viewer viewer;
+    private final long bookmarkNanos;
+    private long sentNanos = System.nanoTime();
+    private long sentRevision;
+    private Coordinator.@Nullable Registration registration;
+    private boolean over;
+
+    private Watch(ServerCallStreamObserver<T> out, Backlog backlog, Plan<T> plan) {
+        this.feed = new Feed<>(out, backlog, this::close);
+        this.backlog = backlog;
+        this.words = plan.words;
+        this.viewer = plan.viewer;
+        this.bookmarkNanos = plan.bookmarkInterval.toNanos();
+    }
+
+    /** Opens the watch that {@code plan} returns, or ends the call with the status that it throws. */
+    static <T extends MessageLite> void open(ServerCallStreamObserver<T> out, Backlog backlog,
+            Coordinator coordinator, Supplier<Plan<T>> plan) {
+        Plan<T> planned;
+        try {
+            planned = plan.get();
+        } catch (StatusRuntimeException e) {
+            out.onError(e);
+            return;
+        }
+        var watch = new Watch<T>(out, backlog, planned);
+        watch.registration = coordinator.watch(planned.target, watch::hear);
+        if (watch.over) {
+            watch.registration.close();
+        }
+    }
+
+    private void hear(StateMachine state, WatchNotice notice) {
+        if (notice instanceof WatchNotice.Bookmark bookmark && !isDue(bookmark)) {
+            return;
+        }
+        sentNanos = System.nanoTime();
+        sentRevision = state.revision();
+        switch (notice) {
+            case WatchNotice.Started n ->
+                    feed.add(words.started(state, n.revision(), viewer), 1, n.revision());
+            case WatchNotice.Changes n -> feed.add(changes(state, n), n.events().size(), n.revision());
+            case WatchNotice.Bookmark n -> feed.addIfIdle(words.bookmark(n.revision()), n.revision());
+            case WatchNotice.Reset n ->
+                    feed.add(words.started(state, n.revision(), viewer), 1, n.revision());
+            case WatchNotice.Ended n -> feed.fail(ended(n.reason(), n.current()));
+        }
+    }
+
+    private boolean isDue(WatchNotice.Bookmark bookmark) {
+        return System.nanoTime() - sentNanos >= bookmarkNanos
+                || bookmark.revision() - sentRevision >= REVISIONS_WITHOUT_BOOKMARK_MAX;
+    }
+
+    /** Builds a message with changes. Clients share it if the changes affect none of their own sessions. */
+    private T changes(StateMachine state, WatchNotice.Changes notice) {
+        Supplier<T> made = () -> words.changes(state, notice.revision(), notice.events(), viewer);
+        return viewer.isConcernedBy(notice.events())
+                ? made.get()
+                : backlog.worded(words, notice.revision(), notice.events(), made);
+    }
+
+    private static StatusRuntimeException ended(Failure reason, long current) {
+        return Errors.failed(new Answer.Failed(reason, false, null, current));
+    }
+
+    private void close() {
+        over = true;
+        if (registration != null) {
+            registration.close();
+        }
+    }
+}

@@ -1,0 +1,136 @@
+package dev.synod.node.front.http;
+
+import dev.synod.node.core.ByteBudget;
+import dev.synod.node.http.ConnectionLimit;
+import dev.synod.node.http.ConnectionLimit.WhenAllAreServed;
+import dev.synod.node.http.PacedAnswer;
+import dev.synod.node.rpc.ServedApi;
+import dev.synod.node.rpc.Viewer;
+import dev.synod.node.socket.EndOfInput;
+import dev.synod.node.socket.Sockets;
+import dev.synod.paxos.Bytes;
+import io.grpc.Attributes;
+import io.grpc.Status;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.FixedRecvByteBufAllocator;
+import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.timeout.IdleStateHandler;
+import java.net.InetSocketAddress;
+import java.util.concurrent.CompletableFuture;
+
+/** The HTTP/JSON API of a member or an agent. */
+public final class HttpApi {
+    /** Enough for a value of 1 MiB in Base64 within a message. */
+    static final int BODY_BYTES_MAX = 2 << 20;
+
+    /** A connection without traffic for this time is closed. */
+    static final int IDLE_SECONDS = 60;
+
+    private static final int CONNECTIONS_MAX = 128;
+    private static final int BACKLOG = 128;
+    /** A small buffer, so that at most about 100 of the shortest requests are read at once. */
+    private static final int READ_BYTES = 2 << 10;
+    /** The send buffer in the operating system, which would otherwise use up to 4 MiB for each connection. */
+    private static final int SEND_BYTES = 256 << 10;
+
+    private final long patienceMillis;
+    private final Routes routes;
+    private final Routes probes;
+    private final ConnectionLimit connectionLimit =
+            new ConnectionLimit(CONNECTIONS_MAX, CONNECTIONS_MAX, WhenAllAreServed.REFUSE);
+
+    /** Creates the HTTP API of {@code api}. */
+    public HttpApi(ServedApi api) {
+        this(api, BodyMemory.PATIENCE_MILLIS);
+    }
+
+    HttpApi(ServedApi api, long patienceMillis) {
+        this.patienceMillis = patienceMillis;
+        Attributes attributes = api.transportFilter().transportReady(Viewer.OF_MANY);
+        this.routes = new Routes(api, new Services(api, ServedApi.Trust.TOKEN, attributes));
+        this.probes = new Routes(api, new Services(api, ServedApi.Trust.PROBE, attributes));
+    }
+
+    /**
+     * Starts to listen for all routes.
+     *
+     * @param address on loopback
+     * @param loop the event loop of {@code api}
+     * @throws IllegalArgumentException if {@code address} is not on loopback
+     */
+    public ChannelFuture listen(InetSocketAddress address, EventLoopGroup loop) {
+        if (address.getAddress() == null || !address.getAddress().isLoopbackAddress()) {
+            throw new IllegalArgumentException("""
+                    the HTTP API has no TLS, so it cannot listen on %s; use a loopback address such as \
+                    127.0.0.1"""
+                    .formatted(address));
+        }
+        ByteBudget bodies = ByteBudget.of(BodyMemory.BYTES_MAX);
+        return new ServerBootstrap()
+                .group(loop)
+                .channelFactory(Sockets.of(loop)::newServer)
+                .option(ChannelOption.SO_BACKLOG, BACKLOG)
+                .childOption(ChannelOption.TCP_NODELAY, true)
+                .childOption(ChannelOption.SO_SNDBUF, SEND_BYTES)
+                .childOption(ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(READ_BYTES))
+                .childHandler(new ChannelInitializer<Channel>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        enter(channel, bodies);
+                    }
+                })
+                .bind(address);
+    }
+
+    private void enter(Channel channel, ByteBudget bodies) {
+        ConnectionLimit.Place place = connectionLimit.take(channel);
+        if (place == null) {
+            channel.close();
+            return;
+        }
+        PacedAnswer.prepare(channel);
+        HttpConnection connection = new HttpConnection(routes, bodies, patienceMillis, place, channel);
+        channel.pipeline().addLast(
+                new EndOfInput(),
+                new IdleStateHandler(0, 0, IDLE_SECONDS),
+                new HttpServerCodec(),
+                new Bodies(connection),
+                connection);
+    }
+
+    /**
+     * Answers requests on the probe port, which other pods and kubelets can reach. It answers only
+     * {@code GET /v1/elections/{name}/is-leader}, and 404 for all other routes, because other pods must not
+     * see values, names and tokens. It needs no token. Call on the event loop.
+     *
+     * @param method HTTP method
+     * @param uri path and query
+     * @return completed on the event loop, never exceptionally
+     */
+    public CompletableFuture<HttpReply> probe(String method, String uri) {
+        try {
+            HttpCall request = HttpCall.of(method, uri, null, Bytes.EMPTY, null);
+            return request.path().size() > 3 && request.path().getFirst().equals("v1")
+                    && request.path().get(1).equals("elections")
+                    && request.path().getLast().equals("is-leader")
+                            ? probes.elections(request).thenApply(HttpApi::statusAlone)
+                            : Routes.now(Routes.nowhere());
+        } catch (IllegalArgumentException e) {
+            return Routes.now(HttpErrors.of(400, Status.Code.INVALID_ARGUMENT, "MALFORMED",
+                    "the path or query has an invalid encoding: " + e.getMessage()));
+        }
+    }
+
+    private static HttpReply statusAlone(HttpReply reply) {
+        return switch (reply.status()) {
+            case 200, 409 -> new HttpReply(reply.status(),
+                    new Json().put("isLeader", reply.status() == 200).bytes());
+            default -> reply;
+        };
+    }
+}

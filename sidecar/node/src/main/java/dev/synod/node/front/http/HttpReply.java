@@ -1,0 +1,11 @@
+package dev.synod.node.front.http;
+
+import dev.synod.paxos.Bytes;
+
+/**
+ * An answer of the HTTP API.
+ *
+ * @param status HTTP status
+ * @param json the body: a JSON object
+ */
+public record HttpReply(int status, Bytes json) {}

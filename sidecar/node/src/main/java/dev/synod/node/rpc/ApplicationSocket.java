@@ -1,0 +1,128 @@
+package dev.synod.node.rpc;
+
+import dev.synod.api.ClientSockets;
+import dev.synod.coordination.v1.ClientSocket;
+import dev.synod.node.access.Caller;
+import io.grpc.Attributes;
+import io.grpc.netty.GrpcHttp2ConnectionHandler;
+import io.grpc.netty.InternalProtocolNegotiationEvent;
+import io.grpc.netty.InternalProtocolNegotiator;
+import io.grpc.netty.InternalProtocolNegotiators;
+import io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.ProtocolNegotiationEvent;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.socket.nio.NioChannelOption;
+import io.netty.channel.socket.nio.NioDomainSocketChannel;
+import io.netty.util.AsciiString;
+import java.io.IOException;
+import java.util.Objects;
+import jdk.net.ExtendedSocketOptions;
+import jdk.net.UnixDomainPrincipal;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the operating system knows about the connection of an application: the socket at the other end, its
+ * user, and which side closed the connection.
+ */
+final class ApplicationSocket extends ChannelDuplexHandler {
+    private static final Attributes.Key<ApplicationSocket> ATTRIBUTE = Attributes.Key.create("synod-socket");
+    private static final ChannelOption<UnixDomainPrincipal> CREDENTIALS =
+            NioChannelOption.of(ExtendedSocketOptions.SO_PEERCRED);
+
+    private final Channel channel;
+    private boolean closedHere;
+    /** The operating system resets a connection whose process ends with unread data. */
+    private boolean wasReset;
+
+    private ApplicationSocket(Channel channel) {
+        this.channel = channel;
+    }
+
+    /** Adds the socket to the attributes of all connections of a server without TLS. */
+    static void on(NettyServerBuilder server) {
+        server.protocolNegotiator(new Negotiator());
+    }
+
+    /** The socket of a connection; null for members, agents and calls within this process. */
+    static @Nullable ApplicationSocket of(Attributes connection) {
+        return connection.get(ATTRIBUTE);
+    }
+
+    /** The user at the other end, which only a Unix socket reports. */
+    Caller user() {
+        UnixDomainPrincipal credentials =
+                channel instanceof NioDomainSocketChannel ? channel.config().getOption(CREDENTIALS) : null;
+        return credentials == null ? Caller.UNKNOWN : Caller.user(credentials.user());
+    }
+
+    /** Whether the other end is this socket, so that no proxy and no network lies between. */
+    boolean leadsTo(ClientSocket named) {
+        return Objects.equals(named, ClientSockets.of(channel.remoteAddress(), channel.localAddress()));
+    }
+
+    boolean isClosedByOtherEnd() {
+        return wasReset || !channel.isActive() && !closedHere;
+    }
+
+    @Override
+    public void close(ChannelHandlerContext context, ChannelPromise promise) {
+        closedHere |= channel.isActive();
+        context.close(promise);
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        wasReset |= cause instanceof IOException && !closedHere;
+        context.fireExceptionCaught(cause);
+    }
+
+    /**
+     * gRPC gives no access to its channels. So this replaces the handler that starts a connection, which
+     * gRPC's own transports also use for such attributes.
+     */
+    private static final class Negotiator implements InternalProtocolNegotiator.ProtocolNegotiator {
+        @Override
+        public AsciiString scheme() {
+            return AsciiString.of("http");
+        }
+
+        @Override
+        public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
+            return InternalProtocolNegotiators.waitUntilActiveHandler(
+                    new Start(InternalProtocolNegotiators.grpcNegotiationHandler(grpc)),
+                    grpc.getNegotiationLogger());
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    /** Adds the socket to the attributes of the connection, and then removes itself. */
+    private static final class Start extends ChannelInboundHandlerAdapter {
+        private final ChannelHandler next;
+
+        Start(ChannelHandler next) {
+            this.next = next;
+        }
+
+        @Override
+        public void userEventTriggered(ChannelHandlerContext context, Object event) {
+            if (event instanceof ProtocolNegotiationEvent begun) {
+                var socket = new ApplicationSocket(context.channel());
+                Attributes known = InternalProtocolNegotiationEvent.getAttributes(begun).toBuilder()
+                        .set(ATTRIBUTE, socket).build();
+                context.pipeline().addFirst(socket).replace(this, null, next);
+                context.fireUserEventTriggered(
+                        InternalProtocolNegotiationEvent.withAttributes(begun, known));
+            } else {
+                context.fireUserEventTriggered(event);
+            }
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package dev.synod.node.rpc;
+
+import com.google.protobuf.Message;
+import dev.synod.node.access.AuditLog;
+import dev.synod.node.access.CallCheck;
+import dev.synod.node.access.Caller;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import org.jspecify.annotations.Nullable;
+
+/** Identifies the client of a call, checks its rights, and writes the audit log. */
+final class Authorization {
+    private final Caller caller;
+    private final CallCheck check;
+    private final AuditLog audit;
+    /** The subject of the call until its outcome is logged; null for a call that is not logged. */
+    private @Nullable String auditedNames;
+    /** Whether the call was accepted here. A later refusal must then still be logged. */
+    private boolean isLetIn;
+
+    Authorization(Caller caller, CallCheck check, AuditLog audit) {
+        this.caller = caller;
+        this.check = check;
+        this.audit = audit;
+    }
+
+    Caller caller() {
+        return caller;
+    }
+
+    /**
+     * The reason why the call is refused; null if it is accepted. An agent forwards encoded messages, which
+     * are checked by members. An unreadable message is refused by its handler.
+     */
+    @Nullable
+    StatusRuntimeException denial(Object message) {
+        if (!(message instanceof Message request)) {
+            return null;
+        }
+        String why = check.denial(caller, request);
+        isLetIn = why == null;
+        if (why != null) {
+            audit.refused(caller.shownName(), check.method(), check.deniedNames(),
+                    Status.Code.PERMISSION_DENIED.name());
+            return Errors.permissionDenied(why);
+        }
+        if (check.isAudited()) {
+            auditedNames = check.names(request);
+        }
+        return null;
+    }
+
+    /**
+     * Logs the end of a call; only the first end counts. An accepted call can still be refused, for example
+     * because its client has not proved that the session is its own.
+     */
+    void ended(Status status) {
+        if (auditedNames != null) {
+            audit.done(caller.shownName(), check.method(), auditedNames, status.getCode().name());
+        } else if (isLetIn && status.getCode() == Status.Code.PERMISSION_DENIED) {
+            audit.refused(caller.shownName(), check.method(), "", status.getCode().name());
+        }
+        auditedNames = null;
+        isLetIn = false;
+    }
+}

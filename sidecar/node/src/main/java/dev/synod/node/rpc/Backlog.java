@@ -1,0 +1,119 @@
+package dev.synod.node.rpc;
+
+import com.google.protobuf.MessageLite;
+import dev.synod.node.core.ByteBudget;
+import dev.synod.state.StateEvent;
+import java.lang.ref.WeakReference;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The messages that wait for slow clients, for all streams of a process. A message that waits on several
+ * streams uses its memory only once and is counted once. Call it on the event loop.
+ */
+public final class Backlog {
+    /** A message, and the number of streams that have not sent it yet. */
+    private static final class Kept {
+        private final int bytes;
+        private int streams;
+
+        Kept(int bytes) {
+            this.bytes = bytes;
+        }
+    }
+
+    /** The changes for which the last message was built, so that the next equal watch can reuse it. */
+    private record Worded(Object words, long revision, List<StateEvent> events,
+            WeakReference<MessageLite> message) {
+        boolean isOf(Object otherWords, long otherRevision, List<StateEvent> otherEvents) {
+            return revision == otherRevision && words.equals(otherWords) && same(events, otherEvents);
+        }
+
+        /**
+         * Whether the lists contain the same objects. A comparison of the values would cost more than it
+         * saves.
+         */
+        @SuppressWarnings("ReferenceEquality")
+        private static boolean same(List<StateEvent> some, List<StateEvent> others) {
+            if (some.size() != others.size()) {
+                return false;
+            }
+            for (int i = 0; i < some.size(); i++) {
+                if (some.get(i) != others.get(i)) {
+                    return false;
+                }
+            }
+            return true;
+        }
+    }
+
+    /** Small messages, such as those about sessions, have a reserve that watches cannot use up. */
+    private static final int SMALL_BYTES_MAX = 4_096;
+
+    private final CallLimits limits;
+    private final IdentityHashMap<Object, Kept> kept = new IdentityHashMap<>();
+    private final ByteBudget budget;
+    private final ByteBudget.Share all = new ByteBudget.Share();
+    private @Nullable Worded last;
+
+    /** An empty backlog. */
+    public Backlog(CallLimits limits) {
+        this.limits = limits;
+        long bytesMax = limits.backlogSumBytesMax();
+        this.budget = ByteBudget.of(bytesMax + bytesMax / 4).withReserve(bytesMax / 4, SMALL_BYTES_MAX);
+    }
+
+    CallLimits limits() {
+        return limits;
+    }
+
+    /** Waiting bytes; a message for many streams counts once. */
+    public long bytes() {
+        return budget.bytes();
+    }
+
+    /** Keeps a message for one more stream; returns false if there is no memory for it. */
+    boolean keep(Object message) {
+        Kept present = kept.get(message);
+        if (present == null) {
+            int size = Messages.bytes(message);
+            if (!budget.has(all, size)) {
+                return false;
+            }
+            present = new Kept(size);
+            kept.put(message, present);
+            budget.take(all, size);
+        }
+        present.streams++;
+        return true;
+    }
+
+    /** Releases a message that a stream no longer needs. */
+    void release(Object message) {
+        Kept present = kept.get(message);
+        if (present == null) {
+            throw new IllegalStateException("the message was not kept");
+        }
+        if (--present.streams == 0) {
+            kept.remove(message);
+            budget.giveBack(all, present.bytes);
+        }
+    }
+
+    /** Returns one shared message for all watches with equal {@code words} that report the same changes. */
+    @SuppressWarnings("unchecked") // the same words make the same type of message
+    public <T extends MessageLite> T worded(Object words, long revision, List<StateEvent> events,
+            Supplier<T> make) {
+        if (last != null && last.isOf(words, revision, events)) {
+            MessageLite message = last.message.get();
+            if (message != null) {
+                return (T) message;
+            }
+        }
+        T made = make.get();
+        last = new Worded(words, revision, events, new WeakReference<>(made));
+        return made;
+    }
+}

@@ -1,0 +1,45 @@
+package dev.synod.node.rpc;
+
+/** The kind of a call, which decides about its limits. */
+public enum CallKind {
+    /** The stream of a session. It keeps the session alive, so it never waits. */
+    SESSION,
+    /** A stream of calls. Each of them has a kind of its own, and only these count. */
+    CALLS,
+    /** The stream of a candidate. Its messages are small, and never wait. */
+    CAMPAIGN,
+    /** A watch. */
+    WATCH,
+    /** Acquires a lock, or waits for it. */
+    ACQUIRE,
+    /** A unary read. */
+    READ,
+    /** Opens a session, which counts towards the limit of its connection. */
+    CREATE_SESSION,
+    /** Asks for the name and the rights of the client. */
+    IDENTITY,
+    /** All other calls of the coordination services. */
+    COMMAND,
+    /** A call of the health or the reflection service. */
+    PUBLIC;
+
+    /** Whether it counts towards the limit of watches of its connection. */
+    boolean isWatch() {
+        return this == WATCH || this == CAMPAIGN;
+    }
+
+    /** Whether it is a unary call that changes the state. */
+    boolean isCommand() {
+        return this == COMMAND || this == CREATE_SESSION;
+    }
+
+    /** Whether it may last as long as the client wants. */
+    boolean mayLast() {
+        return this == SESSION || this == CALLS || this == ACQUIRE || isWatch();
+    }
+
+    /** Whether its answers count against the budget for answers. */
+    boolean usesBudget() {
+        return this != SESSION && this != CALLS && this != CAMPAIGN;
+    }
+}

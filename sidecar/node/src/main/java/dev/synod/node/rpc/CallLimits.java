@@ -1,0 +1,57 @@
+package dev.synod.node.rpc;
+
+import java.time.Duration;
+
+/**
+ * The limits of the clients of one process. {@code docs/use/limits.md} describes what happens at each limit.
+ *
+ * @param connectionsMax connections with an open call; more connections may be idle
+ * @param sessionsMax sessions attached over one connection
+ * @param watchesMax open watches, campaigns and observations of one connection
+ * @param waitsMax open calls of one connection that acquire locks
+ * @param callsMax open calls of all connections
+ * @param backlogEventsMax unsent events of one stream
+ * @param backlogBytesMax unsent bytes of one stream
+ * @param backlogSumBytesMax unsent bytes of all streams; a message for several streams counts once
+ * @param requestBytesMax bytes of partly received requests of all connections
+ * @param answerBytesMax bytes of unsent answers of all connections
+ * @param unreadMax how long a client may leave its answers unread while other clients wait for the memory
+ */
+public record CallLimits(
+        int connectionsMax,
+        int sessionsMax,
+        int watchesMax,
+        int waitsMax,
+        int callsMax,
+        int backlogEventsMax,
+        int backlogBytesMax,
+        int backlogSumBytesMax,
+        int requestBytesMax,
+        int answerBytesMax,
+        Duration unreadMax) {
+    /** The limit for the other calls of one connection, which are short. */
+    private static final int SHORT_CALLS_MAX = 1_024;
+
+    /** The heap for answers, watches and requests at the ports for applications. */
+    public static final int HEAP_BYTES = 12 << 20;
+
+    /** The part of it that the HTTP API gets. */
+    public static final int HTTP_BYTES = HEAP_BYTES / 3;
+
+    /** The limits of a process whose front ends take none of this memory. */
+    public static final CallLimits DEFAULT = without(0);
+
+    /** The limits of a process whose front ends take some of {@link #HEAP_BYTES}. */
+    public static CallLimits without(int takenBytes) {
+        return new CallLimits(OpenFiles.connections(1_024, 4), 32, 256, 4_096, 16_384, 1_000, 4 << 20,
+                HEAP_BYTES - HTTP_BYTES - takenBytes, 6 << 20, HEAP_BYTES, Duration.ofSeconds(5));
+    }
+
+    /**
+     * Maximum number of open calls of one connection. It is higher than the number of long calls, so that a
+     * call that ends one of them, such as a release, never has to wait for them.
+     */
+    public int callsOfConnectionMax() {
+        return sessionsMax + watchesMax + waitsMax + SHORT_CALLS_MAX;
+    }
+}

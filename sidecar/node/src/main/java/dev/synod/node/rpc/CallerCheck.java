@@ -1,0 +1,43 @@
+package dev.synod.node.rpc;
+
+import dev.synod.node.access.AuditLog;
+import dev.synod.node.access.Caller;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.StatusRuntimeException;
+import io.grpc.health.v1.HealthGrpc;
+
+/** Accepts calls of clients with a valid token or certificate. Every client may call the health service. */
+final class CallerCheck implements ServerInterceptor {
+    private final Callers callers;
+    private final ServedApi.Trust trust;
+    private final Gate gate;
+    private final AuditLog audit;
+
+    CallerCheck(Callers callers, ServedApi.Trust trust, Gate gate, AuditLog audit) {
+        this.callers = callers;
+        this.trust = trust;
+        this.gate = gate;
+        this.audit = audit;
+    }
+
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(ServerCall<Q, R> call, Metadata headers,
+            ServerCallHandler<Q, R> next) {
+        Connection connection = gate.connectionOf(call);
+        if (HealthGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())) {
+            return gate.enter(call, headers, next, connection, Caller.UNKNOWN);
+        }
+        Caller caller;
+        try {
+            caller = callers.of(trust, headers, connection.peer());
+        } catch (StatusRuntimeException refusal) {
+            audit.refused(Caller.UNKNOWN.shownName(), call.getMethodDescriptor().getFullMethodName(), "",
+                    refusal.getStatus().getCode().name());
+            return Gate.refuse(call, refusal);
+        }
+        return gate.enter(call, headers, next, connection, caller);
+    }
+}

@@ -1,0 +1,147 @@
+package dev.synod.node.rpc;
+
+import dev.synod.node.access.AuditLog;
+import dev.synod.node.access.Caller;
+import io.grpc.Metadata;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.ServerStreamTracer;
+import io.grpc.ServerTransportFilter;
+import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.services.ProtoReflectionService;
+import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The common part of the APIs of members and agents: limits, identification of clients, health and
+ * reflection.
+ */
+public final class CommonApi {
+    private final CallLimits limits;
+    private final ScheduledExecutorService eventLoop;
+    private final BooleanSupplier ready;
+    private final Gate gate;
+    private final Callers callers;
+    private final AuditLog audit;
+    private final HealthReport health = new HealthReport();
+    private final ServerTransportFilter filter;
+
+    /**
+     * Creates the common part of an API.
+     *
+     * @param ready whether the process can serve clients
+     * @param eventLoop the event loop on which all calls run
+     */
+    public CommonApi(ApiSettings settings, BooleanSupplier ready, ScheduledExecutorService eventLoop) {
+        this.limits = settings.limits();
+        this.eventLoop = eventLoop;
+        this.ready = ready;
+        this.audit = new AuditLog(eventLoop);
+        this.gate = new Gate(settings.limits(), settings.access(), audit, eventLoop);
+        this.callers = new Callers(settings.access());
+        this.filter = Connection.filter(settings.limits());
+        readinessChanged();
+    }
+
+    /** The health and reflection services. */
+    public List<ServerServiceDefinition> services() {
+        return List.of(health.service().bindService(), ProtoReflectionServiceV1.newInstance().bindService(),
+                reflectionOfBefore());
+    }
+
+    /** The previous version of the reflection service, for old clients. */
+    @SuppressWarnings("deprecation")
+    private static ServerServiceDefinition reflectionOfBefore() {
+        return ProtoReflectionService.newInstance().bindService();
+    }
+
+    /** The limits for clients. */
+    CallLimits limits() {
+        return limits;
+    }
+
+    /** See {@link ServedApi#callStreams}. */
+    public ServerServiceDefinition callStreams(List<ServerServiceDefinition> services,
+            ServedApi.Trust trust) {
+        return CallStreams.of(services, interceptors(trust), limits, eventLoop);
+    }
+
+    /** See {@link ServedApi#interceptors}. */
+    public List<ServerInterceptor> interceptors(ServedApi.Trust trust) {
+        return List.of(new CallerCheck(callers, trust, gate, audit));
+    }
+
+    /** See {@link ServedApi#refusal}. */
+    public @Nullable StatusRuntimeException refusal(Metadata headers, String request) {
+        try {
+            callers.of(ServedApi.Trust.TOKEN, headers, Caller.UNKNOWN);
+            return null;
+        } catch (StatusRuntimeException refusal) {
+            audit.refused(Caller.UNKNOWN.shownName(), request, "", refusal.getStatus().getCode().name());
+            return refusal;
+        }
+    }
+
+    /** See {@link ServedApi#requestTracers}. */
+    public ServerStreamTracer.Factory requestTracers() {
+        return gate.requests();
+    }
+
+    /** See {@link ServedApi#transportFilter}. */
+    public ServerTransportFilter transportFilter() {
+        return filter;
+    }
+
+    /** The messages that wait for slow clients. */
+    public Backlog backlog() {
+        return gate.backlog();
+    }
+
+    /** The client of the call that is being handled. */
+    public Viewer viewer() {
+        return gate.viewer();
+    }
+
+    long unsentBytes() {
+        return gate.answers().bytes();
+    }
+
+    /** Whether the process can serve clients and is not stopping. */
+    public boolean isReady() {
+        return !gate.isDraining() && ready.getAsBoolean();
+    }
+
+    /** Whether new calls are refused because the process is stopping. */
+    public boolean isDraining() {
+        return gate.isDraining();
+    }
+
+    /**
+     * Ends all calls before the process closes its connections, so that clients repeat them at another
+     * process.
+     */
+    public void ending() {
+        gate.ending();
+    }
+
+    /** The number of open calls. */
+    public int openCalls() {
+        return gate.openCalls();
+    }
+
+    /** See {@link ServedApi#readinessChanged}. */
+    public void readinessChanged() {
+        health.ready(isReady());
+    }
+
+    /** See {@link ServedApi#drain}. Does not notify sessions. */
+    public CompletableFuture<Void> drain() {
+        CompletableFuture<Void> empty = gate.drain();
+        readinessChanged();
+        return empty;
+    }
+}

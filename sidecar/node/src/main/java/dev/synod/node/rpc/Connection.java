@@ -1,0 +1,251 @@
+package dev.synod.node.rpc;
+
+import dev.synod.node.access.Caller;
+import dev.synod.node.core.ByteBudget;
+import io.grpc.Attributes;
+import io.grpc.ServerTransportFilter;
+import io.grpc.StatusRuntimeException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The open sessions and calls of one connection. The limits of an agent's connection apply to each of its
+ * applications: the agent counts their calls, and the member their sessions.
+ */
+public final class Connection {
+    private static final Attributes.Key<Connection> ATTRIBUTE = Attributes.Key.create("synod-connection");
+    private static final Attributes.Key<Boolean> OF_AGENT = Attributes.Key.create("synod-of-agent");
+
+    /** Marks all connections of a server as those of agents. It must come before {@link #filter}. */
+    static final ServerTransportFilter OF_AGENTS = new ServerTransportFilter() {
+        @Override
+        public Attributes transportReady(Attributes attributes) {
+            return attributes.toBuilder().set(OF_AGENT, true).build();
+        }
+    };
+
+    private static final AtomicLong NAMES = new AtomicLong();
+    private static final int FORMER_MAX = 64;
+
+    private final CallLimits limits;
+    private final Caller peer;
+    private final boolean isOfAgent;
+    private final @Nullable ApplicationSocket socket;
+    private final ByteBudget.Share share = new ByteBudget.Share();
+    private final Set<Session> sessions = new HashSet<>();
+    /** Sessions that were attached over it recently: a watch still has to report the end of their claims. */
+    private final ArrayDeque<Former> former = new ArrayDeque<>();
+    private final Viewer viewer;
+    private final StreamedCalls streamed;
+    /** Sessions that were requested, until the member has answered. */
+    private final Set<Session> requested = new HashSet<>();
+    private long name;
+    private int calls;
+    private int watches;
+    private int acquisitions;
+
+    /** A session that is attached over a connection. */
+    public interface Session {
+        /** The number of the session. */
+        long number();
+
+        /** The id that its client uses: its key, or its number if it has no key. */
+        long id();
+
+        /** The {@link Viewer#application} of its client. */
+        long application();
+
+        /** The connection has ended. */
+        void connectionEnded();
+    }
+
+    /** A session that is no longer attached over this connection, with the id that its client has. */
+    private record Former(long session, long application, long id) {}
+
+    Connection(CallLimits limits, Caller peer) {
+        this(limits, peer, Attributes.EMPTY, null);
+    }
+
+    private Connection(CallLimits limits, Caller peer, Attributes attributes,
+            @Nullable ApplicationSocket socket) {
+        boolean isShared = Viewer.isShared(attributes);
+        this.isOfAgent = attributes.get(OF_AGENT) != null;
+        this.limits = limits;
+        this.peer = peer;
+        this.socket = socket;
+        this.viewer = isShared ? Viewer.ofMany(this) : Viewer.of(this);
+        this.name = isShared ? Viewer.MANY : NAMES.incrementAndGet();
+        this.streamed = new StreamedCalls(limits.callsOfConnectionMax());
+    }
+
+    /**
+     * Adds a {@link Connection} to every connection. Its sessions are notified when it ends.
+     */
+    static ServerTransportFilter filter(CallLimits limits) {
+        return new ServerTransportFilter() {
+            @Override
+            public Attributes transportReady(Attributes attributes) {
+                var connection = new Connection(limits, ClientIdentity.of(attributes),
+                        attributes, ApplicationSocket.of(attributes));
+                return attributes.toBuilder().set(ATTRIBUTE, connection).build();
+            }
+
+            @Override
+            public void transportTerminated(@Nullable Attributes attributes) {
+                // There is no connection if the TLS handshake failed.
+                Connection connection = attributes == null ? null : attributes.get(ATTRIBUTE);
+                if (connection != null) {
+                    List<Session> rest = new ArrayList<>(connection.sessions);
+                    rest.forEach(Session::connectionEnded);
+                }
+            }
+        };
+    }
+
+    /** The connection in the {@code attributes} of a call; a new one for a call without. */
+    static Connection of(Attributes attributes, CallLimits limits) {
+        Connection connection = attributes.get(ATTRIBUTE);
+        return connection == null ? new Connection(limits, Caller.UNKNOWN) : connection;
+    }
+
+    /** The client, as far as the connection itself proves it. */
+    Caller peer() {
+        return peer;
+    }
+
+    /** Null unless an application has opened the connection. */
+    @Nullable
+    ApplicationSocket socket() {
+        return socket;
+    }
+
+    /** The client of calls that do not name an application. */
+    Viewer viewer() {
+        return viewer;
+    }
+
+    /** See {@link Viewer#name}. */
+    long name() {
+        return name;
+    }
+
+    /** See {@link Viewer#rename}. */
+    void rename(long before) {
+        if (name != Viewer.MANY) {
+            name = before;
+        }
+    }
+
+    /** The id that {@code application} uses for its session with that number; 0 if it has no such session. */
+    long idOf(long session, long application) {
+        for (Session own : sessions) {
+            if (own.number() == session && own.application() == application) {
+                return own.id();
+            }
+        }
+        for (Former own : former) {
+            if (own.session == session && own.application == application) {
+                return own.id;
+            }
+        }
+        return 0;
+    }
+
+    /** Whether a session is attached over this connection, or was. */
+    boolean hadSessions() {
+        return !sessions.isEmpty() || !former.isEmpty();
+    }
+
+    /** Its calls that share streams. */
+    StreamedCalls streamed() {
+        return streamed;
+    }
+
+    /** The memory that its unsent answers take. */
+    ByteBudget.Share share() {
+        return share;
+    }
+
+    /** Counts a call of any service; returns whether it is the only one. */
+    boolean enters() {
+        return ++calls == 1;
+    }
+
+    /** Removes an ended call; returns whether it was the last one. */
+    boolean leaves() {
+        return --calls == 0;
+    }
+
+    boolean isIdle() {
+        return calls == 0;
+    }
+
+    /** The error if the connection may not have another call of that kind; null if it may. */
+    @Nullable
+    StatusRuntimeException wrong(CallKind kind) {
+        if (isOfAgent) {
+            return null;
+        }
+        if (kind.isWatch() && watches >= limits.watchesMax()) {
+            return Errors.connectionLimit("watches, campaigns and observations", limits.watchesMax());
+        }
+        if (kind == CallKind.ACQUIRE && acquisitions >= limits.waitsMax()) {
+            return Errors.connectionLimit("calls that wait for locks", limits.waitsMax());
+        }
+        return null;
+    }
+
+    void begins(CallKind kind) {
+        count(kind, 1);
+    }
+
+    void ends(CallKind kind) {
+        count(kind, -1);
+    }
+
+    private void count(CallKind kind, int change) {
+        if (kind.isWatch()) {
+            watches += change;
+        } else if (kind == CallKind.ACQUIRE) {
+            acquisitions += change;
+        }
+    }
+
+    /**
+     * Counts a requested session until {@link #asked}. Ends the call if the connection may not have another
+     * session.
+     */
+    public void asksForSession(Session session) {
+        long own = Stream.concat(sessions.stream(), requested.stream())
+                .filter(other -> !isOfAgent || other.application() == session.application()).count();
+        if (own >= limits.sessionsMax()) {
+            throw Errors.connectionLimit("sessions", limits.sessionsMax());
+        }
+        requested.add(session);
+    }
+
+    /** Ends the request for a session, which has succeeded or failed. */
+    public void asked(Session session) {
+        requested.remove(session);
+    }
+
+    public void add(Session session) {
+        sessions.add(session);
+    }
+
+    public void remove(Session session) {
+        if (!sessions.remove(session)) {
+            return;
+        }
+        if (former.size() == FORMER_MAX) {
+            former.remove();
+        }
+        former.add(new Former(session.number(), session.application(), session.id()));
+    }
+}

@@ -1,0 +1,279 @@
+package dev.synod.node.rpc;
+
+import dev.synod.node.access.Access;
+import dev.synod.node.access.AuditLog;
+import dev.synod.node.access.CallCheck;
+import dev.synod.node.access.Caller;
+import dev.synod.node.core.ByteBudget;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.StatusRuntimeException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The entry point of all calls of the coordination services. It counts calls, enforces the limits of each
+ * connection and of the process, refuses new calls when the process is stopping, and reports exceptions of
+ * handlers.
+ */
+final class Gate {
+    /** How long a stopping process waits for long calls: sessions, and calls that wait for locks. */
+    private static final int LASTING_SECONDS_MAX = 1;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Gate.class);
+
+    private final CallLimits limits;
+    private final Access access;
+    private final AuditLog audit;
+    private final ScheduledExecutorService eventLoop;
+    private final ByteBudget answers;
+    private final Backlog backlog;
+    private final PartialRequests requests;
+    /** The kind and check of each method, so that they are not looked up by name for each call. */
+    private final IdentityHashMap<MethodDescriptor<?, ?>, Entry> methods = new IdentityHashMap<>();
+    private final Set<OpenCall<?, ?>> open = new HashSet<>();
+    private final CompletableFuture<Void> empty = new CompletableFuture<>();
+    /** Connections with an open call. */
+    private int connections;
+    /** The client of the call that is being handled. */
+    private @Nullable Viewer viewer;
+    private boolean draining;
+    private boolean waitedForLasting;
+    private boolean looking;
+
+    /** The kind of a method, and the check of its calls. */
+    private record Entry(CallKind kind, CallCheck check) {}
+
+    Gate(CallLimits limits, Access access, AuditLog audit, ScheduledExecutorService eventLoop) {
+        this.limits = limits;
+        this.access = access;
+        this.audit = audit;
+        this.eventLoop = eventLoop;
+        this.answers = OpenCall.budget(limits.answerBytesMax());
+        this.backlog = new Backlog(limits);
+        this.requests = new PartialRequests(limits.requestBytesMax(), eventLoop);
+    }
+
+    /** The connection of a call that has not been accepted yet. */
+    Connection connectionOf(ServerCall<?, ?> call) {
+        return Connection.of(call.getAttributes(), limits);
+    }
+
+    /** Accepts or refuses a call of {@code caller}. */
+    <Q, R> ServerCall.Listener<Q> enter(ServerCall<Q, R> call, Metadata headers,
+            ServerCallHandler<Q, R> next, Connection connection, Caller caller) {
+        if (connection.isIdle() && connections >= limits.connectionsMax()) {
+            return refuse(call, Errors.tooManyConnections(limits.connectionsMax()));
+        }
+        Entry method = methods.computeIfAbsent(call.getMethodDescriptor(), this::entry);
+        CallKind kind = method.kind;
+        if (kind == CallKind.PUBLIC) {
+            enter(connection);
+            PartialRequests.onRefused(() -> refuse(call, Errors.tooManyRequests()));
+            return new Counted<>(next.startCall(call, headers), connection);
+        }
+        StatusRuntimeException wrong = wrong(kind, connection);
+        if (wrong != null) {
+            return refuse(call, wrong);
+        }
+        enter(connection);
+        connection.begins(kind);
+        var opened =
+                new OpenCall<>(this, call, kind, connection, new Authorization(caller, method.check, audit),
+                        next);
+        open.add(opened);
+        return opened.begin(headers);
+    }
+
+    private Entry entry(MethodDescriptor<?, ?> descriptor) {
+        Method method = Methods.of(descriptor);
+        return new Entry(method.kind(), method.check(access));
+    }
+
+    private void enter(Connection connection) {
+        connections += connection.enters() ? 1 : 0;
+    }
+
+    private void leave(Connection connection) {
+        connections -= connection.leaves() ? 1 : 0;
+    }
+
+    /** A call of the health or reflection service. It only counts as a call of its connection. */
+    private final class Counted<Q> extends SimpleForwardingServerCallListener<Q> {
+        private final Connection connection;
+
+        Counted(ServerCall.Listener<Q> handler, Connection connection) {
+            super(handler);
+            this.connection = connection;
+        }
+
+        @Override
+        public void onCancel() {
+            leave(connection);
+            super.onCancel();
+        }
+
+        @Override
+        public void onComplete() {
+            leave(connection);
+            super.onComplete();
+        }
+    }
+
+    /** The reason why a call is refused; null if it is accepted. */
+    private @Nullable StatusRuntimeException wrong(CallKind kind, Connection connection) {
+        if (draining) {
+            return Errors.draining();
+        }
+        // Calls that free something or keep a session alive are still accepted when others are refused.
+        int callsMax = limits.callsMax() + (kind.isCommand() ? limits.callsMax() / 8 : 0);
+        if (open.size() >= callsMax && kind != CallKind.SESSION) {
+            return Errors.tooManyCalls(callsMax);
+        }
+        return connection.wrong(kind);
+    }
+
+    static <Q, R> ServerCall.Listener<Q> refuse(ServerCall<Q, R> call, StatusRuntimeException why) {
+        call.close(why.getStatus(), trailers(why));
+        return new ServerCall.Listener<>() {};
+    }
+
+    static Metadata trailers(StatusRuntimeException why) {
+        Metadata trailers = why.getTrailers();
+        return trailers == null ? new Metadata() : trailers;
+    }
+
+    /** Sets the client of the call that is being handled, and returns the previous one. */
+    @Nullable
+    Viewer handles(@Nullable Viewer next) {
+        Viewer before = viewer;
+        viewer = next;
+        return before;
+    }
+
+    /** The client of the call that is being handled. */
+    Viewer viewer() {
+        if (viewer == null) {
+            throw new IllegalStateException("every call passes the gate");
+        }
+        return viewer;
+    }
+
+    ByteBudget answers() {
+        return answers;
+    }
+
+    PartialRequests requests() {
+        return requests;
+    }
+
+    Backlog backlog() {
+        return backlog;
+    }
+
+    /** Called when an answer has to wait: cancels calls whose answers have been unread for too long. */
+    void lookForUnread() {
+        if (looking || !answers.isShort()) {
+            return;
+        }
+        looking = true;
+        eventLoop.schedule(() -> {
+            looking = false;
+            if (answers.isShort()) {
+                cutUnread();
+            }
+            lookForUnread();
+        }, limits.unreadMax().toNanos() / 4, TimeUnit.NANOSECONDS);
+    }
+
+    private void cutUnread() {
+        long nowNanos = System.nanoTime();
+        List<OpenCall<?, ?>> unread = new ArrayList<>();
+        Set<Connection> of = new HashSet<>();
+        for (OpenCall<?, ?> call : open) {
+            if (call.connection().share().isStalled(nowNanos, limits.unreadMax().toNanos())) {
+                unread.add(call);
+                of.add(call.connection());
+            }
+        }
+        int cut = 0;
+        // Waiting calls come first, because they would use the memory that the others return.
+        for (OpenCall<?, ?> call : unread) {
+            cut += call.refuseWaiting() ? 1 : 0;
+        }
+        for (OpenCall<?, ?> call : unread) {
+            cut += call.discardUnread() ? 1 : 0;
+        }
+        if (cut > 0) {
+            LOG.warn("""
+                    {} calls of {} connections were cancelled: their clients have read no answer for {} ms, \
+                    and other clients need the memory""",
+                    cut, of.size(), limits.unreadMax().toMillis());
+        }
+    }
+
+    int openCalls() {
+        return open.size();
+    }
+
+    boolean isDraining() {
+        return draining;
+    }
+
+    /** See {@link CommonApi#ending}. */
+    void ending() {
+        List.copyOf(open).forEach(OpenCall::breakOff);
+    }
+
+    /**
+     * Refuses new calls, and ends watches, which clients can resume at another member.
+     *
+     * @return completed when the open calls have ended. Sessions and calls that wait for locks have a short
+     *     time to move to another member. They survive the end of this process; other calls of their clients
+     *     are refused in the meantime
+     */
+    CompletableFuture<Void> drain() {
+        if (!draining) {
+            draining = true;
+            eventLoop.schedule(() -> {
+                waitedForLasting = true;
+                checkEmpty();
+            }, LASTING_SECONDS_MAX, TimeUnit.SECONDS);
+        }
+        List<OpenCall<?, ?>> present = new ArrayList<>(open);
+        for (OpenCall<?, ?> call : present) {
+            if (call.kind().isWatch()) {
+                call.giveUp(Errors.draining());
+            }
+        }
+        checkEmpty();
+        return empty;
+    }
+
+    private void checkEmpty() {
+        if (draining && (open.isEmpty()
+                || waitedForLasting && open.stream().allMatch(call -> call.kind().mayLast()))) {
+            empty.complete(null);
+        }
+    }
+
+    /** Removes a call that has ended. */
+    void left(OpenCall<?, ?> call) {
+        call.connection().ends(call.kind());
+        leave(call.connection());
+        open.remove(call);
+        checkEmpty();
+    }
+}

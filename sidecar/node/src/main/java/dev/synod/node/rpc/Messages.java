@@ -1,0 +1,16 @@
+package dev.synod.node.rpc;
+
+import com.google.protobuf.MessageLite;
+
+/** The sizes of answers, which are messages in a member and encoded bytes in an agent. */
+final class Messages {
+    private Messages() {}
+
+    static int bytes(Object message) {
+        return switch (message) {
+            case MessageLite whole -> whole.getSerializedSize();
+            case byte[] encoded -> encoded.length;
+            default -> throw new IllegalArgumentException("not a message: " + message.getClass());
+        };
+    }
+}

@@ -1,0 +1,406 @@
+package dev.synod.node.rpc;
+
+import dev.synod.member.Answer;
+import dev.synod.member.Failure;
+import dev.synod.node.core.ByteBudget;
+import io.grpc.Context;
+import io.grpc.Context.CancellableContext;
+import io.grpc.Contexts;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An accepted call. Its answers are sent when the budget for answers has memory for them. An answer uses
+ * memory from the moment it is encoded until the socket has accepted its last byte. While there is none:
+ *
+ * <ul>
+ *   <li>a stream is not ready, so its messages wait in its {@link Feed};
+ *   <li>the answer of a read is discarded, and the read is repeated later, so a thousand unread answers cost
+ *   only the memory of their requests;
+ *   <li>any other answer waits in the {@link Backlog}; when that is full, the call fails with an error that
+ *   says that it may have been applied.
+ * </ul>
+ */
+final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
+    /** A stream becomes ready again when fewer of its bytes than this are unsent. */
+    private static final int READY_BYTES = 4_096;
+
+    /** What an answer costs in addition to its bytes: buffers, frames and headers. */
+    private static final int ANSWER_OVERHEAD_BYTES = 512;
+    /** Answers up to this size, for example to releases and renewals, may use the reserve. */
+    private static final int SMALL_BYTES_MAX = 4_096;
+    /** The part of the memory that is reserved for small answers. */
+    private static final int RESERVE_PART = 8;
+
+    private final Gate gate;
+    private final ByteBudget answers;
+    private final Connection connection;
+    private Viewer viewer;
+    private final CallKind kind;
+    private final Authorization authorization;
+    private final ServerCallHandler<Q, R> handler;
+    private final @Nullable CancellableContext context = PartialRequests.contextOfCall();
+    private ServerCall.Listener<Q> listener = new ServerCall.Listener<>() {};
+    /** Starts the handler again, to repeat a read. */
+    private @Nullable Runnable restart;
+    /** The request of a read, until its answer is being sent. */
+    private @Nullable Q request;
+    /** The memory that its unsent answers take. */
+    private int cost;
+    private boolean headersSent;
+    private ByteBudget.@Nullable Waiter waits;
+    /** Whether the answer was discarded, so that further messages of the handler are ignored. */
+    private boolean again;
+    private @Nullable Kept<R> kept;
+    private boolean closed;
+    private boolean over;
+
+    /** A waiting answer, and the status with which the call ends after it. */
+    private static final class Kept<R> {
+        private final R message;
+        private @Nullable Status status;
+        private Metadata trailers = new Metadata();
+
+        Kept(R message) {
+            this.message = message;
+        }
+    }
+
+    OpenCall(Gate gate, ServerCall<Q, R> call, CallKind kind, Connection connection,
+            Authorization authorization, ServerCallHandler<Q, R> handler) {
+        super(call);
+        this.gate = gate;
+        this.answers = gate.answers();
+        this.connection = connection;
+        this.viewer = connection.viewer();
+        this.kind = kind;
+        this.authorization = authorization;
+        this.handler = handler;
+        if (kind.usesBudget() && !isUnary()) {
+            call.setOnReadyThreshold(READY_BYTES);
+        }
+        PartialRequests.onRefused(() -> giveUp(Errors.tooManyRequests()));
+    }
+
+    /** The budget for the unsent answers of all connections. */
+    static ByteBudget budget(int bytesMax) {
+        return ByteBudget.fair(bytesMax)
+                .withReserve(bytesMax / RESERVE_PART, SMALL_BYTES_MAX + ANSWER_OVERHEAD_BYTES);
+    }
+
+    private static int costOf(Object message) {
+        return Messages.bytes(message) + ANSWER_OVERHEAD_BYTES;
+    }
+
+    CallKind kind() {
+        return kind;
+    }
+
+    Connection connection() {
+        return connection;
+    }
+
+    private boolean isUnary() {
+        return getMethodDescriptor().getType() == MethodType.UNARY;
+    }
+
+    /** Starts the handler. gRPC must pass all events of the call to the listener that this returns. */
+    ServerCall.Listener<Q> begin(Metadata headers) {
+        viewer = Viewer.of(connection, headers);
+        if (kind == CallKind.IDENTITY) {
+            Context inner = Callers.context(authorization.caller());
+            run(() -> listener = Contexts.interceptCall(inner, this, headers, handler));
+            return new Guard();
+        }
+        Context own = Context.current();
+        restart = () -> listener = Contexts.interceptCall(own, this, headers, handler);
+        run(() -> listener = handler.startCall(this, headers)); // gRPC runs it in this context already
+        return new Guard();
+    }
+
+    // ---- answers ------------------------------------------------------------------------------------------
+
+    @Override
+    public void sendHeaders(Metadata headers) {
+        if (!headersSent && !closed) {
+            headersSent = true;
+            super.sendHeaders(headers);
+        }
+    }
+
+    @Override
+    public void sendMessage(R message) {
+        if (closed || again) {
+            return;
+        }
+        if (!kind.usesBudget()) {
+            pass(message);
+            return;
+        }
+        int needed = costOf(message);
+        if (!isUnary()) {
+            sendToStream(message, needed);
+        } else if (needed > answers.largeBytesMax()) {
+            end(Errors.answerTooLarge(needed, Math.toIntExact(answers.largeBytesMax())));
+        } else if (answers.has(connection.share(), needed)) {
+            send(message, needed);
+        } else {
+            await(message, needed);
+        }
+    }
+
+    /**
+     * Sends a message of a stream. Most messages are sent at once; only messages that must wait take memory.
+     */
+    private void sendToStream(R message, int needed) {
+        pass(message);
+        if (!closed && !super.isReady()) {
+            take(needed);
+        }
+    }
+
+    private void send(R message, int needed) {
+        request = null;
+        take(needed);
+        pass(message);
+    }
+
+    private void take(int needed) {
+        cost += needed;
+        answers.take(connection.share(), needed);
+    }
+
+    private void pass(R message) {
+        try {
+            super.sendMessage(message);
+        } catch (OutOfMemoryError e) {
+            // The buffers of the connections are full. If the heap were full, the process would have ended
+            // already. gRPC has cancelled the call, and the code that sent the answer, which may be the
+            // member itself, must continue.
+            closed = true;
+        }
+    }
+
+    private void await(R message, int needed) {
+        if (request != null) {
+            again = true;
+            await(needed, this::repeat);
+        } else if (gate.backlog().keep(message)) {
+            kept = new Kept<>(message);
+            await(needed, this::sendKept);
+        } else {
+            end(Errors.unreadAnswers());
+        }
+    }
+
+    private void await(int needed, Runnable then) {
+        waits = answers.await(connection.share(), needed, () -> {
+            waits = null;
+            run(then);
+        });
+        gate.lookForUnread();
+    }
+
+    private void repeat() {
+        again = false;
+        Q whole = request;
+        if (!closed && whole != null && restart != null) {
+            restart.run();
+            listener.onMessage(whole);
+            listener.onHalfClose();
+        }
+    }
+
+    private void sendKept() {
+        Kept<R> waited = kept;
+        if (!closed && waited != null) {
+            forgetKept();
+            send(waited.message, costOf(waited.message));
+            if (waited.status != null) {
+                close(waited.status, waited.trailers);
+            }
+        }
+    }
+
+    private void forgetKept() {
+        if (kept != null) {
+            gate.backlog().release(kept.message);
+            kept = null;
+        }
+    }
+
+    @Override
+    public boolean isReady() {
+        if (!super.isReady() || closed) {
+            return false;
+        }
+        if (!kind.usesBudget() || isUnary() || answers.has(connection.share(), ByteBudget.UNKNOWN)) {
+            return true;
+        }
+        if (waits == null) {
+            await(ByteBudget.UNKNOWN, () -> listener.onReady());
+        }
+        return false;
+    }
+
+    @Override
+    public void close(Status status, Metadata trailers) {
+        if (closed || again) {
+            return;
+        }
+        if (kept != null) {
+            kept.status = status;
+            kept.trailers = trailers;
+            return;
+        }
+        finish(status, trailers);
+    }
+
+    private void finish(Status status, Metadata trailers) {
+        closed = true;
+        authorization.ended(status);
+        super.close(status, trailers);
+    }
+
+    /** Ends the call with an error, and ignores whatever its handler still sends. */
+    private void end(StatusRuntimeException why) {
+        if (!closed) {
+            finish(why.getStatus(), Gate.trailers(why));
+        }
+    }
+
+    /** Ends the call with an error. For its handler, this looks like a cancellation by the client. */
+    void giveUp(StatusRuntimeException why) {
+        if (over) {
+            return;
+        }
+        end(why);
+        leave();
+        listener.onCancel();
+    }
+
+    /**
+     * Ends the call because this process is stopping. The handler is not notified, because the client has not
+     * cancelled the call: a claim for a lock keeps its place in the queue until the client repeats the call.
+     * The exception is the handler of a session stream: it is notified, and removes the session from this
+     * process without detaching it.
+     */
+    void breakOff() {
+        if (kind == CallKind.SESSION) {
+            giveUp(Errors.draining());
+        } else if (!over && kind != CallKind.CALLS) {
+            end(Errors.failed(new Answer.Failed(Failure.UNAVAILABLE, kind != CallKind.READ, null, 0)));
+            leave();
+        }
+    }
+
+    /** Refuses the call if its answer waits for memory. Returns whether it did. */
+    boolean refuseWaiting() {
+        if (waits == null || !isUnary()) {
+            return false;
+        }
+        giveUp(kept == null ? Errors.notRead() : Errors.unreadAnswers());
+        return true;
+    }
+
+    /**
+     * Cancels the call if its client has not read all sent data, and returns whether it did. The stream must
+     * be reset, because a status would wait behind the unread answer. gRPC only resets a stream at once if
+     * its deadline has passed.
+     */
+    boolean discardUnread() {
+        return cost > 0 && context != null && context.cancel(Status.DEADLINE_EXCEEDED.withDescription(
+                "the client has not read the answer, and other clients need the memory").asException());
+    }
+
+    private void giveBack() {
+        int free = cost;
+        cost = 0;
+        if (free > 0) {
+            answers.giveBack(connection.share(), free);
+        }
+    }
+
+    private void leave() {
+        if (!over) {
+            over = true;
+            authorization.ended(Status.CANCELLED);
+            request = null;
+            forgetKept();
+            if (waits != null) {
+                answers.cancel(waits);
+                waits = null;
+            }
+            gate.left(this);
+            giveBack();
+        }
+    }
+
+    // ---- events of the call -------------------------------------------------------------------------------
+
+    private void run(Runnable step) {
+        if (over) {
+            return;
+        }
+        Viewer before = gate.handles(viewer);
+        try {
+            step.run();
+        } catch (RuntimeException e) {
+            Uncaught.report(e);
+            end(Errors.defect(e));
+        } finally {
+            gate.handles(before);
+        }
+    }
+
+    /** Passes the events of the call to the current handler. */
+    private final class Guard extends ForwardingServerCallListener<Q> {
+        @Override
+        protected ServerCall.Listener<Q> delegate() {
+            return listener;
+        }
+
+        @Override
+        public void onMessage(Q message) {
+            StatusRuntimeException denial = over ? null : authorization.denial(message);
+            if (denial != null) {
+                giveUp(denial);
+                return;
+            }
+            if (kind == CallKind.READ) {
+                request = message;
+            }
+            run(() -> super.onMessage(message));
+        }
+
+        @Override
+        public void onHalfClose() {
+            run(super::onHalfClose);
+        }
+
+        @Override
+        public void onReady() {
+            giveBack();
+            run(super::onReady);
+        }
+
+        @Override
+        public void onCancel() {
+            run(super::onCancel);
+            leave();
+        }
+
+        @Override
+        public void onComplete() {
+            run(super::onComplete);
+            leave();
+        }
+    }
+}

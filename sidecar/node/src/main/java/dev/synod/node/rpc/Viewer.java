@@ -1,0 +1,137 @@
+package dev.synod.node.rpc;
+
+import dev.synod.state.Claimant;
+import dev.synod.state.StateEvent;
+import io.grpc.Attributes;
+import io.grpc.Metadata;
+import java.util.List;
+
+/**
+ * The client that receives an answer. Answers contain the keys of the client's own sessions, so that it
+ * recognizes them, and the numbers of all other sessions. The client's own sessions are those that are
+ * attached over its connection. An agent has one connection for many applications, and identifies the
+ * application in a header of each call.
+ */
+public final class Viewer {
+    private static final Metadata.Key<String> APPLICATION =
+            Metadata.Key.of("synod-application", Metadata.ASCII_STRING_MARSHALLER);
+
+    private static final Attributes.Key<Boolean> SHARED = Attributes.Key.create("synod-shared");
+
+    /** Attributes of a connection that many clients share, such as the connection of the HTTP API. */
+    public static final Attributes OF_MANY = Attributes.newBuilder().set(SHARED, true).build();
+
+    /** The only client of a connection, or an agent of release 0.1.0. */
+    private static final long ALONE = 0;
+
+    /** Many clients share the connection and cannot be distinguished, so answers contain no session keys. */
+    static final long MANY = -1;
+
+    private final Connection connection;
+    private final long application;
+
+    private Viewer(Connection connection, long application) {
+        this.connection = connection;
+        this.application = application;
+    }
+
+    /** The client of calls without the header. */
+    static Viewer of(Connection connection) {
+        return new Viewer(connection, ALONE);
+    }
+
+    /** All clients of a shared connection. */
+    static Viewer ofMany(Connection connection) {
+        return new Viewer(connection, MANY);
+    }
+
+    static boolean isShared(Attributes attributes) {
+        return attributes.get(SHARED) != null;
+    }
+
+    /** The client of a call with these headers. */
+    static Viewer of(Connection connection, Metadata headers) {
+        String named = headers.get(APPLICATION);
+        return named == null ? connection.viewer() : new Viewer(connection, number(named));
+    }
+
+    private static long number(String named) {
+        try {
+            return Long.parseLong(named);
+        } catch (NumberFormatException e) {
+            return MANY;
+        }
+    }
+
+    /** Whether an agent has identified the application with this number. */
+    public static boolean isBehindAgent(long application) {
+        return application != ALONE && application != MANY;
+    }
+
+    /** The headers with which an agent identifies an application to a member. */
+    public static Metadata headers(long application) {
+        var headers = new Metadata();
+        headers.put(APPLICATION, Long.toString(application));
+        return headers;
+    }
+
+    /** The number with which an agent identifies this client to members. */
+    public long name() {
+        return connection.name();
+    }
+
+    /**
+     * Changes the number. An agent keeps the number of an application that reconnects, because members use it
+     * to recognize the sessions of the application.
+     */
+    public void rename(long name) {
+        connection.rename(name);
+    }
+
+    public Connection connection() {
+        return connection;
+    }
+
+    public long application() {
+        return application;
+    }
+
+    /**
+     * The id of a session in answers to this client: the key if the session is its own, otherwise the number.
+     */
+    public long shown(long session) {
+        long own = own(session);
+        return own == 0 ? session : own;
+    }
+
+    private long own(long session) {
+        return session == 0 || application == MANY ? 0 : connection.idOf(session, application);
+    }
+
+    /** Whether an event affects a session of this client. */
+    public boolean isConcernedBy(List<StateEvent> events) {
+        if (connection.hadSessions()) {
+            for (StateEvent event : events) {
+                if (own(sessionOf(event)) != 0) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private static long sessionOf(StateEvent event) {
+        Claimant claimant = switch (event) {
+            case StateEvent.LockQueued e -> e.waiter().claimant();
+            case StateEvent.LockGranted e -> e.holder().claimant();
+            case StateEvent.LockLeft e -> e.claimant();
+            case StateEvent.CandidateQueued e -> e.candidate().claimant();
+            case StateEvent.LeaderElected e -> e.leader().claimant();
+            case StateEvent.LeaderProclaimed e -> e.leader().claimant();
+            case StateEvent.ElectionLeft e -> e.claimant();
+            case StateEvent.ValuePut e -> new Claimant(e.value().session(), "");
+            default -> new Claimant(0, "");
+        };
+        return claimant.session();
+    }
+}

@@ -1,0 +1,142 @@
+package dev.synod.node.settings;
+
+import dev.synod.spec.SidecarMemory;
+import dev.synod.state.Limits;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All settings of a member or agent. Flags, environment variables, the settings file, {@code --help} and
+ * {@code docs/operate/configuration.md} are derived from this table. A flag overrides the environment, which
+ * overrides the file given by {@code --config}, which overrides the default.
+ */
+@SuppressWarnings("ImmutableEnumChecker") // kinds are records of values
+public enum Setting {
+    // spotless:off
+    CONFIG(new Kind.File(), null, """
+            file with more settings: lines of `name = value`, with the names of this table without leading \
+            dashes"""),
+    FORM(Kind.Choice.of("member", "agent"), "member", """
+            `member`: a voter or observer with a volume; `agent`: no volume, serves its pod and forwards \
+            calls to members"""),
+    VOLUME(new Kind.File(), "/var/lib/synod",
+            "folder of the member's volume, used by this member only, on a local disk or block device"),
+    VOLUME_KEY(new Kind.File(), null, """
+            file with the key that encrypts the volume, 32 bytes in Base64, see docs/operate/encryption.md; \
+            the volume is not encrypted if empty"""),
+    CLUSTER_NAME(new Kind.Text(), "synod", "name of the cluster, shown in the status"),
+    MEMBER_NAME(new Kind.Text(), "",
+            "name of this process, shown in the status and in logs; if empty, the host name"),
+    MEMBERS(new Kind.Text(), "", """
+            members to which an agent connects: `host:port` of their peer ports, separated by commas; an \
+            agent needs at least one"""),
+    LISTEN_NATIVE(Kind.Address.onLoopback(), "127.0.0.1:7400",
+            "address of the native gRPC API for applications of this pod"),
+    NATIVE_SOCKET(new Kind.File(), null,
+            "Unix socket of the native gRPC API, in addition to the port; none if empty"),
+    LISTEN_HTTP(Kind.Address.onLoopback(), "127.0.0.1:7404",
+            "address of the HTTP/JSON API for applications of this pod"),
+    LISTEN_ZOOKEEPER(Kind.Address.onLoopback(), null, """
+            address of ZooKeeper's protocol for applications of this pod, such as localhost:2181, which \
+            means both 127.0.0.1 and ::1; none if empty"""),
+    LISTEN_PEERS(Kind.Address.anywhere(), "0.0.0.0:7401", "address for members and agents"),
+    LISTEN_ADMIN(Kind.Address.anywhere(), "0.0.0.0:7402", "address for the operator and for administration"),
+    LISTEN_PROBES(Kind.Address.anywhere(), "0.0.0.0:7403", "address for metrics and probes over HTTP"),
+    ZOOKEEPER_SESSION_MIN(new Kind.Span(Limits.TTL_MILLIS_MIN, Limits.TTL_MILLIS_MAX), "4s",
+            "shortest session timeout that clients of ZooKeeper get"),
+    ZOOKEEPER_SESSION_MAX(new Kind.Span(Limits.TTL_MILLIS_MIN, Limits.TTL_MILLIS_MAX), "40s",
+            "longest session timeout that clients of ZooKeeper get"),
+    ZOOKEEPER_GRACE(new Kind.Span(0, Limits.TTL_MILLIS_MAX), null, """
+            how long a session lives after a client of ZooKeeper closed its connection: a short time frees \
+            the locks of a dead process sooner, but a client that reconnects later has lost its session; \
+            the session timeout if empty"""),
+    ZOOKEEPER_SUPER_DIGEST(new Kind.Text(), null, """
+            client of ZooKeeper that may do everything, as in ZooKeeper's property superDigest: a user, a \
+            colon, and the SHA-1 of `user:password` in Base64; none if empty"""),
+    POD_ADDRESS(new Kind.Ip(), null, """
+            IP address of this pod, which clients of ZooKeeper have in access control lists with the scheme \
+            `ip`; the address of their connection if empty"""),
+    TOKEN_FILE(new Kind.File(), null, """
+            file with the bearer token that applications must send to the loopback ports; no token is \
+            required if empty"""),
+    CLIENT_TOKENS(new Kind.File(), null, """
+            folder with one file for each container that may call the loopback ports; the file has the name \
+            of the container and contains its token; read again when it changes"""),
+    ACCESS_FILE(new Kind.File(), null, """
+            file with access rules for the clients of a member, see docs/operate/access.md; read again when \
+            it changes; everything is allowed if empty"""),
+    TLS_CERT(new Kind.File(), null,
+            "certificate of this process and its chain without the root, PEM; read again when it changes"),
+    TLS_KEY(new Kind.File(), null, "private key of this process, PEM, PKCS#8"),
+    TLS_CA(new Kind.File(), null, "certificates of the trusted authorities for peers and operators, PEM"),
+    INSECURE_PEERS(new Kind.Flag(), "false", """
+            disable TLS and authentication for peers and administration, for tests and the local mode; only \
+            on loopback addresses"""),
+    HEARTBEAT(new Kind.Span(10, 10_000), "100ms",
+            "time between two heartbeats of the leader; the same on every member"),
+    ELECTION_TIMEOUT(new Kind.Span(50, 60_000), "1s", """
+            longest time without a message from the leader before a member starts an election; at least \
+            five heartbeats, the same on every member"""),
+    POLLING(new Kind.Flag(), "true", """
+            let a busy member poll briefly for its next event instead of sleeping, which shortens requests \
+            but takes more processor time; --polling=false turns it off; only with epoll"""),
+    STATE_SIZE(new Kind.Size(SidecarMemory.STATE_BYTES_MIN, SidecarMemory.STATE_BYTES_MAX), "16MiB", """
+            size of the replicated state for which this member has memory; the smallest value of all \
+            members applies, and the heap must be large enough, see docs/use/limits.md"""),
+    UPGRADE_AFTER(new Kind.SpanOrNever(new Kind.Span(0, 604_800_000)), "10m", """
+            how long all members must run a release with newer formats before the cluster uses them; until \
+            then the cluster can go back to the previous release"""),
+    SNAPSHOT_ENTRIES(new Kind.Whole(100, 10_000_000), "10000", "number of entries between two snapshots"),
+    SNAPSHOT_BYTES(new Kind.Size(64 << 10, 1 << 30), "4MiB", "size of the entries between two snapshots"),
+    KEEP_ENTRIES(new Kind.Whole(0, 10_000_000), "5000",
+            "number of entries kept before a snapshot, for members that are a little behind; at most 4 MiB"),
+    SEGMENT_BYTES(new Kind.Size(256 << 10, 256 << 20), "8MiB", "size of one file of the write-ahead log"),
+    PEER_QUEUE_BYTES(new Kind.Size(64 << 10, 256 << 20), "8MiB",
+            "size of the frames that may wait for one peer; further frames are dropped and sent again later"),
+    DRAIN_TIMEOUT(new Kind.Span(0, 300_000), "10s", """
+            time after SIGTERM in which the process transfers its leadership, notifies its applications and \
+            exits"""),
+    LOG_FORMAT(Kind.Choice.of("logfmt", "json"), "logfmt", "format of the log"),
+    LOG_LEVEL(Kind.Choice.of("error", "warn", "info", "debug"), "info", "lowest level that is logged");
+    // spotless:on
+
+    private final Kind kind;
+    private final @Nullable String fallback;
+    private final String description;
+
+    Setting(Kind kind, @Nullable String fallback, String description) {
+        this.kind = kind;
+        this.fallback = fallback;
+        this.description = description;
+    }
+
+    /** The name in the settings file: {@code election-timeout}. */
+    public String key() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /** The flag: {@code --election-timeout}. */
+    public String flag() {
+        return "--" + key();
+    }
+
+    /** The environment variable: {@code SYNOD_ELECTION_TIMEOUT}. */
+    public String variable() {
+        return "SYNOD_" + name();
+    }
+
+    /** The type of its values. */
+    public Kind kind() {
+        return kind;
+    }
+
+    /** The default; null or empty if there is none. */
+    public @Nullable String fallback() {
+        return fallback;
+    }
+
+    /** The description, in one line. */
+    public String description() {
+        return description;
+    }
+}

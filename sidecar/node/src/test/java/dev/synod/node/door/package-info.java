@@ -1,5 +1,0 @@
-/** Tests of the HTTP API, over real connections on loopback. */
-@NullUnmarked
-package dev.synod.node.door;
-
-import org.jspecify.annotations.NullUnmarked;

@@ -1,0 +1,178 @@
+package dev.synod.node.rpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Empty;
+import dev.synod.coordination.v1.AcquireLockRequest;
+import dev.synod.coordination.v1.AcquireLockResponse;
+import dev.synod.coordination.v1.GetValueRequest;
+import dev.synod.coordination.v1.GetValueResponse;
+import dev.synod.coordination.v1.LockServiceGrpc;
+import dev.synod.coordination.v1.PutValueRequest;
+import dev.synod.coordination.v1.PutValueResponse;
+import dev.synod.coordination.v1.ReleaseLockRequest;
+import dev.synod.coordination.v1.ValueServiceGrpc;
+import dev.synod.node.Form;
+import dev.synod.node.front.grpc.AttachedSession;
+import dev.synod.node.front.grpc.Received;
+import dev.synod.node.front.grpc.ServedCoordinator;
+import dev.synod.node.front.grpc.Shown;
+import io.grpc.ManagedChannel;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthCheckResponse;
+import io.grpc.health.v1.HealthGrpc;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
+
+@Timeout(60)
+@ParameterizedClass
+@EnumSource(Form.class)
+class CallLimitsTest {
+    private static final int LARGE = 1_000_000;
+    private static final int WAITS_MAX = 3;
+    private static final int CALLS_MAX = 64;
+
+    private final ServedCoordinator served;
+
+    CallLimitsTest(Form form) {
+        served = new ServedCoordinator(form, ApiSettings.of("c", "m", null).with(new CallLimits(1_024, 32,
+                256, WAITS_MAX, CALLS_MAX, 1_000, 4 << 20, 8 << 20, 4 << 20, 4 << 20,
+                Duration.ofMillis(200))));
+    }
+
+    @AfterEach
+    void close() {
+        served.close();
+        assertThat(served.defects()).isEmpty();
+    }
+
+    private Received<AcquireLockResponse> acquire(AttachedSession session, String owner) {
+        var received = new Received<AcquireLockResponse>();
+        LockServiceGrpc.newStub(served.channel).acquireLock(AcquireLockRequest.newBuilder().setName("orders")
+                .setSessionId(session.id()).setOwnerId(owner)
+                .setWaitForever(Empty.getDefaultInstance()).build(), received);
+        return received;
+    }
+
+    @Test
+    void manyWaitingCallsDoNotPreventTheReleaseOfTheLock() {
+        AttachedSession session = served.session("a");
+        long token = acquire(session, "first").next().getFencingToken();
+        List<Received<AcquireLockResponse>> waiting = new ArrayList<>();
+        for (int i = 0; i < WAITS_MAX; i++) {
+            waiting.add(acquire(session, "owner-" + i));
+        }
+
+        Shown refused = Shown.of(acquire(session, "one too many").error());
+
+        assertThat(refused.reason()).isEqualTo("CONNECTION_LIMIT");
+        assertThat(refused.text()).contains("3 open calls that wait for locks");
+        served.locks()
+                .releaseLock(ReleaseLockRequest.newBuilder().setName("orders").setSessionId(session.id())
+                        .setOwnerId("first").setFencingToken(token).build());
+        assertThat(waiting.getFirst().next().getAcquired()).isTrue();
+    }
+
+    private static Received<GetValueResponse> get(ManagedChannel over, boolean reads) {
+        var received = new Received<GetValueResponse>(reads);
+        ValueServiceGrpc.newStub(over).getValue(GetValueRequest.newBuilder().setKey("large").build(),
+                received);
+        return received;
+    }
+
+    @Test
+    void answersOfClientsThatReadNothingGiveTheirRoomToThoseOfOthers() {
+        served.values().putValue(PutValueRequest.newBuilder().setKey("large")
+                .setValue(ByteString.copyFrom(new byte[LARGE])).build());
+        List<Received<GetValueResponse>> unread = new ArrayList<>();
+        for (int connection = 0; connection < 4; connection++) {
+            ManagedChannel greedy = served.connect();
+            for (int i = 0; i < 6; i++) { // more than there is space for, so some always wait
+                unread.add(get(greedy, false));
+            }
+        }
+        await().until(() -> served.sidecar.unsentBytes() > 3 * LARGE / 2);
+
+        for (int i = 0; i < 5; i++) {
+            assertThat(get(served.channel, true).next().getValue().getValue().size()).isEqualTo(LARGE);
+        }
+
+        List<Shown> refused = new ArrayList<>();
+        await().until(() -> {
+            unread.stream().map(Received::arrived).filter(Throwable.class::isInstance)
+                    .map(error -> Shown.of((Throwable) error)).forEach(refused::add);
+            return refused.stream().anyMatch(shown -> shown.text().contains("has not read earlier answers"));
+        });
+    }
+
+    @Test
+    void asManyCallsAsAreAllowedAreOpenOverAllConnectionsAndASessionStillComesIn() {
+        AttachedSession session = served.session("a");
+        acquire(session, "first").next();
+        List<Received<?>> watches = new ArrayList<>();
+        for (int i = 0; i < CALLS_MAX; i++) {
+            var watch = new Received<dev.synod.coordination.v1.WatchLockResponse>();
+            LockServiceGrpc.newStub(served.channel).watchLock(dev.synod.coordination.v1.WatchLockRequest
+                    .newBuilder().setName("orders").build(), watch);
+            watches.add(watch);
+        }
+
+        assertThat(watches.stream().map(Received::any).filter(Throwable.class::isInstance).map(
+                error -> Shown.of((Throwable) error).reason())).isNotEmpty().containsOnly("OVERLOADED");
+        served.session("b").received().next();
+    }
+
+    /**
+     * Starts 40 calls, and sends nothing before the last one has started. Otherwise, a busy machine could
+     * send and serve each of them before the next one starts.
+     */
+    private <T> List<Received<T>> allAtOnce(BiConsumer<Integer, Received<T>> start) {
+        var started = new CompletableFuture<Void>();
+        served.loop().execute(started::join); // it also sends what the clients of these tests write
+        List<Received<T>> answers = new ArrayList<>();
+        for (int i = 0; i < 40; i++) {
+            var received = new Received<T>();
+            start.accept(i, received);
+            answers.add(received);
+        }
+        started.complete(null);
+        return answers;
+    }
+
+    @Test
+    void largeRequestsThatArriveAllAtOnceAreRefusedOrServedAndNoneIsLost() {
+        List<Received<PutValueResponse>> puts = allAtOnce((i, received) -> ValueServiceGrpc
+                .newStub(served.channel).putValue(PutValueRequest.newBuilder().setKey("k" + i)
+                        .setValue(ByteString.copyFrom(new byte[LARGE])).build(), received));
+
+        List<Object> outcomes = puts.stream().map(Received::any).toList();
+
+        assertThat(outcomes).hasAtLeastOneElementOfType(PutValueResponse.class)
+                .hasAtLeastOneElementOfType(Throwable.class);
+        assertThat(outcomes).filteredOn(Throwable.class::isInstance)
+                .allMatch(error -> Shown.of((Throwable) error).reason().equals("OVERLOADED"));
+        served.values().putValue(PutValueRequest.newBuilder().setKey("after")
+                .setValue(ByteString.copyFrom(new byte[LARGE])).build());
+    }
+
+    @Test
+    void largeRequestsToTheHealthServiceAreRefusedTooWhenThereIsNoRoom() {
+        List<Received<HealthCheckResponse>> checks = allAtOnce((i, received) -> HealthGrpc
+                .newStub(served.channel).check(
+                        HealthCheckRequest.newBuilder().setService("x".repeat(LARGE)).build(), received));
+
+        assertThat(checks.stream().map(check -> check.error().getMessage()))
+                .anyMatch(text -> text.contains("too many large requests"));
+        HealthGrpc.newBlockingStub(served.channel).check(HealthCheckRequest.getDefaultInstance());
+    }
+}

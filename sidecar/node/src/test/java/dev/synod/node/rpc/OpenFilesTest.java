@@ -1,0 +1,14 @@
+package dev.synod.node.rpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+final class OpenFilesTest {
+    @Test
+    void theLimitOfOpenFilesLeavesRoomForTheVolume() {
+        assertThat(OpenFiles.connections(1_024, 4, 1_048_576)).isEqualTo(1_024);
+        assertThat(OpenFiles.connections(1_024, 4, 200)).isEqualTo(26);
+        assertThat(OpenFiles.connections(1_024, 4, 64)).isEqualTo(1);
+    }
+}
