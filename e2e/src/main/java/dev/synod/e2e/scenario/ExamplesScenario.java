@@ -65,6 +65,7 @@ final class ExamplesScenario extends Scenario {
     }
 
     @Test
+    @Tag(LONG)
     void onlyTheLeaderOfThreeInstancesHandlesJobs() {
         examples().apply(ELECTION);
         examples().awaitReady("scheduler");
