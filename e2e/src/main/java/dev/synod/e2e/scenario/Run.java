@@ -51,10 +51,8 @@ public final class Run implements TestExecutionListener {
      * @param arguments the texts, or none
      */
     public static void main(String[] arguments) {
-        // A class needs about half a core, or more in the long form. Without idle time, the calls of
-        // operators to members time out, and no cluster gets ready.
-        int cores = Runtime.getRuntime().availableProcessors();
-        int lanes = Math.min(Scenario.FULL ? cores : cores * 3 / 2, SIDE_BY_SIDE_MAX);
+        // Without idle time, the calls of operators to members time out, and no cluster gets ready.
+        int lanes = Math.min(Runtime.getRuntime().availableProcessors(), SIDE_BY_SIDE_MAX);
         LauncherDiscoveryRequest request = LauncherDiscoveryRequestBuilder.request()
                 .configurationParameter(PARALLEL + "enabled", "true")
                 .configurationParameter(PARALLEL + "mode.classes.default", "concurrent")
