@@ -45,6 +45,7 @@ final class AgentOutageTest {
 
     private final HttpClient http = HttpClient.newHttpClient();
     private final List<AutoCloseable> started = new ArrayList<>();
+    @SuppressWarnings("NullAway.Init") // each test starts it
     private AgentNode agent;
 
     @AfterEach

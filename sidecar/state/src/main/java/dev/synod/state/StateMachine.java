@@ -243,7 +243,11 @@ public final class StateMachine {
 
     /** The sum of {@link Store#overheadBytes}. */
     public long overheadBytes() {
-        return stores.stream().mapToLong(Store::overheadBytes).sum();
+        long sum = 0;
+        for (Store store : stores) {
+            sum += store.overheadBytes();
+        }
+        return sum;
     }
 
     /** The limit of {@link #bytes()}. When it is reached, only commands that add nothing are accepted. */
