@@ -353,6 +353,10 @@ final class TreeConnections {
         if (member == null || member.sessionStatus(connection.session.id) == null) {
             return; // the session has ended or moved later in the same step
         }
+        var session = member.state().session(connection.session.id);
+        if (session != null && session.attachGeneration() > connection.session.generation) {
+            return; // it was attached here again later in the same step, which began a new guarantee
+        }
         long guaranteed = member.guaranteedForNanos(connection.session.id, machine.nowNanos());
         if (guaranteed < connection.ttlNanos * 2 / 3
                 && !connection.conversation.asked.contains(new TreeRequest.CloseSession())) {
