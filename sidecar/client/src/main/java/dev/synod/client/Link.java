@@ -297,7 +297,9 @@ final class Link implements AutoCloseable {
     private synchronized void leaveForGood(Connection connection) {
         if (!closed && hasOthers() && connection == current) {
             leave(connection.channel);
-            end(connection);
+            if (connection != home) { // it may still carry the session, which its sidecar would end
+                end(connection);
+            }
         }
     }
 
