@@ -59,7 +59,7 @@ final class HostileTextTest {
     private static final Set<String> OTHERS = Set.of("completion", "dev", "inject", "quickstart",
             "volume inspect", "volume recover", "volume restore", "volume verify", "zk ls", "zk get",
             "zk stat", "zk acl", "zk create", "zk set", "zk delete", "zookeeper import",
-            "zookeeper export", "zk list");
+            "zookeeper export", "zookeeper set-acl", "zk list");
 
     private static final Set<String> ADMINISTRATION = Set.of("status", "members", "upgrade", "backup");
 
@@ -112,7 +112,7 @@ final class HostileTextTest {
                 }
             }
             assertThat(printing).containsExactlyInAnyOrder("Main.java", "dev/Console.java",
-                    "output/Output.java", "output/OutputOption.java");
+                    "output/Notices.java", "output/Output.java", "output/OutputOption.java");
         }
     }
 
