@@ -195,7 +195,7 @@ final class ProgramTest {
         String member = "127.0.0.1:" + port(5);
         start("--form", "agent", "--members", member);
         await().atMost(PATIENCE).untilAsserted(() -> assertThat(log(0)).contains(
-                "no member in --members can be used", member, "Connection refused"));
+                "this agent reaches no member", member, "the connection was refused"));
     }
 
     @Test
