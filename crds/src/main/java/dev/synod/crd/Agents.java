@@ -1,0 +1,70 @@
+package dev.synod.crd;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.fabric8.generator.annotation.Default;
+import io.fabric8.generator.annotation.Pattern;
+import io.fabric8.generator.annotation.Required;
+import io.fabric8.generator.annotation.Size;
+import io.fabric8.generator.annotation.ValidationRule;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Agents in other namespaces.
+ *
+ * @param allow one entry for each namespace whose bindings the cluster accepts
+ */
+public record Agents(
+        @JsonPropertyDescription("""
+                Namespaces that may use this cluster through a CoordinationBinding. When you remove one, the \
+                members refuse its agents and close their connections. No change restarts a \
+                pod.""") @Default("[]") @Size(max = 256) List<Allowed> allow) {
+    /** The defaults for a spec without this part. */
+    public static final Agents DEFAULT = new Agents(null);
+
+    /** The form of the names of namespaces, agents and clusters. */
+    static final String LABEL = "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$";
+
+    public Agents(@Nullable List<Allowed> allow) {
+        this.allow = allow == null ? List.of() : List.copyOf(allow);
+    }
+
+    /** The entry for a namespace; empty if the namespace is not allowed. */
+    public Optional<Allowed> allowed(String namespace) {
+        return allow.stream().filter(entry -> entry.namespace().equals(namespace)).findFirst();
+    }
+
+    /**
+     * An allowed namespace.
+     *
+     * @param namespace a namespace of Kubernetes
+     * @param name the name of its agents; null if it is that of the namespace
+     */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    @ValidationRule(
+            value = "has(self.name) || size(self.namespace) <= 40 && self.namespace != 'default'",
+            reason = "FieldValueRequired",
+            message = """
+                    spec.agents.allow[].name must be set for a namespace of more than 40 characters, and for \
+                    the namespace default, whose agents would get the rights of agent:default""",
+            messageExpression = "'given: ' + self.namespace")
+    public record Allowed(
+            @JsonPropertyDescription("Namespace of Kubernetes.") @Required @Pattern(LABEL) @Size(min = 1,
+                    max = 63) String namespace,
+            @JsonPropertyDescription("""
+                    Name of its agents: they are the client agent:NAME in spec.access.rules. If not set, the \
+                    name of the namespace.""") @Pattern(LABEL) @Size(min = 1,
+                    max = 40) @Nullable String name) {
+        public Allowed(@Nullable String namespace, @Nullable String name) {
+            this.namespace = namespace == null ? "" : namespace;
+            this.name = name;
+        }
+
+        /** The name of the agents in access rules. */
+        public String agent() {
+            return name == null ? namespace : name;
+        }
+    }
+}

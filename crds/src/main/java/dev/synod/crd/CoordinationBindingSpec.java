@@ -1,0 +1,119 @@
+package dev.synod.crd;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.fabric8.generator.annotation.Default;
+import io.fabric8.generator.annotation.Pattern;
+import io.fabric8.generator.annotation.Required;
+import io.fabric8.generator.annotation.Size;
+import io.fabric8.generator.annotation.ValidationRule;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a namespace asks for. Unknown fields are ignored, because one binding that was stored under a newer
+ * definition would make the list of all bindings unreadable.
+ *
+ * @param cluster the cluster to use
+ * @param agent settings of the agents
+ */
+@JsonIgnoreProperties(ignoreUnknown = true)
+public record CoordinationBindingSpec(
+        @JsonPropertyDescription("""
+                The CoordinationCluster to use. It must list the namespace of this binding in \
+                spec.agents.allow. Cannot be changed.""") @Required Cluster cluster,
+        @JsonPropertyDescription("""
+                Settings of the agents. A pod gets a change when it is \
+                recreated.""") @Default("{}") Agent agent) {
+    private static final String STAYS = """
+             must stay as it was, because old and new pods would hold the same locks in two places: stop \
+            the pods, and create the binding again""";
+
+    public CoordinationBindingSpec(@Nullable Cluster cluster, @Nullable Agent agent) {
+        this.cluster = cluster == null ? new Cluster(null, null) : cluster;
+        this.agent = agent == null ? new Agent(null, null, null, null) : agent;
+    }
+
+    /**
+     * A reference to a cluster.
+     *
+     * @param namespace its namespace
+     * @param name its name
+     */
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    @ValidationRule(value = "self == oldSelf", reason = "FieldValueForbidden",
+            message = "spec.cluster" + STAYS,
+            messageExpression = """
+                    'was: ' + oldSelf.namespace + '/' + oldSelf.name + ', given: ' + self.namespace + '/' + \
+                    self.name""")
+    public record Cluster(
+            @JsonPropertyDescription("Namespace of the cluster.") @Required @Pattern(Agents.LABEL) @Size(
+                    min = 1, max = 63) String namespace,
+            @JsonPropertyDescription("Name of the cluster.") @Required @Pattern(Agents.LABEL) @Size(min = 1,
+                    max = CoordinationCluster.NAME_MAX) String name) {
+        public Cluster(@Nullable String namespace, @Nullable String name) {
+            this.namespace = namespace == null ? "" : namespace;
+            this.name = name == null ? "" : name;
+        }
+    }
+
+    /**
+     * Settings of the agents.
+     *
+     * @param synodNamespace the Synod namespace of the applications; null for that of the cluster
+     * @param logLevel null for the default
+     * @param logFormat null for the default
+     * @param resources requests and limits that replace the defaults
+     */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    @ValidationRule(
+            value = """
+                    has(self.synodNamespace) == has(oldSelf.synodNamespace) \
+                    && (!has(self.synodNamespace) || self.synodNamespace == oldSelf.synodNamespace)""",
+            fieldPath = ".synodNamespace", reason = "FieldValueForbidden",
+            message = "spec.agent.synodNamespace" + STAYS,
+            messageExpression = """
+                    'was: ' + (has(oldSelf.synodNamespace) ? oldSelf.synodNamespace : 'not set') + \
+                    ', given: ' + (has(self.synodNamespace) ? self.synodNamespace : 'not set')""")
+    public record Agent(
+            @JsonPropertyDescription("""
+                    Synod namespace of the applications, a prefix of all their names. They get it as \
+                    SYNOD_NAMESPACE. If not set, status.agentNamespace of the cluster. Cannot be \
+                    changed.""") @Pattern("^[A-Za-z0-9._-]+$") @Size(min = 1,
+                    max = 63) @Nullable String synodNamespace,
+            @JsonPropertyDescription("""
+                    Lowest level that agents log. If not set, \
+                    info.""") @Pattern("^(error|warn|info|debug)$") @Nullable String logLevel,
+            @JsonPropertyDescription("""
+                    Format of the agents' log. If not set, \
+                    logfmt.""") @Pattern("^(logfmt|json)$") @Nullable String logFormat,
+            @JsonPropertyDescription("""
+                    Resources of the agent's container. Each entry replaces the default for that \
+                    resource.""") @Default("{}") Resources resources) {
+        public Agent(@Nullable String synodNamespace, @Nullable String logLevel, @Nullable String logFormat,
+                @Nullable Resources resources) {
+            this.synodNamespace = synodNamespace;
+            this.logLevel = logLevel;
+            this.logFormat = logFormat;
+            this.resources = resources == null ? new Resources(null, null) : resources;
+        }
+    }
+
+    /**
+     * Resource requests and limits of the agent's container.
+     *
+     * @param requests quantities by resource
+     * @param limits quantities by resource
+     */
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    public record Resources(
+            @JsonPropertyDescription("Resource requests.") @Size(max = 16) Map<String, String> requests,
+            @JsonPropertyDescription("Resource limits.") @Size(max = 16) Map<String, String> limits) {
+        public Resources(@Nullable Map<String, String> requests, @Nullable Map<String, String> limits) {
+            this.requests = requests == null ? Map.of() : Map.copyOf(requests);
+            this.limits = limits == null ? Map.of() : Map.copyOf(limits);
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package dev.synod.crd;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import dev.synod.crd.CoordinationClusterStatus.Condition;
+import io.fabric8.generator.annotation.Required;
+import io.fabric8.generator.annotation.Size;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Whether pods can use a binding. It says nothing about a cluster that does not allow the namespace, not even
+ * that the cluster exists.
+ *
+ * @param observedGeneration generation of the spec to which this status applies
+ * @param conditions one of each type
+ * @param agent what new pods get; null unless the binding is ready
+ */
+@JsonInclude(JsonInclude.Include.NON_NULL)
+@JsonIgnoreProperties(ignoreUnknown = true)
+public record CoordinationBindingStatus(
+        @JsonPropertyDescription("""
+                Generation of the spec to which this status applies.""") @Nullable Long observedGeneration,
+        @JsonPropertyDescription("""
+                Allowed: the cluster allows this namespace. Ready: pods can use this binding.""") @Size(
+                max = 16) List<Condition> conditions,
+        @JsonPropertyDescription("""
+                What new pods get. Set only while the binding is ready.""") @Nullable Agent agent) {
+    /** The type of the condition that says whether the cluster allows the namespace. */
+    public static final String ALLOWED = "Allowed";
+    /** The type of the condition that says whether pods can use the binding. */
+    public static final String READY = "Ready";
+
+    /** The message of a binding whose status no operator has written. */
+    static final String UNSEEN = """
+            no operator has seen this binding yet: if this stays, check that the operator runs and watches \
+            this namespace""";
+
+    public CoordinationBindingStatus(@Nullable Long observedGeneration, @Nullable List<Condition> conditions,
+            @Nullable Agent agent) {
+        this.observedGeneration = observedGeneration;
+        this.conditions = conditions == null ? List.of() : List.copyOf(conditions);
+        this.agent = agent;
+    }
+
+    /** Why {@link #agent} is null, as one sentence for the user. */
+    public String problem() {
+        return conditions.stream().filter(condition -> condition.type().equals(READY))
+                .map(Condition::message).findFirst().orElse(UNSEEN);
+    }
+
+    /**
+     * The agent of new pods.
+     *
+     * @param name its name in the access rules
+     * @param image the image of the cluster
+     * @param members the address of the members
+     * @param synodNamespace the Synod namespace of the applications
+     * @param ports on which it listens
+     */
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    public record Agent(
+            @JsonPropertyDescription("""
+                    Name of the agents: they are the client agent:NAME in the access rules of the \
+                    cluster.""") @Required String name,
+            @JsonPropertyDescription("Image of the agent: that of the cluster.") @Required String image,
+            @JsonPropertyDescription("Address of the members.") @Required String members,
+            @JsonPropertyDescription("Synod namespace of the applications.") @Required String synodNamespace,
+            @JsonPropertyDescription("Ports of the agent: those of the cluster.") @Required Ports ports) {}
+
+    /**
+     * The ports of an agent.
+     *
+     * @param api native gRPC, on loopback
+     * @param http HTTP and JSON, on loopback
+     * @param probes the port for metrics and health
+     * @param zookeeper ZooKeeper's protocol, on loopback; null if the cluster does not serve it
+     */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    public record Ports(
+            @JsonPropertyDescription("Port of the native gRPC API, on loopback.") @Required Integer api,
+            @JsonPropertyDescription("Port of the HTTP/JSON API, on loopback.") @Required Integer http,
+            @JsonPropertyDescription("Port for metrics and probes.") @Required Integer probes,
+            @JsonPropertyDescription("""
+                    Port of ZooKeeper's protocol, on loopback, if the cluster serves \
+                    it.""") @Nullable Integer zookeeper) {}
+}
