@@ -61,6 +61,8 @@ final class TreeClients implements TreeWatches.Listener {
         final ArrayDeque<Asked> queue = new ArrayDeque<>();
         List<AuthId> client = List.of();
         long heardNanos;
+        /** When output was last passed on. The client trusts its session from then on. */
+        long sentNanos;
         /** When to look at its timers. */
         Deadlines.@Nullable Key check;
         /** When it is closed if its output is still held; {@link Long#MAX_VALUE} while it is not held. */
@@ -82,10 +84,18 @@ final class TreeClients implements TreeWatches.Listener {
             this.generation = event.attachGeneration();
             this.ttlNanos = event.ttlNanos();
             this.heardNanos = heardNanos;
+            this.sentNanos = heardNanos;
         }
 
         long silentAtNanos() {
             return Deadlines.after(heardNanos, ttlNanos);
+        }
+
+        /** When its session may end without a new connection. */
+        long endsAtNanos() {
+            return isMuted
+                    ? sentNanos + ttlNanos / 3 * 2 // no margin, or the client would connect again first
+                    : Math.max(silentAtNanos(), sentNanos + ttlNanos / 100 * TRUSTED_PERCENT);
         }
 
         boolean isHeld() {
@@ -154,6 +164,7 @@ final class TreeClients implements TreeWatches.Listener {
         switch (event) {
             case TreeInput.Connected e -> connected(e);
             case TreeInput.Asked e -> asked(e);
+            case TreeInput.Reading e -> heard(connections.get(e.connection()));
             case TreeInput.Disconnected e -> disconnected(e.connection(), e.graceNanos());
         }
     }
@@ -203,7 +214,7 @@ final class TreeClients implements TreeWatches.Listener {
             checks.remove(connection.check); // or its requests would take memory until then
         }
         host.detach(connection.session, connection.generation,
-                Math.clamp(connection.silentAtNanos() - host.nowNanos(), 0,
+                Math.clamp(connection.endsAtNanos() - host.nowNanos(), 0,
                         connection.isLast ? 0 : graceNanos));
     }
 
@@ -266,6 +277,7 @@ final class TreeClients implements TreeWatches.Listener {
             held.put(connection.id, connection);
         } else {
             connection.heldUntilNanos = Long.MAX_VALUE;
+            connection.sentNanos = host.nowNanos();
             held.remove(connection.id);
         }
         host.send(new TreeOutput.Held(connection.id, holds));
@@ -274,6 +286,7 @@ final class TreeClients implements TreeWatches.Listener {
 
     private void send(Connection connection, TreeOutput output) {
         updateHold(connection);
+        connection.sentNanos = host.nowNanos();
         host.send(output);
     }
 
@@ -338,6 +351,12 @@ final class TreeClients implements TreeWatches.Listener {
     }
 
     // ---- requests -----------------------------------------------------------------------------------------
+
+    private void heard(@Nullable Connection connection) {
+        if (connection != null) {
+            connection.heardNanos = host.nowNanos();
+        }
+    }
 
     private void asked(TreeInput.Asked event) {
         Connection connection = connections.get(event.connection());
@@ -451,7 +470,7 @@ final class TreeClients implements TreeWatches.Listener {
         watches.forget(connection.id);
         connection.queue.clear();
         connection.isMuted = true;
-        connection.heardNanos = host.nowNanos(); // the session outlasts the client's trust in this answer
+        heard(connection); // the client gives up before the member does
         host.send(new TreeOutput.Muted(connection.id));
     }
 

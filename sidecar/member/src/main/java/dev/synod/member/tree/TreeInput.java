@@ -18,7 +18,7 @@ public sealed interface TreeInput extends MemberEvent.OfPart {
             implements TreeInput {
         private static final long CONNECTION_MAX = 1L << 60;
 
-        /** Watches add to the number what kind they are. */
+        /** The upper limit leaves bits in which {@link TreeWatches} stores the kind of a watch. */
         public Connected {
             if (connection < 0 || connection > CONNECTION_MAX) {
                 throw new IllegalArgumentException("the connection " + connection + "; allowed: 0 to 2^60");
@@ -34,6 +34,9 @@ public sealed interface TreeInput extends MemberEvent.OfPart {
      */
     record Asked(long connection, List<AuthId> client, TreeRequest request, int bytes)
             implements TreeInput {}
+
+    /** The client has read some output, while its requests and pings wait until it has read more. */
+    record Reading(long connection) implements TreeInput {}
 
     /**
      * Such a connection was closed by the client, or failed.

@@ -41,8 +41,8 @@ public sealed interface TreeOutput extends Part.Output {
 
     /**
      * The session has to end, and no further request is answered. The connection stays open, because the
-     * client would otherwise continue the session on a new one. When the client gives up and closes the
-     * connection, it no longer trusts its session, and the session may end without a grace.
+     * client would otherwise continue the session on a new one. The session ends when the connection is
+     * closed, but not before the client has stopped trusting it.
      */
     record Muted(long connection) implements Control {}
 

@@ -49,6 +49,10 @@ final class TreeClient {
         }
     }
 
+    void reads() {
+        node.step(new TreeInput.Reading(connection));
+    }
+
     void hangUp(long graceMillis) {
         node.step(new TreeInput.Disconnected(connection, graceMillis * Cluster.MILLIS));
     }

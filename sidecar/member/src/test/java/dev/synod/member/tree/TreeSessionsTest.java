@@ -85,6 +85,45 @@ final class TreeSessionsTest {
                 .isInstanceOf(HungUp.class);
     }
 
+    private void awaitEndOfLock() {
+        while (Tree.of(node.member.state()).find("/lock") != null) {
+            cluster.pass(100);
+        }
+    }
+
+    /** A proxy may have closed it. */
+    @Test
+    void aSessionWhoseWatchesCannotBeSetAgainDoesNotEndEarlierIfItsConnectionIsClosed() {
+        setTooManyWatches();
+        long answeredNanos = cluster.now;
+        client.hangUp(TTL_MILLIS);
+        awaitEndOfLock();
+        assertThat(cluster.now - answeredNanos).isBetween(TRUST_NANOS, TRUST_NANOS * 5 / 4);
+    }
+
+    @Test
+    void aSessionOutlastsTheTrustOfAClientThatIsNotifiedWhileItsPingsAreLost() {
+        client.ask(createNode("/lock", 1), new TreeRequest.Exists("/a", true));
+        client.output(2);
+        cluster.pass(TTL_MILLIS * 8 / 10);
+        new TreeClient(cluster, node).ask(createNode("/a"));
+        assertThat(client.output(3).getLast()).isInstanceOf(TreeOutput.Notified.class);
+        long notifiedNanos = cluster.now;
+        awaitEndOfLock();
+        assertThat(cluster.now - notifiedNanos).isGreaterThan(TRUST_NANOS);
+    }
+
+    @Test
+    void aClientThatReadsItsAnswersSlowlyKeepsItsConnection() {
+        for (int i = 0; i < 6; i++) {
+            cluster.pass(TTL_MILLIS / 2);
+            client.reads();
+        }
+        assertThat(client.isHungUp()).isFalse();
+        cluster.pass(TTL_MILLIS + 100);
+        assertThat(client.isHungUp()).isTrue();
+    }
+
     @Test
     void aClientWhoseWatchesCannotBeSetAgainLeavesThoseOfOthersAlone() {
         var modest = new TreeClient(cluster, node);

@@ -47,6 +47,11 @@ final class MemberTree implements TreeCoordinator, PartClients {
     }
 
     @Override
+    public void reading(long connection) {
+        loop.add(new TreeInput.Reading(connection));
+    }
+
+    @Override
     public void disconnect(long connection, @Nullable Duration grace) {
         clients.remove(connection);
         loop.add(new TreeInput.Disconnected(connection, grace == null ? Long.MAX_VALUE : grace.toNanos()));

@@ -33,6 +33,9 @@ public interface TreeCoordinator {
      */
     void ask(long connection, List<AuthId> client, TreeRequest request, int bytes);
 
+    /** See {@link dev.synod.member.tree.TreeInput.Reading}. */
+    void reading(long connection);
+
     /**
      * The client is gone. Its output ends.
      *

@@ -45,7 +45,10 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> imp
     static final int SILENT_SECONDS = 10;
 
     /** How long a slow client has to read what is left when its connection ends. */
-    private static final int SLOW_SECONDS = 5;
+    private static final int SLOW_MILLIS = 5_000;
+
+    /** The same if it still uses its session: each later byte would make it trust the session for longer. */
+    private static final int SLOW_IN_SESSION_MILLIS = 100;
 
     /** How long a request may take to arrive, if it needs memory that all connections share. */
     static final int ARRIVAL_SECONDS = 10;
@@ -101,6 +104,8 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> imp
     private boolean isDelayed;
     /** Whether the connection is closed once its last frames are written. */
     private boolean isDraining;
+    /** Whether the client has a session, and has not asked to end it. */
+    private boolean usesSession;
     private final ConnectionReport report = new ConnectionReport();
 
     /** @param address the address of the client */
@@ -288,6 +293,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> imp
             return;
         }
         phase = Phase.OPEN;
+        usesSession = true;
         report.attached(attached.session(), attached.ttlMillis());
         send(out -> first.writeAnswer(out, attached.ttlMillis(), attached.session(), password));
         connection =
@@ -313,7 +319,8 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> imp
             ZooKeeperPort.closeAfterWriting(channel);
         } else {
             isDraining = true;
-            channel.eventLoop().schedule(() -> channel.close(), SLOW_SECONDS, TimeUnit.SECONDS);
+            channel.eventLoop().schedule(() -> channel.close(),
+                    usesSession ? SLOW_IN_SESSION_MILLIS : SLOW_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -338,6 +345,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> imp
             zooKeeper.warn(channel,
                     "SASL is not supported; start the client with -Dzookeeper.sasl.client=false");
         }
+        usesSession &= !(call.request() instanceof TreeRequest.CloseSession);
         Open next = new Open(call.forAnswer(), nextShare, weightOf(call.request()), System.nanoTime());
         arrived();
         open.add(next);
@@ -453,6 +461,9 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> imp
             isDraining = false;
             ZooKeeperPort.closeAfterWriting(channel);
         }
+        if (phase == Phase.OPEN && !mayAsk()) {
+            zooKeeper.trees.reading(connection);
+        }
         readOn();
     }
 
@@ -484,12 +495,11 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> imp
     public void channelInactive(ChannelHandlerContext context) {
         boolean clientLeft = (phase == Phase.OPEN || phase == Phase.MUTED)
                 && !(channel instanceof TunnelChannel tunnel && tunnel.isBroken());
-        Duration grace = phase == Phase.MUTED ? Duration.ZERO : zooKeeper.settings.grace();
         phase = Phase.CLOSING;
         outbox.discard();
         dropRequests();
         if (connection != 0) {
-            zooKeeper.trees.disconnect(connection, clientLeft ? grace : null);
+            zooKeeper.trees.disconnect(connection, clientLeft ? zooKeeper.settings.grace() : null);
         }
     }
 

@@ -76,10 +76,14 @@ final class BusyClientsTest {
     }
 
     private static RawClient open(Sidecar sidecar) throws IOException {
+        return open(sidecar, TIMEOUT_MILLIS);
+    }
+
+    private static RawClient open(Sidecar sidecar, int timeoutMillis) throws IOException {
         int port = sidecar == Sidecar.AGENT
                 ? agent.ports().port(Setting.LISTEN_ZOOKEEPER)
                 : member.zooKeeperPort();
-        return new RawClient(port, new ConnectRequest(0, 0, TIMEOUT_MILLIS, 0, new byte[16], false));
+        return new RawClient(port, new ConnectRequest(0, 0, timeoutMillis, 0, new byte[16], false));
     }
 
     private RawClient connect(Sidecar sidecar) throws IOException {
@@ -162,9 +166,9 @@ final class BusyClientsTest {
 
     @ParameterizedTest
     @EnumSource
-    void aSessionWhoseWatchesCannotBeSetAgainEndsWhenItsClientGivesUp(Sidecar sidecar) throws IOException {
+    void aSessionWhoseWatchesCannotBeSetAgainEndsAfterItsClientsTrust(Sidecar sidecar) throws IOException {
         RawClient other = connect(sidecar);
-        try (RawClient large = open(sidecar)) {
+        try (RawClient large = open(sidecar, 6_000)) {
             large.ask(Opcode.CREATE, new CreateRequest("/lock", null, OPEN, EPHEMERAL));
             int error = 0;
             for (int round = 0; error == 0; round++) {

@@ -79,6 +79,9 @@ final class PendingRequestsTest {
         }
 
         @Override
+        public void reading(long connection) {}
+
+        @Override
         public void disconnect(long connection, @Nullable Duration grace) {
             outputs.remove(connection);
         }
