@@ -1,7 +1,6 @@
 package dev.synod.operator.act;
 
 import dev.synod.operator.model.AgentNamespace;
-import dev.synod.operator.model.AgentNamespace.Age;
 import dev.synod.operator.model.DesiredObjects;
 import dev.synod.operator.observe.ObservedObjects;
 import dev.synod.operator.plan.PodSet;
@@ -50,16 +49,20 @@ public final class ObjectKeeper {
             @Nullable String reported) {
         ConfigMap stored = client.configMaps().inNamespace(desired.names().namespace())
                 .withName(desired.names().synodNamespace()).get();
-        Age age = objects.bootstrap() != null || objects.voters() != null
-                ? Age.CREATED
-                : objects.claims().isEmpty() ? Age.NEW : Age.VOLUMES;
-        ConfigMap wanted = AgentNamespace.configMap(desired, age, stored, reported);
+        boolean isCreated = objects.bootstrap() != null || objects.voters() != null;
+        ConfigMap wanted = AgentNamespace.configMap(desired, isCreated, stored, reported);
         if (stored == null) {
             client.resource(wanted).create();
         } else {
             Ownership.check(desired, stored);
-            if (!wanted.getData().equals(stored.getData())) {
-                client.resource(new ConfigMapBuilder(stored).withData(wanted.getData()).build()).update();
+            // Without an owner, it must outlive the cluster, also after a change of spec.sidecar.namespace.
+            var owners = wanted.getMetadata().getOwnerReferences().isEmpty()
+                    ? wanted.getMetadata().getOwnerReferences()
+                    : stored.getMetadata().getOwnerReferences();
+            ConfigMap changed = new ConfigMapBuilder(stored).withData(wanted.getData()).editMetadata()
+                    .withOwnerReferences(owners).endMetadata().build();
+            if (!changed.equals(stored)) {
+                client.resource(changed).update();
             }
         }
         return AgentNamespace.of(wanted);

@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>{@code spec.sidecar.agentNamespace}, if a user has set it.
+ *   <li>The value of the ConfigMap, also if an earlier cluster left it, because its agents may still run.
  *   <li>For a new cluster, {@code spec.sidecar.namespace}.
- *   <li>The value that is in use: that of the ConfigMap or, if it was deleted, of the status.
+ *   <li>The value in the status, if the ConfigMap was deleted.
  *   <li>For a cluster that an earlier operator created, no variable, so that its workloads keep their names.
  * </ol>
  */
@@ -26,29 +27,20 @@ public final class AgentNamespace {
     /** The namespace of clients without the variable. */
     private static final String DEFAULT = "default";
 
-    /** How much of a cluster exists. */
-    public enum Age {
-        /** Nothing, so no application has data in it. */
-        NEW,
-        /** Only volumes, which it may adopt. */
-        VOLUMES,
-        /** Its record or its members. */
-        CREATED
-    }
-
     private AgentNamespace() {}
 
     /**
      * The desired ConfigMap.
      *
+     * @param isCreated whether the cluster has its bootstrap record or its members
      * @param stored the existing one; null if there is none
      * @param reported the namespace in the status; null if there is none
      */
-    public static ConfigMap configMap(DesiredObjects desired, Age age, @Nullable ConfigMap stored,
+    public static ConfigMap configMap(DesiredObjects desired, boolean isCreated, @Nullable ConfigMap stored,
             @Nullable String reported) {
         Sidecar sidecar = desired.spec().sidecar();
         ConfigMap wanted = new ConfigMapBuilder().withMetadata(desired.meta(desired.names().synodNamespace()))
-                .withData(data(sidecar, age, stored, reported)).build();
+                .withData(data(sidecar, isCreated, stored, reported)).build();
         if (warning(sidecar, of(wanted)).isPresent()) {
             // The spec does not contain this value, so it must outlive the deletion before a restore.
             wanted.getMetadata().setOwnerReferences(List.of());
@@ -56,15 +48,15 @@ public final class AgentNamespace {
         return wanted;
     }
 
-    private static Map<String, String> data(Sidecar sidecar, Age age, @Nullable ConfigMap stored,
+    private static Map<String, String> data(Sidecar sidecar, boolean isCreated, @Nullable ConfigMap stored,
             @Nullable String reported) {
         if (sidecar.agentNamespace() != null) {
             return Map.of(VARIABLE, sidecar.agentNamespace());
         }
-        if (stored != null && age != Age.NEW) {
+        if (stored != null) {
             return Objects.requireNonNullElse(stored.getData(), Map.of());
         }
-        if (age != Age.CREATED) {
+        if (!isCreated) {
             return Map.of(VARIABLE, sidecar.namespace());
         }
         return reported == null || reported.equals(DEFAULT) ? Map.of() : Map.of(VARIABLE, reported);

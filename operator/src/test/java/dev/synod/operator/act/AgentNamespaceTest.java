@@ -49,6 +49,7 @@ final class AgentNamespaceTest {
         assertThat(AgentNamespace.warning(SHOP.spec().sidecar(), "shop")).isEmpty();
         assertThat(keep(Clusters.desired("sidecar: {namespace: other}"), CREATED, "shop")).isEqualTo("shop");
         assertThat(stored().getData()).containsOnlyKeys("SYNOD_NAMESPACE").containsValue("shop");
+        assertThat(stored().getMetadata().getOwnerReferences()).as("deleted with the cluster").isEmpty();
     }
 
     @Test
@@ -61,7 +62,8 @@ final class AgentNamespaceTest {
         assertThat(keep(SHOP, VOLUMES, null)).isEqualTo("default");
         assertThat(api.requests).hasSize(writes);
         assertThat(stored().getData()).isEmpty();
-        assertThat(keep(SHOP, NOTHING, null)).as("for an empty cluster of the same name").isEqualTo("shop");
+        assertThat(keep(SHOP, NOTHING, null)).as("for an empty cluster of the same name")
+                .isEqualTo("default");
     }
 
     @Test
