@@ -56,6 +56,11 @@ final class RevisionOptions {
         return first != null ? first : System.getenv().getOrDefault("SYNOD_FIRST_REVISION", "");
     }
 
+    /** The revision that the clock stands for. */
+    static long clock() {
+        return ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
+    }
+
     /**
      * The first revision of the new cluster.
      *
@@ -67,7 +72,7 @@ final class RevisionOptions {
         if (!text.equals(TIME) && !(text.isEmpty() && before >= CLOCK_LEAST)) {
             return text.isEmpty() ? leapt : Math.max(leapt, Long.parseLong(text));
         }
-        long now = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
+        long now = clock();
         // A leap puts a young cluster up to 17 minutes ahead of the clock, and the next cluster would repeat
         // its tokens. So it counts only if the user asks for it, or if the clock is behind the old cluster.
         return now > before && era == 1 ? now : Math.max(now, leapt);

@@ -225,6 +225,12 @@ final class Target {
         }
         text.append("revision   ").append(newEra.revisionBefore()).append(" -> ")
                 .append(newEra.revisionAfter()).append(": every fencing token will be greater\n");
+        if (newEra.revisionBefore() > RevisionOptions.clock()) {
+            text.append("""
+                    WARNING    the old revision is ahead of the clock, so a second cluster from this source \
+                    would repeat these tokens: give it --era 2
+                    """);
+        }
         text.append(confirmed ? "wrote      " : "would be   ").append(folder.toAbsolutePath().normalize())
                 .append('\n');
         if (confirmed) {

@@ -351,6 +351,8 @@ final class VolumeCommandTest {
         assertThat(recovered(old(), "future", String.valueOf(future))).isEqualTo(future);
         assertThat(recovered(folder.resolve("future"), "behind", "Time"))
                 .isEqualTo(future + Command.NewEra.LEAP);
+        assertThat(Run.of("volume", "recover", folder.resolve("future"), "--into", fresh()).out())
+                .contains("ahead of the clock", "--era 2");
     }
 
     private long recovered(Path from, String name, String firstRevision) throws Exception {
