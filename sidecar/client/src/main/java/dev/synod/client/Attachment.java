@@ -208,7 +208,7 @@ final class Attachment {
         switch (message.getMessageCase()) {
             case ATTACHED -> {
                 AttachSessionResponse.Attached notice = message.getAttached();
-                if (notice.getAttachGeneration() < generation) {
+                if (notice.getAttachGeneration() < generation && !client.link().isHome(from.channel)) {
                     // Closing the connection to the sidecar with the newer attachment would end the session.
                     cut("the sidecar does not know yet that the session moved");
                     broken(now);

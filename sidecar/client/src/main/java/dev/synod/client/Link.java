@@ -122,6 +122,11 @@ final class Link implements AutoCloseable {
                 : null;
     }
 
+    /** Returns whether the session was last attached over {@code channel}. */
+    synchronized boolean isHome(Channel channel) {
+        return home != null && home.channel == channel;
+    }
+
     /** Returns whether there is another endpoint. */
     boolean hasOthers() {
         return endpoints.size() > 1;

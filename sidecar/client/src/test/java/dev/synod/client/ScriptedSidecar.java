@@ -207,6 +207,11 @@ final class ScriptedSidecar implements AutoCloseable {
         }
     }
 
+    /** Sends GOAWAY and refuses new connections. Open streams continue. */
+    void refuseNewCalls() {
+        Objects.requireNonNull(server).shutdown();
+    }
+
     /** Stops the sidecar, as if its process had died. */
     void stop() {
         stop(server);

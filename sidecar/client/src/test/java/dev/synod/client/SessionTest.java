@@ -215,6 +215,40 @@ class SessionTest {
         }
     }
 
+    @Test
+    void acceptsAnOlderAttachmentFromItsOwnSidecarAsAfterARestore() {
+        try (Coordination coordination = connected()) {
+            sidecar.generation = () -> 0;
+
+            sidecar.cutStreams();
+
+            await().until(() -> sidecar.attached.size() >= 2
+                    && coordination.session().state() == SessionState.ACTIVE && sidecar.streams() == 1);
+            long heartbeats = sidecar.heartbeats.get();
+            await().until(() -> sidecar.heartbeats.get() > heartbeats);
+            assertThat(sidecar.attached).hasSize(2);
+        }
+    }
+
+    @Test
+    void keepsTheConnectionOfItsSessionWhenASecondOneToThatSidecarFails() {
+        try (var other = new ScriptedSidecar();
+                Coordination coordination = sidecar.client()
+                        .endpoint(sidecar.endpoint() + "," + other.endpoint()).connect()) {
+            sidecar.refuseNewCalls();
+
+            // An observer needs a new stream, and so a new connection.
+            await().until(() -> {
+                coordination.election("a").observe(state -> {});
+                return !other.observe.requests().isEmpty();
+            });
+
+            long heartbeats = sidecar.heartbeats.get();
+            await().until(() -> sidecar.heartbeats.get() > heartbeats);
+            assertThat(other.attached).isEmpty();
+        }
+    }
+
     /** The session goes on elsewhere, without a moment in which it was not guaranteed. */
     private void movesWhen(Consumer<ScriptedSidecar> event) {
         try (var other = new ScriptedSidecar();
