@@ -28,6 +28,21 @@ maven_twice() {
     fi
 }
 
+# with_progress TEXT COMMAND...: shows the seconds that the command has taken, if a person watches.
+with_progress() {
+    local text=$1 started=$SECONDS child
+    shift
+    [[ -t 2 ]] || { echo "$text" >&2 && "$@"; return; }
+    "$@" &
+    child=$!
+    while kill -0 "$child" 2>/dev/null; do
+        printf '\r%s: %d s ' "$text" $((SECONDS - started)) >&2
+        sleep 0.5
+    done
+    printf '\r\033[K' >&2
+    wait "$child"
+}
+
 # sources_of MODULE [TEST OF FIND]...: the files that may go into a module. The sidecar uses nothing outside its folder.
 sources_of() (
     folders=("$tree/sidecar")
@@ -50,15 +65,33 @@ build_module() {
     local module=$1 folder=$tree/$1/$output started=$SECONDS
     shift
     ! is_built "$module" || return 0 # without writing anything, because the tree may belong to another user
-    mkdir -p "$folder" "$tree/target"
+    if ! mkdir -p "$folder" "$tree/target" 2>/dev/null || [[ ! -w $folder ]]; then
+        echo "$module has to be built, but this user cannot write to $folder: run this once as its owner" >&2
+        return 1
+    fi
     (
         flock 9 # builds share modules, so they take turns
         ! is_built "$module" || exit 0
-        echo "building $module" >&2
         sources_of "$module" >"$folder/sources.building" # written first, so that later changes are newer
         rm -rf "${folder:?}/lib" # Maven would leave the jars of earlier versions there
-        maven_twice -Dfast -f "$tree/pom.xml" -pl "$module" -am "$@" >&2 || exit 1
+        with_progress "building $module" maven_twice -Dfast -f "$tree/pom.xml" -pl "$module" -am "$@" >&2 || exit 1
         mv "$folder/sources.building" "$folder/sources"
         echo "building $module: $((SECONDS - started)) s" >&2
     ) 9>"$tree/target/build.lock"
+}
+
+# Builds synodctl and all that it can start, and sets SYNOD_CLASS_PATH.
+build_cli() {
+    local folder=$tree/sidecar/cli/$output library libraries
+    find_jdk && build_module sidecar/cli compile || return 1
+    IFS=: read -ra libraries <"$folder/class-path" || [[ ${libraries[*]} ]] || return 1
+    for library in "${libraries[@]}"; do # Maven keeps them in the home folder of the user who built
+        if [[ ! -r $library ]]; then
+            echo "this user cannot read $library, which synodctl needs: make the file readable, or use a" \
+                "distribution, which has everything in one folder (sidecar/image/build makes one)" >&2
+            return 1
+        fi
+    done
+    # shellcheck disable=SC2034 # for the caller
+    SYNOD_CLASS_PATH=$folder/classes:$(<"$folder/class-path")
 }
