@@ -28,6 +28,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 /** The manual tasks that the documentation describes, one for each page. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Order(2)
+@Tag(Scenario.LONG)
 final class DayTwoScenario extends Scenario {
     private static final Duration UNMOVED = Duration.ofSeconds(12);
 
@@ -36,7 +37,7 @@ final class DayTwoScenario extends Scenario {
     @BeforeAll
     void create() {
         cluster = cluster("day", 3);
-        cluster.create(3, "storage: {retention: Delete}");
+        cluster.create(3, "");
         cluster.awaitReady(3);
     }
 
@@ -71,7 +72,6 @@ final class DayTwoScenario extends Scenario {
 
     @Test
     @Order(3)
-    @Tag(LONG)
     void changesDuringAPauseAreMadeAfterIt() throws InterruptedException {
         Map<String, String> pods = pods();
         int before = cluster.takenDown().size();
@@ -123,7 +123,6 @@ final class DayTwoScenario extends Scenario {
 
     @Test
     @Order(6)
-    @Tag(LONG)
     void theCertificateAuthorityIsReplacedUnderLoadAndNoPodIsChanged() {
         Map<String, String> pods = pods();
         String before = secret("day-client").getData().get("ca.crt");
@@ -136,41 +135,6 @@ final class DayTwoScenario extends Scenario {
         cluster.awaitReady(3);
         assertThat(pods()).isEqualTo(pods);
         judge(cluster);
-    }
-
-    @Test
-    @Order(7)
-    void theOnlyVoterReturnsWithAllItsDataWhenItIsDrainedAndWhenItsSetIsDeleted() {
-        ClusterUnderTest alone = cluster("alone", 1);
-        alone.create(1, "storage: {retention: Delete}");
-        alone.awaitReady(1);
-        measureFromHere();
-        Map<String, String> member = alone.memberIds();
-        assertThat(alone.evict("alone-0")).as("no budget forbids it: it could never be drained").isTrue();
-        figure("to ready", alone.awaitReady(1));
-        assertThat(alone.memberIds()).isEqualTo(member);
-        String pod = alone.pods().getFirst().getMetadata().getUid();
-        stage().client().apps().statefulSets().inNamespace(stage().namespace()).withName("alone").delete();
-        Waiting.until("another pod", Duration.ofMinutes(2), () -> alone.pods().stream()
-                .anyMatch(now -> !now.getMetadata().getUid().equals(pod)), alone::described);
-        figure("to ready without its set", alone.awaitReady(1));
-        assertThat(alone.memberIds()).isEqualTo(member);
-        judge(alone);
-        alone.resource().patch(PatchContext.of(PatchType.JSON_MERGE),
-                "{\"spec\":{\"storage\":{\"retention\":\"Retain\"}}}");
-        Waiting.until("the volume to lose its owner", Duration.ofMinutes(1), () -> stage().client()
-                .persistentVolumeClaims().inNamespace(stage().namespace()).withName("synod-alone-0").require()
-                .getMetadata().getOwnerReferences().isEmpty(), alone::described);
-        alone.deleteObject();
-        assertThat(alone.claims()).as("retained volumes").hasSize(1);
-    }
-
-    @Test
-    @Order(8)
-    void volumesAreDeletedWithTheClusterIfTheSpecSaysSo() {
-        cluster.deleteObject();
-        figure("to no volume left", Waiting.until("its volumes to go", Duration.ofMinutes(2),
-                () -> cluster.claims().isEmpty(), () -> cluster.claims().toString()));
     }
 
     /** The UID of each pod, and the number of starts of its member. */

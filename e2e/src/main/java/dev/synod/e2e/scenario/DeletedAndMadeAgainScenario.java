@@ -1,5 +1,8 @@
 package dev.synod.e2e.scenario;
 
+import org.junit.jupiter.api.Order;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.e2e.kubernetes.ClusterUnderTest;
@@ -9,7 +12,8 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Deletes a cluster, and creates one with the same name while its volumes exist. */
+/** Deletes clusters and their parts. Their data is deleted only if the spec says so. */
+@Order(2)
 final class DeletedAndMadeAgainScenario extends Scenario {
     @Test
     void volumesOfADeletedClusterAreRejectedUnlessTheSpecAdoptsThem() {
@@ -29,11 +33,41 @@ final class DeletedAndMadeAgainScenario extends Scenario {
         assertThat(cluster.pods()).as("pods while the volumes are rejected").isEmpty();
         cluster.deleteObject();
 
-        cluster.create(3, "storage: {existing: Adopt}");
+        cluster.create(3, "storage: {existing: Adopt, retention: Delete}");
         figure("to ready, adopted", cluster.awaitReady(3));
         measureFromHere();
         assertThat(cluster.status().clusterId()).isEqualTo(id);
         assertThat(cluster.memberIds()).isEqualTo(members);
         judge(cluster);
+
+        cluster.deleteObject();
+        figure("to no volume left", Waiting.until("its volumes to go", Duration.ofMinutes(2),
+                () -> cluster.claims().isEmpty(), () -> cluster.claims().toString()));
+    }
+
+    @Test
+    void theOnlyVoterReturnsWithAllItsDataWhenItIsDrainedAndWhenItsSetIsDeleted() {
+        ClusterUnderTest alone = cluster("alone", 1);
+        alone.create(1, "storage: {retention: Delete}");
+        alone.awaitReady(1);
+        measureFromHere();
+        Map<String, String> member = alone.memberIds();
+        assertThat(alone.evict("alone-0")).as("no budget forbids it: it could never be drained").isTrue();
+        figure("to ready", alone.awaitReady(1));
+        assertThat(alone.memberIds()).isEqualTo(member);
+        String pod = alone.pods().getFirst().getMetadata().getUid();
+        stage().client().apps().statefulSets().inNamespace(stage().namespace()).withName("alone").delete();
+        Waiting.until("another pod", Duration.ofMinutes(2), () -> alone.pods().stream()
+                .anyMatch(now -> !now.getMetadata().getUid().equals(pod)), alone::described);
+        figure("to ready without its set", alone.awaitReady(1));
+        assertThat(alone.memberIds()).isEqualTo(member);
+        judge(alone);
+        alone.resource().patch(PatchContext.of(PatchType.JSON_MERGE),
+                "{\"spec\":{\"storage\":{\"retention\":\"Retain\"}}}");
+        Waiting.until("the volume to lose its owner", Duration.ofMinutes(1), () -> stage().client()
+                .persistentVolumeClaims().inNamespace(stage().namespace()).withName("synod-alone-0").require()
+                .getMetadata().getOwnerReferences().isEmpty(), alone::described);
+        alone.deleteObject();
+        assertThat(alone.claims()).as("retained volumes").hasSize(1);
     }
 }

@@ -45,6 +45,7 @@ final class ExamplesScenario extends Scenario {
     }
 
     @Test
+    @Tag(LONG)
     void instancesIncrementANumberUnderALockAndStaleTokensAreRejected() {
         examples().apply(LOCKS);
         examples().awaitReady("stock");

@@ -62,6 +62,7 @@ final class LifeOfAClusterScenario extends Scenario {
 
     @Test
     @Order(2)
+    @Tag(LONG)
     void anIdleOperatorWritesNothing() throws IOException {
         Map<String, String> before = cluster.versions();
         Metrics then = stage().operator().metrics();
@@ -106,6 +107,7 @@ final class LifeOfAClusterScenario extends Scenario {
 
     @Test
     @Order(5)
+    @Tag(LONG)
     void theLeadersProcessIsKilled() {
         String leader = cluster.leader();
         assumeThat(cluster.killProcess(leader, ClusterUnderTest.SIDECAR))
@@ -190,6 +192,7 @@ final class LifeOfAClusterScenario extends Scenario {
 
     @Test
     @Order(11)
+    @Tag(LONG)
     void unreachableMembersAreReportedAndNotChanged() {
         Map<String, String> members = cluster.memberIds();
         int before = cluster.takenDown().size();

@@ -1,5 +1,6 @@
 package dev.synod.e2e.scenario;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.crd.CoordinationClusterStatus.Truth;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 /** Changes of the spec that replace the pods of a cluster. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Order(7)
+@Tag(Scenario.LONG)
 final class RollingUpdateScenario extends Scenario {
     /** Longer than the default, so that the load of other scenarios causes no election. */
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(5);
