@@ -131,9 +131,9 @@ final class ClusterMonitor implements AutoCloseable {
     private static boolean answersItsProbe(Pod pod) {
         HTTPGetAction probe =
                 PodView.container(pod, ClusterUnderTest.SIDECAR).getStartupProbe().getHttpGet();
-        String door = "http://" + pod.getStatus().getPodIP() + ":" + probe.getPort().getIntVal();
+        String base = "http://" + pod.getStatus().getPodIP() + ":" + probe.getPort().getIntVal();
         try {
-            URLConnection ready = URI.create(door + "/healthz/ready").toURL().openConnection();
+            URLConnection ready = URI.create(base + "/healthz/ready").toURL().openConnection();
             ready.setConnectTimeout(PROBE_MILLIS);
             ready.setReadTimeout(PROBE_MILLIS);
             return ((HttpURLConnection) ready).getResponseCode() == HttpURLConnection.HTTP_OK;

@@ -1,15 +1,15 @@
 package dev.synod.e2e.scenario;
 
-import org.junit.jupiter.api.Order;
-import io.fabric8.kubernetes.client.dsl.base.PatchType;
-import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.e2e.kubernetes.ClusterUnderTest;
 import dev.synod.e2e.kubernetes.Scenario;
 import dev.synod.e2e.kubernetes.Waiting;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /** Deletes clusters and their parts. Their data is deleted only if the spec says so. */

@@ -7,7 +7,7 @@ import java.util.Random;
 /** Holds a lock as a script does: in a session that is never renewed, for less time than its TTL. */
 final class HttpLockWork {
     private static final Duration TTL = Duration.ofSeconds(3);
-    /** Less than the TTL by more than the difference of the clocks that Synod allows for. */
+    /** 90 % of the TTL. The rest covers clocks that run at different speeds. */
     private static final Duration GUARANTEED = Duration.ofMillis(2_700);
     private static final int HOLD_MILLIS_MAX = 1_000;
     private static final int PAUSE_MILLIS_MAX = 2_000;

@@ -89,13 +89,13 @@ public sealed interface AgentEvent {
         COMPLETED,
         /** With a refusal of the state machine, which a session remembers like any other reply. */
         REFUSED,
-        /** With the error that the session does not exist. */
+        /** The member answered that the session does not exist. */
         SESSION_GONE,
-        /** With any other error of the member. */
+        /** The member answered with any other error. */
         FAILED,
-        /** With its connection, after it may have reached the member. */
+        /** The connection broke, and the call may have reached the member. */
         LOST,
-        /** With its connection, before it was sent. */
+        /** The connection broke before the call was sent. */
         NOT_SENT
     }
 }

@@ -335,7 +335,7 @@ final class Session {
     }
 
     /**
-     * The application is told about every attachment, because it may have missed a loss between two of them.
+     * Reports each new attachment to the application, which may have missed a loss before it.
      */
     private void attached(SessionMessage.Attached reply) {
         long between = generation == 0 ? 0 : Math.max(0, reply.generation() - generation - 1);

@@ -35,7 +35,7 @@ final class Reference {
                     them on 127.0.0.1:7400 or on the Unix socket of the sidecar. The page is generated from
                     the comments of the protos in `sidecar/api/src/main/protobuf`. Server reflection has the
                     same definitions (`grpcurl -plaintext 127.0.0.1:7400 describe
-                    synod.coordination.v1.LockService`), and the [HTTP API](http-door.md) accepts every unary
+                    synod.coordination.v1.LockService`), and the [HTTP API](http-api.md) accepts every unary
                     method as JSON.
 
                     """;

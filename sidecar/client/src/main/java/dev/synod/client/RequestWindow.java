@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * The request ids of one session. The session remembers 1,024 responses that are not acknowledged, so a
  * request starts only if its id is close enough to that of the oldest request that has not ended.
  *
- * <p>A request that waits for a lock would stop all others for as long as it waits. If others need room, it
+ * <p>A request that waits for a lock would stop all others for as long as it waits. If others need space, it
  * is <em>waived</em>: the client gives up its response, and repeats it with another id. This is safe, because
  * a claim that is requested twice is granted once, and the session refuses a late copy of a waived request.
  */
@@ -34,7 +34,7 @@ final class RequestWindow {
     private record Begun(long id, LongConsumer start) {}
 
     /**
-     * Calls {@code start} with an id: on this thread at once if there is room, and otherwise later, on a
+     * Calls {@code start} with an id: on this thread at once if there is space, and otherwise later, on a
      * thread that ends or begins another request.
      */
     void begin(boolean waits, LongConsumer start) {
@@ -83,8 +83,9 @@ final class RequestWindow {
     }
 
     /**
-     * Returns the request that this thread starts first; null if there is none or no room. Call with the lock
-     * held: then a thread never starts new requests of other threads, which could keep it busy without end.
+     * Returns the request that this thread starts first; null if there is none or no space. Call with the
+     * lock held: then a thread never starts new requests of other threads, which could keep it busy without
+     * end.
      */
     private @Nullable Begun first() {
         // A thread that is already starting requests looks for the next one when it has started the last.
@@ -112,7 +113,7 @@ final class RequestWindow {
     }
 
     /**
-     * Returns the next request that there is room for. If there is none, this thread has stopped starting
+     * Returns the next request that there is space for. If there is none, this thread has stopped starting
      * requests.
      */
     private @Nullable Begun next() {

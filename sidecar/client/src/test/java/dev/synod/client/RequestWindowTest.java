@@ -43,7 +43,7 @@ class RequestWindowTest {
     }
 
     @Test
-    void givesUpTheResponseOfAWaitingRequestWhenOthersNeedRoom() {
+    void givesUpTheResponseOfAWaitingRequestWhenOthersNeedSpace() {
         begin(1, true);
 
         for (long id = 2; id < 3 * RequestWindow.SPAN_MAX; id++) {

@@ -12,7 +12,7 @@ import org.slf4j.event.Level;
 
 /**
  * The queue of lines and the thread that writes them. Adding never waits: when the queue is full the line is
- * dropped and counted, and the count is logged once there is room. Any thread.
+ * dropped and counted, and the count is logged once there is space. Any thread.
  */
 public final class LogWriter {
     /** Maximum number of lines in the queue. */

@@ -8,7 +8,7 @@ import java.util.UUID;
 
 /**
  * Which voters have a full disk. A follower accepts entries until its reserve is used up, whatever they are
- * for. So a leader that has room itself could fill the disks of the others with growing writes, until even
+ * for. So a leader that has space itself could fill the disks of the others with growing writes, until even
  * deletes and releases no longer fit.
  *
  * <p>A member whose disk is full tells the leader every second. The first release ignores this message.
@@ -53,7 +53,8 @@ final class FullDisks {
     }
 
     /**
-     * Whether this leader accepts only commands that free room, because too few voters have room for others.
+     * Whether this leader accepts only commands that free space, because too few voters have space for
+     * others.
      */
     boolean preventGrowth() {
         if (member.replica().diskFull()) {
@@ -64,10 +65,10 @@ final class FullDisks {
         }
         heardNanos.values().removeIf(at -> member.nowNanos() - at > BELIEVED_NANOS);
         var configuration = member.replica().configuration();
-        int withRoom = 0;
+        int withSpace = 0;
         for (MemberRef voter : configuration.voters()) {
-            withRoom += heardNanos.containsKey(voter.uuid()) ? 0 : 1;
+            withSpace += heardNanos.containsKey(voter.uuid()) ? 0 : 1;
         }
-        return withRoom < configuration.quorums().accept();
+        return withSpace < configuration.quorums().accept();
     }
 }

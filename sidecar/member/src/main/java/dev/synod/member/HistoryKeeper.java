@@ -9,7 +9,7 @@ import java.util.ArrayDeque;
 
 /**
  * Limits the history of values on the leader. It proposes a compaction when revisions are older than the time
- * or the number that is kept, and earlier when history takes more than a third of the room that current
+ * or the number that is kept, and earlier when history takes more than a third of the space that current
  * values leave.
  */
 final class HistoryKeeper {
@@ -19,10 +19,10 @@ final class HistoryKeeper {
     private record Sample(long atNanos, long revision) {}
 
     /**
-     * History may take one part of this many of the free room. The rest is for writes that arrive before a
+     * History may take one part of this many of the free space. The rest is for writes that arrive before a
      * compaction is decided.
      */
-    private static final int ROOM_PART = 3;
+    private static final int SPACE_PART = 3;
 
     /** Samples of the revision within the time that history is kept. */
     private static final int SAMPLES = 32;
@@ -56,7 +56,7 @@ final class HistoryKeeper {
         if (large || fills(state.historyMemoryBytes(), state.memoryBytes(), memoryMax)) {
             target = Math.max(target, revision - (revision - state.compactedRevision()) / 2);
         }
-        // Not one entry for each revision: compacts a tenth at a time, unless time or room requires more.
+        // Not one entry for each revision: compacts a tenth at a time, unless time or space requires more.
         boolean urgent = target > revision - options.historyRevisions();
         long least = urgent ? 1 : Math.max(1, options.historyRevisions() / 10);
         if (!underWay && target >= state.compactedRevision() + least) {
@@ -67,9 +67,9 @@ final class HistoryKeeper {
         }
     }
 
-    /** Whether history takes more than a third of the room for values that current data leave free. */
+    /** Whether history takes more than a third of the space for values that current data leave free. */
     private static boolean fills(long history, long all, long max) {
-        return history > Math.max(0, Admission.forValues(max) - (all - history)) / ROOM_PART;
+        return history > Math.max(0, Admission.forValues(max) - (all - history)) / SPACE_PART;
     }
 
     /** This member does not lead: the samples are deleted. */

@@ -155,7 +155,7 @@ public final class Member {
                 }
             }
             case MemberEvent.DiskFull e -> {
-                paxos(new Event.DiskFull(e.full(), e.roomBytes()));
+                paxos(new Event.DiskFull(e.full(), e.spaceBytes()));
                 if (e.full()) {
                     snapshots.diskFull();
                 }

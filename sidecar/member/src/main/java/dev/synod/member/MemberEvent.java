@@ -30,8 +30,8 @@ public sealed interface MemberEvent {
     record LinkClosed(UUID peer) implements MemberEvent {}
 
     /** The disk is full, or is no longer full. */
-    record DiskFull(boolean full, long roomBytes) implements MemberEvent {
-        /** A full disk has no room at all. */
+    record DiskFull(boolean full, long spaceBytes) implements MemberEvent {
+        /** A full disk has no space at all. */
         public DiskFull(boolean full) {
             this(full, 0);
         }
@@ -40,7 +40,7 @@ public sealed interface MemberEvent {
     /** Answer to {@link MemberEffects.WriteSnapshot}: it is complete and durable. */
     record SnapshotWritten(Snapshot snapshot, long base) implements MemberEvent {}
 
-    /** Answer to {@link MemberEffects.WriteSnapshot}: there was no room, or it is too large. */
+    /** Answer to {@link MemberEffects.WriteSnapshot}: there was no space, or it is too large. */
     record SnapshotNotWritten() implements MemberEvent {}
 
     /** The snapshot whose chunks were stored is complete, verified and durable. */

@@ -22,7 +22,7 @@ import dev.synod.state.Limits;
  * @param digestEvery entries between two comparisons of digests; default 1,024
  * @param historyRevisions most revisions of values kept for watches and reads in the past; default 10,000
  * @param historyNanos how long they are kept at most, by the leader's clock; default 5 min; less when the
- *     state needs the room
+ *     state needs the space
  * @param waitingMax requests that may wait for the leader or for the window, and reads that may wait; default
  *     4,096
  * @param waitingBytesMax bytes of their commands; default 8 MiB

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Commands on their way into the log and their replies on the way back.
  *
- * <p>A command waits until there is a leader and the window has room; then it is proposed here, or forwarded
+ * <p>A command waits until there is a leader and the window has space; then it is proposed here, or forwarded
  * to the leader that the applied log names. An entry never changes its index, so a proposal has failed when
  * another entry was decided at its index, and any command may then be proposed again. A command that was
  * forwarded and not answered may still be decided, so it is repeated only if that does no harm.
@@ -179,13 +179,13 @@ final class Proposals {
         int most = Integer.MAX_VALUE;
         while (most > 0 && !waiting.isEmpty()) {
             List<Proposal> next = chunk(most);
-            if (!member.replica().hasRoomFor(bodiesOf(next))) {
+            if (!member.replica().hasSpaceFor(bodiesOf(next))) {
                 most = next.size() / 2; // checked before admission, which decodes every command
                 continue;
             }
             List<Proposal> chunk = admitted(next);
             if (chunk.isEmpty()) {
-                continue; // none of them has room in the state
+                continue; // none of them has space in the state
             }
             Effects effects = member.paxos(new Event.Propose(bodiesOf(chunk), diskFull));
             Effects.Refusal refusal = effects.refusal();
@@ -232,12 +232,12 @@ final class Proposals {
     /** The next commands that may fit the window, at least one; they stay where they are. */
     private List<Proposal> chunk(int most) {
         MemberOptions options = member.options();
-        long room = options.paxos().windowEntries() - member.replica().proposalsUndecided();
-        int entriesMax = Math.clamp(room, 1, most);
+        long space = options.paxos().windowEntries() - member.replica().proposalsUndecided();
+        int entriesMax = Math.clamp(space, 1, most);
         return waiting.next(entriesMax, options.paxos().windowBytes() / 2);
     }
 
-    /** Returns the commands that the state has room for, and refuses the others. */
+    /** Returns the commands that the state has space for, and refuses the others. */
     private List<Proposal> admitted(List<Proposal> chunk) {
         admission.begin();
         List<Proposal> admitted = new ArrayList<>(chunk.size());
@@ -266,22 +266,22 @@ final class Proposals {
     private void forward() {
         Ballot term = member.state().term();
         UUID leader = establishedLeader(term);
-        int room = 4 * member.options().paxos().windowEntries() - forwarded.size();
-        if (leader == null || member.nowNanos() < forwardFromNanos || room <= 0) {
+        int space = 4 * member.options().paxos().windowEntries() - forwarded.size();
+        if (leader == null || member.nowNanos() < forwardFromNanos || space <= 0) {
             return;
         }
         forwardTerm = term;
-        while (!waiting.isEmpty() && room > 0) {
+        while (!waiting.isEmpty() && space > 0) {
             List<Bytes> commands = new ArrayList<>();
             long firstId = lastForwardId + 1;
-            for (Proposal proposal : waiting.next(room, FORWARD_BYTES)) {
+            for (Proposal proposal : waiting.next(space, FORWARD_BYTES)) {
                 waiting.remove(proposal);
                 commands.add(proposal.body);
                 proposal.forwarded = true;
                 proposal.forwardedNanos = member.nowNanos();
                 forwarded.put(++lastForwardId, proposal);
             }
-            room -= commands.size();
+            space -= commands.size();
             member.send(leader, new PeerMessage.Forward(member.nonce(), firstId, term, commands));
         }
     }

@@ -9,7 +9,7 @@ import dev.synod.paxos.Snapshot;
  * and when the disk is full, because files of the log can only be deleted after a snapshot.
  */
 final class SnapshotSchedule {
-    /** Time between two attempts when there was no room for a snapshot. */
+    /** Time between two attempts when there was no space for a snapshot. */
     private static final long AGAIN_AFTER_NANOS = 2_000_000_000;
 
     private final Member member;
@@ -51,7 +51,7 @@ final class SnapshotSchedule {
     }
 
     /**
-     * There was no room for the snapshot. It is tried again after some time, even if nothing is written in
+     * There was no space for the snapshot. It is tried again after some time, even if nothing is written in
      * between.
      */
     void notWritten() {

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Commands that wait for the leader or for room in its window, in the order in which they will be proposed:
+ * Commands that wait for the leader or for space in its window, in the order in which they will be proposed:
  * first the urgent ones, which attach or end sessions and release locks and elections, then the others, each
  * group in order of arrival. So a flood of writes delays neither the next holder of a lock nor an application
  * that attaches to its session again. A flood of urgent commands does not stop the others either: only a
@@ -18,7 +18,7 @@ import java.util.TreeMap;
 final class WaitingCommands {
     /**
      * Urgent commands may exceed the limits by one part of this many, so that other commands cannot use up
-     * their room.
+     * their space.
      */
     private static final int URGENT_PART = 4;
 

@@ -3,9 +3,9 @@
  *
  * <p>In: {@link dev.synod.member.MemberEvent}s (time, peer frames, completed writes, what clients ask). Out:
  * {@link dev.synod.member.MemberEffects} (records to make durable, frames to send, answers, notifications for
- * watches and sessions). Only this package decides about: the timers of sessions and their renewals, the end
- * of sessions, forwarding to the leader, when a read may be served, the progress of watches, when a snapshot
- * is taken, and the comparison of digests.
+ * watches and sessions). Only this package is responsible for the timers of sessions and their renewals, the
+ * end of sessions, forwarding to the leader, when a read may be served, the progress of watches, when a
+ * snapshot is taken, and the comparison of digests.
  *
  * <p>Each further protocol is a {@link dev.synod.member.Part} in a package of its own.
  *

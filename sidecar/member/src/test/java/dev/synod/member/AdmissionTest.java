@@ -35,7 +35,7 @@ final class AdmissionTest {
         return Command.Commit.of(request, operations);
     }
 
-    /** Writes until there is no room, and returns the refusal. */
+    /** Writes until there is no space, and returns the refusal. */
     private Reply.Refused fill(String namespace, int keys, int valueBytes) {
         Reply reply = node.reply(put(Request.NONE, namespace, keys, valueBytes));
         while (!(reply instanceof Reply.Refused refused)) {
@@ -55,7 +55,7 @@ final class AdmissionTest {
     }
 
     @Test
-    void aStateFullOfValuesStillHasRoomForSessionsAndLocks() {
+    void aStateFullOfValuesStillHasSpaceForSessionsAndLocks() {
         assertThat(fill("default", 1, LARGE).text()).contains("bytes of data", "allowed for values");
 
         long session = node.open(10_000);

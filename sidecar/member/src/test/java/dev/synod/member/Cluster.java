@@ -66,7 +66,7 @@ public final class Cluster {
         /** How long reading a snapshot of another member takes. */
         long restoreNanos = DELAY;
         /** So many snapshots find the disk full. */
-        int snapshotsWithoutRoom;
+        int snapshotsWithoutSpace;
         int snapshotsWanted;
         private long incarnation = 1;
 
@@ -150,8 +150,8 @@ public final class Cluster {
         }
 
         private void write(MemberEffects.WriteSnapshot write) {
-            if (snapshotsWithoutRoom > 0) {
-                snapshotsWithoutRoom--;
+            if (snapshotsWithoutSpace > 0) {
+                snapshotsWithoutSpace--;
                 step(new MemberEvent.SnapshotNotWritten());
                 return;
             }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** When history is compacted for room, and when snapshots are tried again. */
+/** When history is compacted for space, and when snapshots are tried again. */
 final class HousekeepingTest {
     private static final int MEBIBYTE = 1 << 20;
 
@@ -55,10 +55,10 @@ final class HousekeepingTest {
     }
 
     @Test
-    void aSnapshotForWhichThereWasNoRoomIsTriedAgainThoughNothingIsWritten() {
+    void aSnapshotForWhichThereWasNoSpaceIsTriedAgainThoughNothingIsWritten() {
         Cluster cluster = new Cluster(1);
         Cluster.Node node = cluster.leader();
-        node.snapshotsWithoutRoom = 2;
+        node.snapshotsWithoutSpace = 2;
         put(node, "k", 5 * MEBIBYTE / 8);
         for (int i = 0; i < 8; i++) {
             put(node, "k", 5 * MEBIBYTE / 8);
@@ -68,7 +68,7 @@ final class HousekeepingTest {
     }
 
     @Test
-    void nothingGrowsWhenTooFewOtherMembersHaveRoom() {
+    void nothingGrowsWhenTooFewOtherMembersHaveSpace() {
         Cluster cluster = new Cluster(3);
         Cluster.Node leader = cluster.leader();
         put(leader, "k", 1_000);

@@ -91,7 +91,7 @@ final class WaitingCommandsTest {
     }
 
     @Test
-    void aFloodOfWritesLeavesRoomForReleases() {
+    void aFloodOfWritesLeavesSpaceForReleases() {
         MemberOptions options = MemberOptions.of(Options.DEFAULT);
         for (int i = 0; i < options.waitingMax(); i++) {
             waiting.add(put(0));

@@ -30,7 +30,7 @@ final class DirectMemoryTest {
     }
 
     @Test
-    void aBufferWithoutRoomIsRefusedByNettyAndNotByTheJvmWhichWouldSleepFirst() throws Exception {
+    void aBufferWithoutSpaceIsRefusedByNettyAndNotByTheJvmWhichWouldSleepFirst() throws Exception {
         Path options =
                 Path.of(System.getProperty("synod.tree"), "sidecar/image/folder/lib/sidecar.options");
         List<String> command = new ArrayList<>(

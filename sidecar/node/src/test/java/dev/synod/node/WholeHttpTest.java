@@ -73,21 +73,21 @@ final class WholeHttpTest {
 
     @Test
     void theHttpApiAndProbesReportWhetherTheLeaderIsLocal() throws Exception {
-        int door = member.ports().ofHttp();
+        int port = member.ports().ofHttp();
         int probes = member.ports().ofProbes();
-        assertThat(send(door, "GET", "/v1/elections/boss/is-leader", "").statusCode()).isEqualTo(409);
+        assertThat(send(port, "GET", "/v1/elections/boss/is-leader", "").statusCode()).isEqualTo(409);
         assertThat(send(probes, "GET", "/v1/elections/boss/is-leader", "").statusCode()).isEqualTo(409);
         AttachedSession session = WholeMember.session(member.channel);
         long token = WholeMember.lead(member.channel, session, "boss", "one");
-        assertThat(send(door, "GET", "/v1/elections/boss/is-leader", "").statusCode()).isEqualTo(200);
+        assertThat(send(port, "GET", "/v1/elections/boss/is-leader", "").statusCode()).isEqualTo(200);
         assertThat(send(probes, "GET", "/v1/elections/boss/is-leader", "").statusCode()).isEqualTo(200);
         assertThat(send(probes, "GET", "/v1/elections/boss/is-leader?identity=two", "").statusCode())
                 .isEqualTo(409);
-        assertThat(json(send(door, "GET", "/v1/elections/boss", "")).get("token").getAsLong())
+        assertThat(json(send(port, "GET", "/v1/elections/boss", "")).get("token").getAsLong())
                 .isEqualTo(token);
         assertThat(send(probes, "GET", "/v1/values/a", "").statusCode()).isEqualTo(404);
         send("POST", "/v1/SessionService/CloseSession", "{\"sessionId\":\"" + session.id() + "\"}");
-        assertThat(send(door, "GET", "/v1/elections/boss/is-leader", "").statusCode()).isEqualTo(409);
+        assertThat(send(port, "GET", "/v1/elections/boss/is-leader", "").statusCode()).isEqualTo(409);
         assertThat(send(probes, "GET", "/v1/elections/boss/is-leader", "").statusCode()).isEqualTo(409);
     }
 

@@ -164,8 +164,8 @@ final class Acceptor {
     /**
      * Whether this member cannot accept entries of {@code ballot} now, because the disk or the log is full.
      */
-    private boolean hasNoRoom(Ballot ballot) {
-        return core.room.diskShut() || (core.room.logFull() && core.accepted.equals(ballot));
+    private boolean hasNoSpace(Ballot ballot) {
+        return core.space.diskShut() || (core.space.logFull() && core.accepted.equals(ballot));
     }
 
     void onSync(UUID from, Message.Sync sync) {
@@ -174,7 +174,7 @@ final class Acceptor {
             return;
         }
         core.hearLeader(from);
-        if (sync.stream() < stream || hasNoRoom(sync.ballot()) || !Plausible.sync(core, sync)) {
+        if (sync.stream() < stream || hasNoSpace(sync.ballot()) || !Plausible.sync(core, sync)) {
             return;
         }
         if (sync.stream() > stream || staging == null || staging.stream() != sync.stream()) {
@@ -194,7 +194,7 @@ final class Acceptor {
         adoptIfComplete(from);
     }
 
-    /** Continues the current Sync when its snapshot has arrived or the disk has room again. */
+    /** Continues the current Sync when its snapshot has arrived or the disk has space again. */
     void adoptStaged() {
         if (staging != null && core.leader != null) {
             adoptIfComplete(core.leader);
@@ -203,7 +203,7 @@ final class Acceptor {
 
     private void adoptIfComplete(UUID from) {
         Message.Sync sync = staging;
-        if (sync == null || !core.room.holds(staged) || sync.from() + staged.size() < sync.through()) {
+        if (sync == null || !core.space.holds(staged) || sync.from() + staged.size() < sync.through()) {
             return;
         }
         if (!Plausible.entries(core, staged, sync.ballot())) {
@@ -240,7 +240,7 @@ final class Acceptor {
             return false;
         }
         for (Entry entry : staged) {
-            if (entry.index() > core.log.last() && !core.room.logFull()) {
+            if (entry.index() > core.log.last() && !core.space.logFull()) {
                 core.append(entry);
             }
         }
@@ -335,8 +335,8 @@ final class Acceptor {
             return;
         }
         core.hearLeader(from);
-        if (hasNoRoom(accept.ballot()) || !core.room.holds(accept.entries()) || accept.stream() < stream) {
-            return; // once there is room, a heartbeat shows which entries are missing
+        if (hasNoSpace(accept.ballot()) || !core.space.holds(accept.entries()) || accept.stream() < stream) {
+            return; // once there is space, a heartbeat shows which entries are missing
         }
         stream = accept.stream();
         boolean inStream = accept.stream() == adoptedStream
@@ -399,7 +399,7 @@ final class Acceptor {
 
     /** Whether a message of the leader was lost that the leader would not repeat soon by itself. */
     private boolean lacksSync(Message.Heartbeat heartbeat) {
-        if (heartbeat.stream() < stream || hasNoRoom(heartbeat.ballot())) {
+        if (heartbeat.stream() < stream || hasNoSpace(heartbeat.ballot())) {
             return false; // the heartbeat is old, or this voter would reject a Sync
         }
         stream = heartbeat.stream();
@@ -436,7 +436,7 @@ final class Acceptor {
      */
     void onTransfer(UUID from, Message.Transfer transfer) {
         if (core.role == Role.FOLLOWER
-                && !core.room.diskFull()
+                && !core.space.diskFull()
                 && core.promised.equals(transfer.ballot())
                 && isOwner(from, transfer.ballot())
                 && core.accepted.equals(transfer.ballot())) {

@@ -23,7 +23,7 @@ public final class ByteWriter {
     private byte[] array;
     private int size;
 
-    /** An empty writer with room for {@code capacityBytes} before it has to grow. */
+    /** An empty writer with space for {@code capacityBytes} before it has to grow. */
     public ByteWriter(int capacityBytes) {
         array = new byte[capacityBytes];
     }

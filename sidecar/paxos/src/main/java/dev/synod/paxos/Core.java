@@ -25,7 +25,7 @@ final class Core {
     final long startLast;
 
     final Log log;
-    final LogSpace room;
+    final LogSpace space;
     boolean activated;
     /** I1: accepted <= promised; neither decreases. */
     Ballot promised;
@@ -84,7 +84,7 @@ final class Core {
         this.random = random;
         this.peers = new Peers();
         this.log = new Log(recovered.base(), recovered.log());
-        this.room = new LogSpace(log, options, null);
+        this.space = new LogSpace(log, options, null);
         this.activated = recovered.activated();
         this.promised = recovered.promised();
         this.accepted = recovered.accepted();
@@ -154,7 +154,7 @@ final class Core {
         pendingSinceNanos = other.pendingSinceNanos;
         epochSequence = other.epochSequence;
         hintedDecided = other.hintedDecided;
-        room = new LogSpace(log, options, other.room);
+        space = new LogSpace(log, options, other.space);
         role = other.role;
         leader = other.leader;
         leaderHeard = other.leaderHeard;
@@ -231,13 +231,13 @@ final class Core {
     void append(Entry entry) {
         log.append(entry);
         write(new WalRecord.Appended(entry));
-        room.appended(entry, appendedSequence);
+        space.appended(entry, appendedSequence);
     }
 
     void durable(long sequence) {
         durableSequence = Math.max(durableSequence, sequence);
         pendingSinceNanos = nowNanos;
-        room.durable(durableSequence);
+        space.durable(durableSequence);
     }
 
     /**
@@ -526,7 +526,7 @@ final class Core {
         h = Fingerprint.add(Fingerprint.add(h, seal.index()), seal.ballot());
         h = Fingerprint.add(h, Fingerprint.configuration(configuration));
         h = Fingerprint.add(Fingerprint.add(h, snapshot == null ? null : snapshot.ref()), decided);
-        h = Fingerprint.add(h, (activated ? 1 : 0) + (room.diskFull() ? 2 : 0) + (leaderHeard ? 4 : 0));
+        h = Fingerprint.add(h, (activated ? 1 : 0) + (space.diskFull() ? 2 : 0) + (leaderHeard ? 4 : 0));
         h = Fingerprint.add(Fingerprint.add(h, unfinished(appendedSequence)), unfinished(epochSequence));
         h = Fingerprint.add(h, Math.max(roundSeen, promised.round())); // as a campaign takes it
         h = Fingerprint.add(h, leader);

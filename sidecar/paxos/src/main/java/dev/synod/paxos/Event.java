@@ -78,12 +78,12 @@ public sealed interface Event {
 
     /**
      * The disk is full, or no longer full. While it is full the member still promises, and accepts new
-     * entries only as long as they fit. Sent again when the remaining room changes.
+     * entries only as long as they fit. Sent again when the remaining space changes.
      *
-     * @param roomBytes room left for entries that the volume has not received yet
+     * @param spaceBytes space left for entries that the volume has not received yet
      */
-    record DiskFull(boolean full, long roomBytes) implements Event {
-        /** A full disk has no room at all. */
+    record DiskFull(boolean full, long spaceBytes) implements Event {
+        /** A full disk has no space at all. */
         public DiskFull(boolean full) {
             this(full, 0);
         }

@@ -91,7 +91,7 @@ final class Handover {
      * voter with a full disk ignores the request.
      */
     void leaveFullDisk(Ballot ballot) {
-        if (!core.room.diskFull()
+        if (!core.space.diskFull()
                 || core.nowNanos < nextRescueNanos
                 || core.leadership.refusalOfTransfer() != null) {
             return;

@@ -212,11 +212,11 @@ final class LeaderElection {
         core.forgetLeaderIfSilent();
         deadlineNanos = core.nowNanos + core.options.heartbeatNanos() * 2 + jitter(timeout());
         resendNanos = Long.MAX_VALUE;
-        if (core.diskStuck() || core.room.diskShut() || core.enteringEpoch()) {
+        if (core.diskStuck() || core.space.diskShut() || core.enteringEpoch()) {
             return;
         }
-        if (core.room.diskFull() && !gaveWay && core.electorate().size() > 1) {
-            gaveWay = true; // only once, so that a voter with room can become leader
+        if (core.space.diskFull() && !gaveWay && core.electorate().size() > 1) {
+            gaveWay = true; // only once, so that a voter with space can become leader
             deadlineNanos = core.nowNanos + timeout() + jitter(timeout());
             return;
         }
@@ -403,7 +403,7 @@ final class LeaderElection {
             // the probe, and a higher ballot brings that voter back without an election by timer. Not done
             // against a voter that this leader handed over to, nor with a full disk, on which it could not
             // adopt a log.
-            boolean leaves = core.handover.underWay() || core.room.diskFull();
+            boolean leaves = core.handover.underWay() || core.space.diskFull();
             core.stepDown();
             if (!leaves && core.options.timersOff()) {
                 campaign(null);
@@ -428,7 +428,7 @@ final class LeaderElection {
     void tryAdopt() {
         if (core.role != Role.PREPARING
                 || !ownPromiseDurable()
-                || core.room.diskShut()
+                || core.space.diskShut()
                 || 1 + votes.size() < core.prepareQuorum()) {
             return;
         }
@@ -472,8 +472,8 @@ final class LeaderElection {
             askForPiece(best.from, from + suffix.size() + 1);
             return;
         }
-        if (!core.room.holds(suffix)) {
-            deadlineNanos = core.nowNanos; // ends this candidacy: a voter with room must lead
+        if (!core.space.holds(suffix)) {
+            deadlineNanos = core.nowNanos; // ends this candidacy: a voter with space must lead
             return;
         }
         boolean followsStop = !suffix.isEmpty() && staged == null && core.acceptor.isStop(from);

@@ -255,7 +255,7 @@ final class Leadership {
 
     // ---- phase 2 ------------------------------------------------------------------------------------------
 
-    /** Proposes commands, all or none, if this member leads and the window has room. */
+    /** Proposes commands, all or none, if this member leads and the window has space. */
     void propose(Event.Propose event) {
         List<Bytes> commands = event.commands();
         Effects.Refusal refusal = event.freeing() ? refusalOfTransfer() : refusal();
@@ -270,7 +270,7 @@ final class Leadership {
             entries.add(
                     new Entry(core.log.last() + 1 + entries.size(), ballot, new Payload.Command(command)));
         }
-        if (refusal == null && !core.room.holds(entries)) {
+        if (refusal == null && !core.space.holds(entries)) {
             refusal = Effects.Refusal.DISK_FULL;
         }
         if (refusal != null) {
@@ -291,7 +291,7 @@ final class Leadership {
     /** Why nothing can be proposed now, or null. */
     Effects.@Nullable Refusal refusal() {
         Effects.Refusal refusal = refusalOfTransfer();
-        return refusal == null && core.room.diskFull() ? Effects.Refusal.DISK_FULL : refusal;
+        return refusal == null && core.space.diskFull() ? Effects.Refusal.DISK_FULL : refusal;
     }
 
     /** Why leadership cannot be handed over now, or null; a full disk does not prevent it. */
@@ -356,16 +356,16 @@ final class Leadership {
                 && peer.next <= core.log.last()
                 && peer.next - 1 - peer.match < core.options.windowEntries()) {
             boolean inFlight = peer.match < peer.next - 1;
-            long roomBytes = core.options.windowBytes()
+            long spaceBytes = core.options.windowBytes()
                     - (inFlight ? core.log.weightBytes(peer.match + 1, peer.next - 1) : 0);
-            if (inFlight && core.log.get(peer.next).weightBytes() > roomBytes) {
+            if (inFlight && core.log.get(peer.next).weightBytes() > spaceBytes) {
                 return;
             }
-            long room = peer.match + core.options.windowEntries();
+            long space = peer.match + core.options.windowEntries();
             List<Entry> entries = core.log.slice(
                     peer.next,
-                    Math.min(core.log.last(), room),
-                    (int) Math.min(core.options.frameBytesMax(), roomBytes));
+                    Math.min(core.log.last(), space),
+                    (int) Math.min(core.options.frameBytesMax(), spaceBytes));
             if (!inFlight) {
                 peer.movedNanos = core.nowNanos;
             }

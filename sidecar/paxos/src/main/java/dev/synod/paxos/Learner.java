@@ -313,8 +313,8 @@ final class Learner {
 
     void onChunk(Envelope envelope, Message.LogChunk chunk) {
         // With a full disk or log no entry is appended; the next request asks for these entries again.
-        boolean full = !core.room.holds(chunk.entries())
-                || (core.room.logFull() && envelope.epoch() == core.epoch());
+        boolean full = !core.space.holds(chunk.entries())
+                || (core.space.logFull() && envelope.epoch() == core.epoch());
         if (core.blank() || full || envelope.epoch() < core.epoch() || core.enteringEpoch()) {
             return;
         }

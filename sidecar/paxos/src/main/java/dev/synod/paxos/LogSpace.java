@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Decides whether there is room for new entries, in memory and on a disk that is nearly full. */
+/** Decides whether there is space for new entries, in memory and on a disk that is nearly full. */
 final class LogSpace {
     /** Maximum overhead on the disk of a batch with one entry, beside the weight of the entry. */
     private static final int BATCH_BYTES = 512;
@@ -14,7 +14,7 @@ final class LogSpace {
     private final Log log;
     private final Options options;
     private boolean diskFull;
-    private long diskRoomBytes;
+    private long diskSpaceBytes;
     /** Sequence and bytes of each batch with entries that is not durable: the volume has not counted it. */
     private final ArrayDeque<long[]> underWay = new ArrayDeque<>();
     private long underWayBytes;
@@ -24,7 +24,7 @@ final class LogSpace {
         this.options = options;
         if (copied != null) {
             diskFull = copied.diskFull;
-            diskRoomBytes = copied.diskRoomBytes;
+            diskSpaceBytes = copied.diskSpaceBytes;
             underWayBytes = copied.underWayBytes;
             copied.underWay.forEach(batch -> underWay.addLast(batch.clone()));
         }
@@ -43,12 +43,12 @@ final class LogSpace {
     }
 
     /** Called when the volume reports whether it is full and how many bytes of entries still fit. */
-    void diskFull(boolean full, long roomBytes) {
+    void diskFull(boolean full, long spaceBytes) {
         diskFull = full;
-        diskRoomBytes = roomBytes - underWayBytes;
+        diskSpaceBytes = spaceBytes - underWayBytes;
     }
 
-    /** Whether the disk is so full that it has room only for promises, not for any entry. */
+    /** Whether the disk is so full that it has space only for promises, not for any entry. */
     boolean diskShut() {
         return !holds(List.of());
     }
@@ -62,7 +62,7 @@ final class LogSpace {
         for (int i = 0; i < entries.size(); i++) {
             bytes += diskBytes(entries.get(i));
         }
-        return bytes + DISK_MARGIN_BYTES <= diskRoomBytes;
+        return bytes + DISK_MARGIN_BYTES <= diskSpaceBytes;
     }
 
     /** Called for each entry that is appended, with the sequence of its batch. */
@@ -75,7 +75,7 @@ final class LogSpace {
             underWay.addLast(new long[] {sequence, bytes});
         }
         underWayBytes += bytes;
-        diskRoomBytes -= bytes;
+        diskSpaceBytes -= bytes;
     }
 
     /** Called when all batches up to {@code sequence} are durable. */

@@ -56,7 +56,7 @@ final class Peers {
      * at least what earlier ones acknowledged; the comparison is made only there, because within one
      * incarnation messages may overtake each other.
      *
-     * @param configuration its members are never removed to make room for others
+     * @param configuration its members are never removed to make space for others
      * @return null to continue, otherwise the answer to the sender
      */
     Message.@Nullable Refused admit(Envelope envelope, Configuration configuration) {
@@ -84,7 +84,7 @@ final class Peers {
     }
 
     /**
-     * Makes room for another peer. Members of the cluster are never removed, so that invented identities
+     * Makes space for another peer. Members of the cluster are never removed, so that invented identities
      * cannot displace them.
      */
     private void forgetStranger(Configuration configuration) {

@@ -111,11 +111,11 @@ public final class Replica {
     }
 
     private void diskFull(Event.DiskFull event) {
-        core.room.diskFull(event.full(), event.roomBytes());
+        core.space.diskFull(event.full(), event.spaceBytes());
         if (event.full()) {
             core.handover.leaveFullDisk(core.leadership.ballot());
         }
-        core.acceptor.adoptStaged(); // even a full disk may have more room than when these entries arrived
+        core.acceptor.adoptStaged(); // even a full disk may have more space than when these entries arrived
         core.election.tryAdopt();
     }
 
@@ -364,12 +364,12 @@ public final class Replica {
 
     /** Whether the disk is full; see {@link Event.DiskFull}. */
     public boolean diskFull() {
-        return core.room.diskFull();
+        return core.space.diskFull();
     }
 
     /** Whether the log accepts no more entries until a snapshot allows the oldest to be dropped. */
     public boolean logFull() {
-        return core.room.logFull();
+        return core.space.logFull();
     }
 
     /** Entries up to here are decided. */
@@ -397,8 +397,8 @@ public final class Replica {
         return core.activated;
     }
 
-    /** Whether a leader's window and log have room for these commands; if not, it refuses them as BUSY. */
-    public boolean hasRoomFor(List<Bytes> commands) {
+    /** Whether a leader's window and log have space for these commands; if not, it refuses them as BUSY. */
+    public boolean hasSpaceFor(List<Bytes> commands) {
         return !ProposalWindow.isFull(core, commands);
     }
 

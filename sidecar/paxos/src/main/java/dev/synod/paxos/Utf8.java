@@ -33,7 +33,7 @@ final class Utf8 {
         return bytes;
     }
 
-    /** Writes {@code text}, whose {@link #length} is not -1, at {@code at}; the room must be there. */
+    /** Writes {@code text}, whose {@link #length} is not -1, at {@code at}; the space must be there. */
     static void encode(String text, byte[] array, int at) {
         int to = at;
         for (int i = 0; i < text.length(); i++) {

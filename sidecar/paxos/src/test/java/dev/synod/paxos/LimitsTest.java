@@ -281,7 +281,7 @@ final class LimitsTest {
 
     // ---- the disk -----------------------------------------------------------------------------------------
 
-    private static final long ROOM_BYTES = 40_000;
+    private static final long SPACE_BYTES = 40_000;
 
     private static Event freeing(int bytes) {
         return new Event.Propose(List.of(Bytes.of(new byte[bytes])), true);
@@ -291,7 +291,7 @@ final class LimitsTest {
     void aFullDiskAcceptsCommandsThatFreeSpaceIfTheyFit() {
         ledBy1(3);
         for (String name : List.of("1", "2", "3")) {
-            group.step(group.member(name), new Event.DiskFull(true, ROOM_BYTES));
+            group.step(group.member(name), new Event.DiskFull(true, SPACE_BYTES));
         }
         Replica leader = group.member("1").running();
         assertThat(step(leader, propose(1)).refusal()).isEqualTo(Effects.Refusal.DISK_FULL);
@@ -305,22 +305,22 @@ final class LimitsTest {
             }
             taken++;
         }
-        assertThat(taken).isBetween(20, (int) ROOM_BYTES / 100);
+        assertThat(taken).isBetween(20, (int) SPACE_BYTES / 100);
         assertThat(step(leader, freeing(100)).refusal()).isEqualTo(Effects.Refusal.DISK_FULL);
         group.step(group.member("1"), new Event.DiskFull(false));
         assertThat(step(leader, propose(1)).refusal()).isNull();
     }
 
     @Test
-    void entriesThatTheVolumeHasCountedDoNotTakeRoomTwice() {
+    void entriesThatTheVolumeHasCountedDoNotTakeSpaceTwice() {
         Replica leader = ledBy1(1);
-        long underWay = step(leader, new Event.DiskFull(true, ROOM_BYTES)).batchSequence();
+        long underWay = step(leader, new Event.DiskFull(true, SPACE_BYTES)).batchSequence();
         for (int i = 0; i < 1_000; i++) {
             Effects taken = step(leader, freeing(100));
             assertThat(taken.refusal()).as("command %s", i).isNull();
             long next = taken.batchSequence();
             step(leader, new Event.Durable(underWay));
-            step(leader, new Event.DiskFull(true, ROOM_BYTES));
+            step(leader, new Event.DiskFull(true, SPACE_BYTES));
             underWay = next;
         }
     }
@@ -337,7 +337,7 @@ final class LimitsTest {
         group.step(group.member("2"), new Event.Campaign());
         group.settle();
         assertThat(follower.last()).isEqualTo(1);
-        group.step(group.member("3"), new Event.DiskFull(true, ROOM_BYTES));
+        group.step(group.member("3"), new Event.DiskFull(true, SPACE_BYTES));
         assertThat(follower.last()).isEqualTo(group.member("2").running().last());
     }
 
@@ -347,7 +347,7 @@ final class LimitsTest {
         timed.trace().level(Trace.Level.NONE);
         timed.found(3, true);
         for (String name : List.of("1", "2", "3")) {
-            timed.step(timed.member(name), new Event.DiskFull(true, ROOM_BYTES));
+            timed.step(timed.member(name), new Event.DiskFull(true, SPACE_BYTES));
         }
         timed.run(10_000_000_000L);
         assertThat(List.of("1", "2", "3"))

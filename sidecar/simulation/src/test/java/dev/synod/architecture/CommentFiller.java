@@ -19,7 +19,8 @@ import java.util.stream.Stream;
  *
  * <p>List items and block tags are filled as paragraphs of their own. Preformatted text, tables, snippets and
  * aligned text stay as they are, and so does everything between {@code spotless:off} and {@code spotless:on}.
- * The result depends on the text alone, and a second run changes nothing.
+ * The result depends on the text alone, and a second run changes nothing. The formatter of Spotless cannot do
+ * this job, because it removes the indentation of lists in comments.
  */
 final class CommentFiller {
     private static final int COLUMNS_MAX = 110;

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /** The history of one key: its versions, oldest first, with at most one for each revision. */
 final class History {
     private final String key;
-    /** Starts with room for one version, because most keys have only one. */
+    /** Starts with space for one version, because most keys have only one. */
     private final ArrayList<Version> versions = new ArrayList<>(1);
 
     History(String key) {

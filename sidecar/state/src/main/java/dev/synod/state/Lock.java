@@ -62,7 +62,7 @@ final class Lock {
     }
 
     /** Whether the current holders allow {@code claim}. */
-    boolean hasRoomFor(Claim claim) {
+    boolean hasSpaceFor(Claim claim) {
         Map.Entry<Claimant, Holder> holder = holders.firstEntry();
         if (holder == null) {
             return true;
@@ -79,14 +79,14 @@ final class Lock {
      * mode.
      */
     boolean admits(Claim claim) {
-        return line.isEmpty() && hasRoomFor(claim);
+        return line.isEmpty() && hasSpaceFor(claim);
     }
 
     /** The first waiting claimant if it can get the lock now; otherwise null. */
     @Nullable
     Waiter next() {
         Waiter first = line.first();
-        return first != null && hasRoomFor(first.claim()) ? first : null;
+        return first != null && hasSpaceFor(first.claim()) ? first : null;
     }
 
     /** The holder with this token; null if there is none. */

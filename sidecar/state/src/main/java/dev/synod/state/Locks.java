@@ -246,7 +246,7 @@ final class Locks {
     void restore(Element.OfHolder element) {
         Lock lock = findOrNew(element.name());
         Claim claim = element.holder().claim();
-        check(lock.isOfKindOf(claim) && lock.hasRoomFor(claim));
+        check(lock.isOfKindOf(claim) && lock.hasSpaceFor(claim));
         check(element.holder().token() <= ledger.revision());
         hold(lock, element.holder());
     }

@@ -140,13 +140,13 @@ final class RequestsTest {
         assertThat(refusal(reply)).isEqualTo(Refusal.STATE_QUOTA);
         for (int i = 0; i < 9; i++) {
             machine.apply(new Command.Proclaim(machine.request(session), "e", "x", 0,
-                    text("x".repeat(Math.max(0, room() - 70)))));
-            machine.commit(new Operation.Put("z", text("x".repeat(Math.max(0, room() - 70)))));
+                    text("x".repeat(Math.max(0, space() - 70)))));
+            machine.commit(new Operation.Put("z", text("x".repeat(Math.max(0, space() - 70)))));
         }
-        assertThat(room()).isLessThan(50);
+        assertThat(space()).isLessThan(50);
     }
 
-    private int room() {
+    private int space() {
         return (int) (Limits.STATE_BYTES_MAX - machine.state.bytes());
     }
 

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The disk as used by this package. After the first failed write or sync the disk is no longer used, a failed
- * read is reported as damage, and missing room is reported separately.
+ * read is reported as damage, and missing space is reported separately.
  */
 final class CheckedDisk {
     private static final int ALL_BYTES_MAX = 1 << 30;
@@ -18,7 +18,7 @@ final class CheckedDisk {
         this.disk = disk;
     }
 
-    /** A change of the disk that may fail because there is no room. */
+    /** A change of the disk that may fail because there is no space. */
     @FunctionalInterface
     interface Change {
         void run() throws IOException;

@@ -81,7 +81,7 @@ final class CheckedFile implements AutoCloseable {
         disk.sync(name, file);
     }
 
-    /** Like {@link #sync}, for a file that has grown; the caller removes it when there is no room. */
+    /** Like {@link #sync}, for a file that has grown; the caller removes it when there is no space. */
     void syncGrown() throws DiskFullException {
         disk.grow(name, file::sync);
     }

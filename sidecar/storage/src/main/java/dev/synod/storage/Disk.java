@@ -14,7 +14,7 @@ public interface Disk {
     /**
      * Creates an empty file.
      *
-     * @throws DiskFullException when there is no room for it
+     * @throws DiskFullException when there is no space for it
      * @throws IOException also when the name exists
      */
     DiskFile create(String name) throws IOException;

@@ -12,8 +12,8 @@ public interface DiskFile extends Closeable {
      * Writes {@code length} bytes of {@code source} from {@code from} to {@code offsetBytes}; the file grows
      * as needed, and a hole reads as zeros.
      *
-     * @throws DiskFullException when there is no room; part of the bytes may have been written. Never thrown
-     *     for bytes within the previous size of the file: a disk that needs room for those waits for it
+     * @throws DiskFullException when there is no space; part of the bytes may have been written. Never thrown
+     *     for bytes within the previous size of the file: a disk that needs space for those waits for it
      */
     void write(long offsetBytes, byte[] source, int from, int length) throws IOException;
 
@@ -31,7 +31,7 @@ public interface DiskFile extends Closeable {
      * unknown. A second attempt proves nothing, because the operating system may have discarded the data that
      * it failed to write (Rebello et al., "Can Applications Recover from fsync Failures?", ATC 2020).
      *
-     * @throws DiskFullException when there is no room for a file that has grown; the file must then be
+     * @throws DiskFullException when there is no space for a file that has grown; the file must then be
      *     removed
      */
     void sync() throws IOException;

@@ -3,8 +3,8 @@ package dev.synod.storage;
 import java.io.IOException;
 
 /**
- * There is no room on the disk. When {@link Volume} throws it, nothing was changed or lost, and the call can
- * be repeated once there is room.
+ * There is no space on the disk. When {@link Volume} throws it, nothing was changed or lost, and the call can
+ * be repeated once there is space.
  */
 public final class DiskFullException extends IOException {
     private static final long serialVersionUID = 1L;

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Bytes go to the operating system with each write; {@link DiskFile#sync} is an {@code fdatasync}, an
  * {@code fsync} where the size has changed, and {@link #syncDirectory} an {@code fsync} of the folder.
  * {@link Volume} reserves space in advance by writing zeros. Errors name the file and say what to do; missing
- * room (ENOSPC, EDQUOT, EFBIG) is reported as {@link DiskFullException}. Only the owner may read the files
+ * space (ENOSPC, EDQUOT, EFBIG) is reported as {@link DiskFullException}. Only the owner may read the files
  * ({@link FileDiskRights}).
  *
  * <p>For one thread at a time. That thread must not be interrupted: an interrupt closes the file in use,
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class FileDisk implements Disk, AutoCloseable {
     private static final int NAMES_SHOWN = 3;
 
-    /** Decides what happens when there is no room for a change that does not make a file larger. */
+    /** Decides what happens when there is no space for a change that does not make a file larger. */
     @FunctionalInterface
     public interface WhenFull {
         /**
@@ -39,7 +39,7 @@ public final class FileDisk implements Disk, AutoCloseable {
         boolean tryAgain(String what);
     }
 
-    private final FileDiskRoomWait room = new FileDiskRoomWait();
+    private final FileDiskSpaceWait space = new FileDiskSpaceWait();
     private final FileDiskFolder folder;
     private final FileDiskLock lock;
     private final FileChannel directory;
@@ -61,11 +61,11 @@ public final class FileDisk implements Disk, AutoCloseable {
     }
 
     /**
-     * Sets the reaction to missing room for a change that does not make a file larger; by default the disk
+     * Sets the reaction to missing space for a change that does not make a file larger; by default the disk
      * fails.
      */
     public void whenFull(WhenFull asked) {
-        room.whenFull(asked);
+        space.whenFull(asked);
     }
 
     static FileDisk open(Path path, FileDiskChannels channels) throws FolderRefusedException {
@@ -166,7 +166,7 @@ public final class FileDisk implements Disk, AutoCloseable {
                     StandardOpenOption.CREATE_NEW,
                     StandardOpenOption.READ,
                     StandardOpenOption.WRITE);
-            return new FileDiskFile(file, channel, true, room);
+            return new FileDiskFile(file, channel, true, space);
         } catch (IOException e) {
             throw FileDiskErrors.growing("create", file, 1, e);
         }
@@ -176,7 +176,7 @@ public final class FileDisk implements Disk, AutoCloseable {
     public DiskFile open(String name) throws IOException {
         FileChannel channel = folder.open(
                 name, StandardOpenOption.READ, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
-        return new FileDiskFile(folder.file(name), channel, false, room);
+        return new FileDiskFile(folder.file(name), channel, false, space);
     }
 
     /** The names of all regular files except the lock. */
@@ -189,13 +189,13 @@ public final class FileDisk implements Disk, AutoCloseable {
     public void rename(String from, String to) throws IOException {
         Path source = folder.file(from);
         Path target = folder.file(to);
-        room.run("rename", source, 1, () -> Files.move(source, target, StandardCopyOption.ATOMIC_MOVE));
+        space.run("rename", source, 1, () -> Files.move(source, target, StandardCopyOption.ATOMIC_MOVE));
     }
 
     @Override
     public void delete(String name) throws IOException {
         Path file = folder.file(name);
-        room.run("delete", file, 1, () -> Files.delete(file));
+        space.run("delete", file, 1, () -> Files.delete(file));
     }
 
     @Override

@@ -14,7 +14,7 @@ import java.util.List;
 
 /**
  * Turns errors of the operating system into messages with the file, the cause and the remedy, and recognises
- * errors caused by missing room.
+ * errors caused by missing space.
  */
 final class FileDiskErrors {
     /** ENOSPC, EDQUOT, EFBIG. */
@@ -26,7 +26,7 @@ final class FileDiskErrors {
 
     private FileDiskErrors() {}
 
-    /** For errors that are not caused by missing room. */
+    /** For errors that are not caused by missing space. */
     static IOException failed(String what, Path path, IOException cause) {
         String reason = reason(cause);
         String advice = advice(reason);
@@ -39,7 +39,7 @@ final class FileDiskErrors {
         return failed.getCause() instanceof AccessDeniedException;
     }
 
-    /** For errors of a change that needs up to {@code bytes} more room. */
+    /** For errors of a change that needs up to {@code bytes} more space. */
     static IOException growing(String what, Path path, long bytes, IOException cause) {
         return isFull(path, bytes, cause)
                 ? full(what, path, bytes, cause)
@@ -49,7 +49,7 @@ final class FileDiskErrors {
     private static DiskFullException full(String what, Path path, long bytes, IOException cause) {
         String much = bytes > 1 ? " " + bytes + " bytes of " : " ";
         DiskFullException full = new DiskFullException(
-                "no room to " + what + much + path + ": " + reason(cause) + " (" + FREE_SOME + ")");
+                "no space to " + what + much + path + ": " + reason(cause) + " (" + FREE_SOME + ")");
         full.initCause(cause);
         return full;
     }

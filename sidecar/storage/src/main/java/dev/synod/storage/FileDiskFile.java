@@ -22,7 +22,7 @@ final class FileDiskFile implements DiskFile {
 
     private final Path path;
     private final FileChannel channel;
-    private final FileDiskRoomWait room;
+    private final FileDiskSpaceWait space;
 
     /** Whether the size may have changed since the last sync. */
     private boolean resized;
@@ -38,10 +38,10 @@ final class FileDiskFile implements DiskFile {
      *
      * @param created whether the file is new
      */
-    FileDiskFile(Path path, FileChannel channel, boolean created, FileDiskRoomWait room) {
+    FileDiskFile(Path path, FileChannel channel, boolean created, FileDiskSpaceWait space) {
         this.path = path;
         this.channel = channel;
-        this.room = room;
+        this.space = space;
         this.resized = created;
     }
 
@@ -60,7 +60,7 @@ final class FileDiskFile implements DiskFile {
             knownBytes = size();
         }
         if (offsetBytes + length <= knownBytes) {
-            room.run("write", path, length, () -> writeAll(offsetBytes, source, from, length, PIECE_BYTES));
+            space.run("write", path, length, () -> writeAll(offsetBytes, source, from, length, PIECE_BYTES));
             return;
         }
         resized = true;
@@ -106,7 +106,7 @@ final class FileDiskFile implements DiskFile {
     public void truncate(long sizeBytes) throws IOException {
         resized = true;
         knownBytes = 0;
-        room.run("truncate", path, 1, () -> channel.truncate(sizeBytes));
+        space.run("truncate", path, 1, () -> channel.truncate(sizeBytes));
     }
 
     /** Syncs only the content when the size is already durable: one write to the disk instead of two. */
@@ -116,7 +116,7 @@ final class FileDiskFile implements DiskFile {
             channel.force(resized);
             resized = false;
         } catch (IOException e) {
-            // A thinly provisioned volume may report only now that it has no room for a larger file.
+            // A thinly provisioned volume may report only now that it has no space for a larger file.
             throw resized
                     ? FileDiskErrors.growing("sync", path, 1, e)
                     : FileDiskErrors.failed("sync", path, e);

@@ -89,7 +89,7 @@ final class FileDiskLock implements AutoCloseable {
 
     /**
      * Writes the process id into the file, always with the same length, so that a later start needs no more
-     * room.
+     * space.
      */
     private static void sign(Path folder, FileChannel channel) throws IOException {
         String number = Long.toString(ProcessHandle.current().pid());

@@ -76,7 +76,7 @@ public final class FileDiskRenewal implements AutoCloseable {
         return open(folder, keys, cluster, () -> {});
     }
 
-    /** Like the other method; {@code step} is called before each change. */
+    /** Opens the folder, and calls {@code step} before each change, so that a test can stop there. */
     static FileDiskRenewal open(Path folder, VolumeKeys keys, UUID cluster, Runnable step)
             throws FolderRefusedException {
         Path absolute = folder.toAbsolutePath().normalize();

@@ -8,7 +8,7 @@ package dev.synod.storage;
 final class IdentityFile implements AutoCloseable {
     static final String NAME = "identity";
 
-    /** Room for 7 voters and 64 observers with the longest addresses. */
+    /** Space for 7 voters and 64 observers with the longest addresses. */
     static final int SLOT_BYTES = 32 << 10;
 
     private final SlotFile slots;

@@ -201,7 +201,7 @@ public final class LostCluster {
      * @param address where peers will reach the member
      * @param content from {@link #followedBy}, or the state after applying that
      * @throws NotRecoverableException when the volume is not empty, or {@code newCluster} is the old one
-     * @throws DiskFullException when there is no room; the volume stays empty
+     * @throws DiskFullException when there is no space; the volume stays empty
      */
     public void begin(
             Disk disk,

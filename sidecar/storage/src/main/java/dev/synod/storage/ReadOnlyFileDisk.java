@@ -38,7 +38,7 @@ public final class ReadOnlyFileDisk implements Disk {
     @Override
     public DiskFile open(String name) throws IOException {
         FileChannel channel = folder.open(name, StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
-        return new FileDiskFile(folder.file(name), channel, false, new FileDiskRoomWait());
+        return new FileDiskFile(folder.file(name), channel, false, new FileDiskSpaceWait());
     }
 
     @Override

@@ -87,7 +87,7 @@ final class SnapshotStore implements AutoCloseable {
      * Called when the disk is full: deletes snapshots older than the one that the log refers to, although
      * peers may still be fetching them.
      */
-    void makeRoom() {
+    void makeSpace() {
         while (referenced != null && names.first().compareTo(SnapshotNames.of(referenced.ref())) < 0) {
             disk.delete(names.removeFirst());
         }

@@ -31,7 +31,7 @@ public final class SnapshotWriter implements AutoCloseable {
     /**
      * Writes the next bytes of the state.
      *
-     * @throws DiskFullException when there is no room; the unfinished snapshot is deleted
+     * @throws DiskFullException when there is no space; the unfinished snapshot is deleted
      */
     public void append(Bytes piece) throws DiskFullException {
         append(piece.array());
@@ -47,7 +47,7 @@ public final class SnapshotWriter implements AutoCloseable {
         written += piece.length;
     }
 
-    /** An operation that makes the file larger, or that detects missing room. */
+    /** An operation that makes the file larger, or that detects missing space. */
     private interface Growth {
         void run() throws DiskFullException;
     }
@@ -57,7 +57,7 @@ public final class SnapshotWriter implements AutoCloseable {
             growth.run();
         } catch (DiskFullException e) {
             drop();
-            store.makeRoom(); // for the next attempt
+            store.makeSpace(); // for the next attempt
             throw e;
         }
     }
@@ -66,7 +66,7 @@ public final class SnapshotWriter implements AutoCloseable {
      * Makes it complete and durable.
      *
      * @throws IllegalStateException when the state does not have the announced length
-     * @throws DiskFullException when there is no room; the unfinished snapshot is deleted
+     * @throws DiskFullException when there is no space; the unfinished snapshot is deleted
      */
     public Snapshot finish() throws DiskFullException {
         if (written != header.encode().length + header.stateBytes()) {

@@ -6,11 +6,11 @@ import java.util.List;
 /**
  * Zero-filled files that later become segments: one of the normal size, so that the log need not wait for it,
  * and a few small ones for a full disk. Most of the small ones are reserved for promises, the others for
- * entries that free room. A spare file is renamed durably to a segment before the first record is written to
+ * entries that free space. A spare file is renamed durably to a segment before the first record is written to
  * it.
  *
  * <p>On a full disk the small ones never run out: a segment with only promises is deleted once the next
- * segment has started with a STATE, which makes room for a new small file.
+ * segment has started with a STATE, which makes space for a new small file.
  */
 final class Spares {
     private static final String PREFIX = "spare-";
@@ -78,18 +78,18 @@ final class Spares {
     }
 
     /**
-     * Whether there is no spare file for the next segment, and it is unknown whether there is room for one.
+     * Whether there is no spare file for the next segment, and it is unknown whether there is space for one.
      */
     boolean isUsedUp() {
         return ordinary.isEmpty() && !full;
     }
 
-    /** Whether any spare file is missing, and it is unknown whether there is room for it. */
+    /** Whether any spare file is missing, and it is unknown whether there is space for it. */
     boolean areIncomplete() {
         return !full && (ordinary.isEmpty() || reserves.size() < limits.reserves() + FOR_ENTRIES);
     }
 
-    /** Whether the last attempt to prepare a spare found no room. */
+    /** Whether the last attempt to prepare a spare found no space. */
     boolean full() {
         return full;
     }
@@ -98,7 +98,7 @@ final class Spares {
      * Takes a spare of at least {@code neededBytes}.
      *
      * @param forPromises whether every reserve may be taken; entries leave some to promises
-     * @throws DiskFullException when there is none, and no room to make one
+     * @throws DiskFullException when there is none, and no space to make one
      */
     Spare take(int neededBytes, boolean forPromises) throws DiskFullException {
         for (int i = 0; i < ordinary.size(); i++) {
@@ -137,11 +137,11 @@ final class Spares {
     }
 
     /** How many bytes of entries the next segment can hold while the disk is full. */
-    long roomBytes() {
+    long spaceBytes() {
         return reserves.size() > limits.reserves() ? limits.reserveBytes() - OPENING_BYTES : 0;
     }
 
-    /** Creates missing spare files as far as there is room. */
+    /** Creates missing spare files as far as there is space. */
     void replenish() {
         try {
             while (reserves.size() < limits.reserves() + FOR_ENTRIES) {

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Errors.</b> When a write or fsync fails the call throws {@link DiskFailedException}, and so does
  * every later call: the process must end, and its next start reads what is on the disk. When there is no
- * room, a call throws {@link DiskFullException}, changes nothing, and may be repeated. Calls in the wrong
+ * space, a call throws {@link DiskFullException}, changes nothing, and may be repeated. Calls in the wrong
  * order throw {@link IllegalStateException}.
  *
  * <p>For one thread at a time.
@@ -128,7 +128,7 @@ public final class Volume implements AutoCloseable {
      *
      * @param initial {@link Configuration#NONE} for a new member of an existing cluster
      * @param activated whether the member may vote from the start
-     * @throws DiskFullException when there is no room for the log and its reserves; the volume stays empty
+     * @throws DiskFullException when there is no space for the log and its reserves; the volume stays empty
      */
     public void format(UUID cluster, UUID member, Configuration initial, boolean activated)
             throws DiskFullException {
@@ -136,7 +136,7 @@ public final class Volume implements AutoCloseable {
     }
 
     /**
-     * Like the other method, with an initial state and entries, all of them decided. All initial voters of a
+     * Formats a volume with an initial state and entries, all of them decided. All initial voters of a
      * cluster must get the same content.
      */
     public void format(UUID cluster, UUID member, Configuration initial, boolean activated,
@@ -149,7 +149,7 @@ public final class Volume implements AutoCloseable {
         prepared.replenish();
         if (prepared.full()) {
             throw new DiskFullException(
-                    "there is no room for the log: it needs two segments of %s and %s of %s bytes"
+                    "there is no space for the log: it needs two segments of %s and %s of %s bytes"
                             .formatted(limits.segmentBytes(), limits.reserves(), limits.reserveBytes()));
         }
         try (PromiseFile promise = PromiseFile.create(disk, identity)) {
@@ -300,9 +300,9 @@ public final class Volume implements AutoCloseable {
      * {@link #replenish} has prepared the next one, this call prepares it, which takes as long as writing
      * that many zeros.
      *
-     * @throws DiskFullException when entries do not fit and there is no room for another segment. Nothing was
-     *     written; no other records may be written before these. There is still room for promises, as long as
-     *     the disk does not shrink
+     * @throws DiskFullException when entries do not fit and there is no space for another segment. Nothing
+     *     was written; no other records may be written before these. There is still space for promises, as
+     *     long as the disk does not shrink
      * @throws dev.synod.paxos.InvariantViolation when a record does not follow from those before it
      */
     public void append(List<WalRecord> records) throws DiskFullException {
@@ -346,8 +346,8 @@ public final class Volume implements AutoCloseable {
     }
 
     /**
-     * Whether the last attempt to prepare a segment found no room. Until {@link #replenish} returns false,
-     * the member should accept only entries that free room, and no more than {@link #roomBytes}.
+     * Whether the last attempt to prepare a segment found no space. Until {@link #replenish} returns false,
+     * the member should accept only entries that free space, and no more than {@link #spaceBytes}.
      */
     public boolean isFull() {
         return spares != null && spares.full();
@@ -356,8 +356,8 @@ public final class Volume implements AutoCloseable {
     /**
      * How many bytes of entries are guaranteed to fit while the volume is full, in one or several batches.
      */
-    public long roomBytes() {
-        return Math.max(0, Math.max(wal().roomBytes(), spares == null ? 0 : spares.roomBytes()));
+    public long spaceBytes() {
+        return Math.max(0, Math.max(wal().spaceBytes(), spares == null ? 0 : spares.spaceBytes()));
     }
 
     /**
@@ -395,7 +395,7 @@ public final class Volume implements AutoCloseable {
      *
      * @param configuration the configuration after entry {@code index}
      * @param seal the seal of that configuration's epoch
-     * @throws DiskFullException when there is no room; nothing is left of it
+     * @throws DiskFullException when there is no space; nothing is left of it
      */
     public Snapshot writeSnapshot(long index, Configuration configuration, Seal seal, byte[] stateBytes)
             throws DiskFullException {
@@ -407,7 +407,7 @@ public final class Volume implements AutoCloseable {
      * Begins a snapshot that is written piece by piece; only one at a time.
      *
      * @param stateBytes how long the state will be
-     * @throws DiskFullException when there is no room
+     * @throws DiskFullException when there is no space
      */
     public SnapshotWriter beginSnapshot(long index, Configuration configuration, Seal seal, long stateBytes)
             throws DiskFullException {
@@ -442,7 +442,7 @@ public final class Volume implements AutoCloseable {
 
     /**
      * Begins to receive a snapshot, or continues if {@code offsetBytes} of its bytes are stored. Neither this
-     * nor {@link #store} makes anything durable or fails because of missing room or misplaced bytes;
+     * nor {@link #store} makes anything durable or fails because of missing space or misplaced bytes;
      * {@link #finish} reports such problems.
      */
     public void begin(SnapshotAction.Begin begin) {

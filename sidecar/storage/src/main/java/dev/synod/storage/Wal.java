@@ -184,7 +184,7 @@ final class Wal implements AutoCloseable {
     }
 
     /** How many bytes of entries still fit into the current segment. */
-    long roomBytes() {
+    long spaceBytes() {
         return capacity - end - 2L * RecordFormat.COMMIT_BYTES;
     }
 
@@ -206,7 +206,8 @@ final class Wal implements AutoCloseable {
     /**
      * Writes one batch.
      *
-     * @throws DiskFullException when it needs a new segment and there is no room for one; nothing was changed
+     * @throws DiskFullException when it needs a new segment and there is no space for one; nothing was
+     *     changed
      */
     void append(List<WalRecord> records) throws DiskFullException {
         writer.begin(sequence, end, chain);
@@ -249,7 +250,7 @@ final class Wal implements AutoCloseable {
     }
 
     /**
-     * Begins a segment with these records as its first batch. Room for a sealing batch is kept in every
+     * Begins a segment with these records as its first batch. Space for a sealing batch is kept in every
      * segment.
      */
     private void rotate(List<WalRecord> records) throws DiskFullException {

@@ -218,7 +218,7 @@ final class FileDiskTest {
     @Test
     void aFullDiskIsDistinguishedFromAnErrorAndNeverReportedForExistingBytes() throws IOException {
         DiskFile file = disk.create("a");
-        channels.leaveRoom(150);
+        channels.leaveSpace(150);
         file.write(0, pattern(100), 0, 100);
         assertThatThrownBy(() -> file.write(100, pattern(100), 0, 100))
                 .isInstanceOf(DiskFullException.class)
@@ -234,7 +234,7 @@ final class FileDiskTest {
     }
 
     @Test
-    void theSystemsOwnWordsForNoRoomAreKnown() throws IOException {
+    void theSystemsOwnWordsForNoSpaceAreKnown() throws IOException {
         Path full = Path.of("/dev/full");
         org.assertj.core.api.Assumptions.assumeThat(full).exists();
         try (FileChannel channel = FileChannel.open(full, StandardOpenOption.WRITE)) {

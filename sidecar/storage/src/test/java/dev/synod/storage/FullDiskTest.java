@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** No room: by a count in the channels, by a limit of the shell, and on a real file system that is full. */
+/** No space: by a count in the channels, by a limit of the shell, and on a real file system that is full. */
 @Timeout(60)
 final class FullDiskTest {
     @TempDir Path folder;
@@ -50,7 +50,7 @@ final class FullDiskTest {
         try (FileDisk disk = FileDisk.open(folder, channels)) {
             long last;
             try (Life life = Life.start(disk)) {
-                channels.leaveRoom(20 << 10);
+                channels.leaveSpace(20 << 10);
                 assertThatThrownBy(() -> appendWithoutEnd(life)).isInstanceOf(DiskFullException.class);
                 assertThat(life.volume.isFull()).isTrue();
                 for (int i = 0; i < 100; i++) {
@@ -72,7 +72,7 @@ final class FullDiskTest {
     void underALoadWithoutAPauseAFullDiskIsKnownASegmentAhead() throws Exception {
         ScriptedChannels channels = new ScriptedChannels(folder);
         try (FileDisk disk = FileDisk.open(folder, channels); Life life = Life.start(disk)) {
-            channels.leaveRoom(Life.LIMITS.segmentBytes() / 2);
+            channels.leaveSpace(Life.LIMITS.segmentBytes() / 2);
             while (!life.volume.isFull()) {
                 life.appendEntries(3); // fails here when the volume learns it by an append
             }
@@ -85,7 +85,7 @@ final class FullDiskTest {
     }
 
     @Test
-    void whereOverwritingNeedsRoomABatchWaitsForItAndIsThenDurable() throws Exception {
+    void whereOverwritingNeedsSpaceABatchWaitsForItAndIsThenDurable() throws Exception {
         ScriptedChannels channels = new ScriptedChannels(folder);
         List<String> waits = new ArrayList<>();
         try (FileDisk disk = FileDisk.open(folder, channels)) {
@@ -96,7 +96,7 @@ final class FullDiskTest {
             });
             try (Life life = Life.start(disk)) {
                 channels.copiesOnWrite = true;
-                channels.leaveRoom(0);
+                channels.leaveSpace(0);
 
                 life.appendEntries(3);
             }
@@ -109,14 +109,14 @@ final class FullDiskTest {
     }
 
     @Test
-    void aStartWhereOverwritingNeedsRoomWaitsForItToo() throws Exception {
+    void aStartWhereOverwritingNeedsSpaceWaitsForItToo() throws Exception {
         ScriptedChannels channels = new ScriptedChannels(folder);
         try (FileDisk disk = FileDisk.open(folder, channels)) {
             try (Life life = Life.start(disk)) {
                 life.appendEntries(3);
             }
             channels.copiesOnWrite = true;
-            channels.leaveRoom(0);
+            channels.leaveSpace(0);
             disk.whenFull(what -> {
                 channels.quotaBytes = Long.MAX_VALUE;
                 return true;
@@ -134,7 +134,7 @@ final class FullDiskTest {
         try (FileDisk disk = FileDisk.open(folder, channels)) {
             long last;
             try (Life life = Life.start(disk)) {
-                channels.leaveRoom(0);
+                channels.leaveSpace(0);
                 assertThatThrownBy(() -> appendWithoutEnd(life)).isInstanceOf(DiskFullException.class);
                 assertThat(life.volume.isFull()).isTrue();
                 assertThatThrownBy(life::snapshot).isInstanceOf(DiskFullException.class);
@@ -161,9 +161,9 @@ final class FullDiskTest {
         assumeMounts(folder);
         List<String> told = VolumeProcess.run(VolumeProcess.commandOnTmpfs("size=600k", "full", folder));
         assertThat(told).hasSize(8);
-        assertThat(told.get(0)).startsWith("full: no room to ").contains("No space left on device");
+        assertThat(told.get(0)).startsWith("full: no space to ").contains("No space left on device");
         assertThat(told.subList(1, 4)).containsExactly("promised 100", "again null", "promised 200");
-        assertThat(told.get(4)).startsWith("full: no room to ");
+        assertThat(told.get(4)).startsWith("full: no space to ");
         assertThat(told.subList(5, 8)).containsExactly("is full true", "is full false", "again null");
     }
 
@@ -173,7 +173,7 @@ final class FullDiskTest {
                 VolumeProcess.commandIn("ulimit -f 256; exec \"$@\"", "large", folder));
         assertThat(told).hasSize(2);
         assertThat(told.get(0))
-                .startsWith("full: no room to write 65536 bytes of " + folder.resolve("spare-"))
+                .startsWith("full: no space to write 65536 bytes of " + folder.resolve("spare-"))
                 .contains("File too large");
         String[] synced = told.get(1).split(" ", -1);
         assertThat(synced[0]).isEqualTo("synced");

@@ -16,7 +16,7 @@ import java.util.List;
 
 /**
  * Stands between a {@link FileDisk} and the operating system: writes down what was asked of it, and can move
- * fewer bytes than asked, run out of room, or fail.
+ * fewer bytes than asked, run out of space, or fail.
  */
 final class ScriptedChannels implements FileDiskChannels {
     /** The calls, in order, such as "force identity", "write 0000000000000001.wal" and "force folder". */
@@ -28,7 +28,7 @@ final class ScriptedChannels implements FileDiskChannels {
     /** The maximum size of all files together. */
     long quotaBytes = Long.MAX_VALUE;
 
-    /** Whether bytes that a file already has need room too when they are written, as on btrfs and ZFS. */
+    /** Whether bytes that a file already has need space too when they are written, as on btrfs and ZFS. */
     boolean copiesOnWrite;
 
     /** Whether only a sync reports that space is missing, as on thin volumes. */
@@ -43,8 +43,8 @@ final class ScriptedChannels implements FileDiskChannels {
         this.folder = folder.toAbsolutePath().normalize();
     }
 
-    /** Leaves so much more room than the files take now; what is removed makes room again. */
-    void leaveRoom(long bytes) throws IOException {
+    /** Leaves so much more space than the files take now; what is removed makes space again. */
+    void leaveSpace(long bytes) throws IOException {
         quotaBytes = usedBytes() + bytes;
     }
 

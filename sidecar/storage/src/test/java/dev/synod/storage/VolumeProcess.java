@@ -120,7 +120,7 @@ final class VolumeProcess {
         }
     }
 
-    /** Fills the file system, promises on, starts again, promises on, and goes on once there is room. */
+    /** Fills the file system, promises on, starts again, promises on, and goes on once there is space. */
     private static void full(FileDisk disk, Path ballast) throws Exception {
         Files.write(ballast, new byte[100 << 10]);
         long last;

@@ -132,7 +132,7 @@ final class ClusterCopy implements CopyRounds.Copy {
         }
     }
 
-    /** Names a size of which the state then uses four fifths, because alerts fire above that. */
+    /** Suggests a state size that leaves a fifth free, because an alert fires if less is free. */
     static CommandException tooLarge(long bytes, long used, long size) {
         long sizeMax = SidecarMemory.STATE_BYTES_MAX;
         long enough = Math.ceilDiv(Math.min(sizeMax, (used + bytes) * 5 / 4), 1 << 20);
@@ -182,7 +182,7 @@ final class ClusterCopy implements CopyRounds.Copy {
     @Override
     public int round(ServerTree source) {
         expectNodes(source);
-        source.nodes().forEach((path, stat) -> expectRoom(source, path, stat));
+        source.nodes().forEach((path, stat) -> expectSpace(source, path, stat));
         for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
             int written = write(source);
             if (!isOutdated) {
@@ -226,7 +226,7 @@ final class ClusterCopy implements CopyRounds.Copy {
         return changes;
     }
 
-    private static void expectRoom(ServerTree source, String path, Stat stat) {
+    private static void expectSpace(ServerTree source, String path, Stat stat) {
         if (stat.dataLength() > ClientForms.REQUEST_BYTES_MAX) {
             throw new CommandException(ExitStatus.DATA, """
                     the node %s has %s bytes, but a node of Synod has at most %s: store these data \

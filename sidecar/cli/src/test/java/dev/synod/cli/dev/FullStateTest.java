@@ -89,16 +89,16 @@ final class FullStateTest {
         return Value.of(content);
     }
 
-    /** Writes until there is no room; returns how many writes there was room for. */
+    /** Writes until there is no space; returns how many writes there was space for. */
     private static int fill(IntConsumer write) {
         int written = 0;
-        while (hasRoom(write, written)) {
+        while (hasSpace(write, written)) {
             written++;
         }
         return written;
     }
 
-    private static boolean hasRoom(IntConsumer write, int number) {
+    private static boolean hasSpace(IntConsumer write, int number) {
         try {
             write.accept(number);
             return true;
@@ -111,7 +111,7 @@ final class FullStateTest {
     /** Deleted and replaced values need space until the history is compacted, which begins at once. */
     private void putOnceHistoryGaveWay(Coordination at, String key) throws InterruptedException {
         Value value = value(LARGE);
-        cluster.await("room for " + key, PATIENCE, () -> hasRoom(i -> at.values().put(key, value), 0));
+        cluster.await("space for " + key, PATIENCE, () -> hasSpace(i -> at.values().put(key, value), 0));
     }
 
     private int fillWithLarge(Coordination at) {

@@ -28,7 +28,7 @@ final class ValueFloods {
     private static final long LARGE_SECONDS = 25;
     private static final int SMALL_KEYS = 130_000;
     /** Deleted values remain in the history for some seconds, and use up space until then. */
-    private static final long ROOM_SECONDS = 15;
+    private static final long SPACE_SECONDS = 15;
     private static final int BATCH = 100;
     /** Small, so that unread answers use memory of the member and not of the client. */
     private static final int UNREAD_WINDOW_BYTES = 64 << 10;
@@ -217,14 +217,14 @@ final class ValueFloods {
             ValueServiceGrpc.newBlockingStub(calls.channel(0)).deleteRange(
                     DeleteRangeRequest.newBuilder().setRange(KeyRange.newBuilder().setPrefix("")).build());
             int before = tally.taken();
-            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(ROOM_SECONDS);
+            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SPACE_SECONDS);
             while (tally.taken() == before && System.nanoTime() < end) {
                 write(calls, "after", Calls.random(200), tally);
                 Calls.hold(1);
             }
             if (tally.taken() == before) {
                 tally.wrong("after all keys were deleted, no write succeeded within "
-                        + ROOM_SECONDS + " s");
+                        + SPACE_SECONDS + " s");
             }
         } catch (StatusRuntimeException e) {
             tally.wrong("after the restart, deleting failed: " + e.getMessage());

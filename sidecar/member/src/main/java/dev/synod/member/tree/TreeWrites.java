@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *   ignored ones behind it, as soon as it is the oldest (go back N). Proposing a command too often is
  *   harmless.
  *   <li>A command that is refused because the state or a disk is full keeps its number, because later ones
- *   may already be pending. It is proposed again without the transactions that need room. An earlier copy
+ *   may already be pending. It is proposed again without the transactions that need space. An earlier copy
  *   with them may still be decided. Only the copy that is decided first takes effect, and its outcome shows
  *   which one it was.
  * </ol>
@@ -47,7 +47,7 @@ final class TreeWrites<R> {
     private static final List<TreeOperation> NOTHING =
             List.of(new TreeOperation.Check("/", TreeOperation.ANY_VERSION));
 
-    /** The outcome of {@link #NOTHING}. A transaction that needs room never has it. */
+    /** The outcome of {@link #NOTHING}. A transaction that needs space never has it. */
     private static final TreeOutcome NOTHING_DONE =
             new TreeOutcome.Done(List.of(new TreeOutcome.Result("/", null)));
 
@@ -56,7 +56,7 @@ final class TreeWrites<R> {
         final ArrayDeque<R> followers = new ArrayDeque<>();
         Bytes command;
         int unanswered;
-        /** For each transaction, whether it was refused for lack of room; empty if none was. */
+        /** For each transaction, whether it was refused for lack of space; empty if none was. */
         List<Boolean> refused = List.of();
         /** Whether it has to be proposed again, when the log is applied up to {@link #ignoredAt}. */
         boolean ignored;
@@ -139,7 +139,7 @@ final class TreeWrites<R> {
             @Override
             public void failed(Failure reason, boolean maybeApplied) {
                 if (reason == Failure.BUSY && !maybeApplied) {
-                    ignored(batch, 0); // there is room later
+                    ignored(batch, 0); // there is space later
                 } else if (reason == Failure.DISK_FULL && batch.refused.isEmpty()) {
                     refuse(batch);
                 } else {

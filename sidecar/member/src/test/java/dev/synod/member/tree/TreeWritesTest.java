@@ -17,7 +17,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Checks how a write is answered that was refused for lack of room while a copy of it was on its way. */
+/** Checks how a write is answered that was refused for lack of space while a copy of it was on its way. */
 final class TreeWritesTest {
     private static final long SESSION = 1;
     private static final long GENERATION = 1;

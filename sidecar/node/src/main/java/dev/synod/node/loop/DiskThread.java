@@ -37,7 +37,7 @@ final class DiskThread {
         void durable(long sequence);
 
         /** The disk became full, has space again, or is full and its free space has changed. */
-        void full(boolean full, long roomBytes);
+        void full(boolean full, long spaceBytes);
     }
 
     /** Work on the volume that has no result of its own. */
@@ -86,7 +86,7 @@ final class DiskThread {
         this.volume = volume;
         this.halt = halt;
         this.meters = meters;
-        disk.whenFull(this::awaitRoom);
+        disk.whenFull(this::awaitSpace);
         this.thread = Thread.ofPlatform().name(name + "-wal").daemon(true).unstarted(this::run);
     }
 
@@ -248,11 +248,11 @@ final class DiskThread {
      * member refuses requests meanwhile. The process does not exit, because its next start would find the
      * same disk.
      */
-    boolean awaitRoom(String what) {
+    boolean awaitSpace(String what) {
         replenishAtNanos = System.nanoTime(); // afterwards the member is notified that there is space again
         if (!reportedStuck) {
             reportedStuck = true;
-            LOG.warn("the volume waits for room: {}", what);
+            LOG.warn("the volume waits for space: {}", what);
         }
         if (listener != null && !(reportedFull && reportedBytes == 0)) {
             reportedFull = true;
@@ -270,11 +270,11 @@ final class DiskThread {
     private void checkFull() {
         reportedStuck = false;
         boolean full = volume.isFull();
-        long roomBytes = full ? volume.roomBytes() : 0;
-        if (listener != null && (full != reportedFull || full && roomBytes != reportedBytes)) {
+        long spaceBytes = full ? volume.spaceBytes() : 0;
+        if (listener != null && (full != reportedFull || full && spaceBytes != reportedBytes)) {
             reportedFull = full;
-            reportedBytes = roomBytes;
-            listener.full(full, roomBytes);
+            reportedBytes = spaceBytes;
+            listener.full(full, spaceBytes);
         }
         if (full) {
             replenishAtNanos = System.nanoTime() + REPLENISH_AFTER_NANOS;

@@ -177,8 +177,8 @@ public final class MemberHost {
         }
 
         @Override
-        public void full(boolean full, long roomBytes) {
-            loop.post(() -> loop.full(full, roomBytes));
+        public void full(boolean full, long spaceBytes) {
+            loop.post(() -> loop.full(full, spaceBytes));
         }
     }
 

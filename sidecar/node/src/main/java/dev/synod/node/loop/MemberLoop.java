@@ -212,7 +212,7 @@ public final class MemberLoop {
         add(new MemberEvent.Durable(sequence));
     }
 
-    void full(boolean full, long roomBytes) {
+    void full(boolean full, long spaceBytes) {
         if (full != diskFull) {
             LOG.warn(full
                     ? """
@@ -221,7 +221,7 @@ public final class MemberLoop {
                     : "the disk is no longer full");
         }
         diskFull = full;
-        add(new MemberEvent.DiskFull(full, roomBytes));
+        add(new MemberEvent.DiskFull(full, spaceBytes));
     }
 
     private void wake() {

@@ -1,6 +1,6 @@
 package dev.synod.node.rpc;
 
-/** The kind of a call, which decides about its limits. */
+/** The kind of a call, which determines its limits. */
 public enum CallKind {
     /** The stream of a session. It keeps the session alive, so it never waits. */
     SESSION,

@@ -513,7 +513,7 @@ class AgentTest {
     void theHttpApiOfAnAgentAnswersAsThatOfAMember() {
         AttachedSession session = session();
         session.received().next();
-        var door = CompletableFuture.supplyAsync(() -> new HttpApi(agent), first.group()).join();
+        var http = CompletableFuture.supplyAsync(() -> new HttpApi(agent), first.group()).join();
         var campaign = new Received<dev.synod.coordination.v1.CampaignResponse>();
         dev.synod.coordination.v1.ElectionServiceGrpc.newStub(channel).campaign(
                 dev.synod.coordination.v1.CampaignRequest.newBuilder().setSessionId(session.id())
@@ -522,7 +522,7 @@ class AgentTest {
         campaign.next();
 
         int status = CompletableFuture.supplyAsync(
-                () -> door.probe("GET", "/v1/elections/scheduler/is-leader"), first.group()).join().join()
+                () -> http.probe("GET", "/v1/elections/scheduler/is-leader"), first.group()).join().join()
                 .status();
 
         assertThat(status).isEqualTo(200);

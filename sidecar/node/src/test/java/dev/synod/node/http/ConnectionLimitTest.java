@@ -33,7 +33,7 @@ class ConnectionLimitTest {
     }
 
     @Test
-    void theConnectionThatHasWaitedForItsClientTheLongestMakesRoom() {
+    void theConnectionThatHasWaitedForItsClientTheLongestMakesSpace() {
         From first = new From("10.0.0.1");
         From second = new From("10.0.0.1");
         Place ofFirst = take(connectionLimit, first);

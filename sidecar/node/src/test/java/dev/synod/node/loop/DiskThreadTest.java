@@ -36,11 +36,11 @@ final class DiskThreadTest {
                 public void durable(long sequence) {}
 
                 @Override
-                public void full(boolean full, long roomBytes) {
+                public void full(boolean full, long spaceBytes) {
                     told.add(full);
                 }
             });
-            disk.awaitRoom("a removal found no room");
+            disk.awaitSpace("a removal found no space");
         });
         disk.start();
 

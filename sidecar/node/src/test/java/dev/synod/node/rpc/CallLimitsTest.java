@@ -91,7 +91,7 @@ class CallLimitsTest {
     }
 
     @Test
-    void answersOfClientsThatReadNothingGiveTheirRoomToThoseOfOthers() {
+    void answersOfClientsThatReadNothingGiveTheirSpaceToThoseOfOthers() {
         served.values().putValue(PutValueRequest.newBuilder().setKey("large")
                 .setValue(ByteString.copyFrom(new byte[LARGE])).build());
         List<Received<GetValueResponse>> unread = new ArrayList<>();
@@ -166,7 +166,7 @@ class CallLimitsTest {
     }
 
     @Test
-    void largeRequestsToTheHealthServiceAreRefusedTooWhenThereIsNoRoom() {
+    void largeRequestsToTheHealthServiceAreRefusedTooWhenThereIsNoSpace() {
         List<Received<HealthCheckResponse>> checks = allAtOnce((i, received) -> HealthGrpc
                 .newStub(served.channel).check(
                         HealthCheckRequest.newBuilder().setService("x".repeat(LARGE)).build(), received));

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 final class OpenFilesTest {
     @Test
-    void theLimitOfOpenFilesLeavesRoomForTheVolume() {
+    void theLimitOfOpenFilesLeavesSpaceForTheVolume() {
         assertThat(OpenFiles.connections(1_024, 4, 1_048_576)).isEqualTo(1_024);
         assertThat(OpenFiles.connections(1_024, 4, 200)).isEqualTo(26);
         assertThat(OpenFiles.connections(1_024, 4, 64)).isEqualTo(1);

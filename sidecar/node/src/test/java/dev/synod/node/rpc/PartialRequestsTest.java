@@ -29,7 +29,7 @@ final class PartialRequestsTest {
     }
 
     @Test
-    void aRequestWithoutRoomIsRefusedAndGivesBackWhatItTook() {
+    void aRequestWithoutSpaceIsRefusedAndGivesBackWhatItTook() {
         call().inboundWireSize(LARGE + 1);
         runEventLoop();
 
@@ -38,7 +38,7 @@ final class PartialRequestsTest {
     }
 
     @Test
-    void aRequestWhoseLastBytesExceedTheRoomIsNotRefusedBecauseItMayHaveBeenApplied() {
+    void aRequestWhoseLastBytesExceedTheSpaceIsNotRefusedBecauseItMayHaveBeenApplied() {
         ServerStreamTracer call = call();
         call.inboundWireSize(LARGE + 1);
         call.inboundMessageRead(0, LARGE + 1, LARGE);

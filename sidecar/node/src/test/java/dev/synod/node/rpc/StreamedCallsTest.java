@@ -57,7 +57,7 @@ class StreamedCallsTest {
     }
 
     @Test
-    void streamsTakeTurnsWhenThereIsRoomForOnlyOne() {
+    void streamsTakeTurnsWhenThereIsSpaceForOnlyOne() {
         Runnable one = new BusyStream("one");
         Runnable other = new BusyStream("other");
         calls.begins();

@@ -23,7 +23,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
-/** A model of the native API of one member's process, as {@code dev.synod.node.api} serves it. */
+/** A model of the native API of one member's process, as {@code dev.synod.node.front.grpc} serves it. */
 final class MemberFrontend implements Frontend, Sidecar, Host {
     private static final long MILLISECOND_NANOS = 1_000_000;
     private static final long LOCK_WAIT_NANOS = 2_000 * MILLISECOND_NANOS;

@@ -124,12 +124,12 @@ public final class ClaimModel implements Model<ClaimModel.Input, ClaimModel.Outp
 
     private @Nullable State acquire(State state, Input input, @Nullable Hold held,
             @Nullable Output output) {
-        boolean room = held == null && state.holds().size() < rules.holdersMax();
+        boolean space = held == null && state.holds().size() < rules.holdersMax();
         if (output == null) {
-            return room ? with(state, new Hold(input.session(), input.owner(), UNTOLD)) : state;
+            return space ? with(state, new Hold(input.session(), input.owner(), UNTOLD)) : state;
         }
         if (output instanceof Output.Busy) {
-            boolean refused = held == null ? !room : !rules.reacquire();
+            boolean refused = held == null ? !space : !rules.reacquire();
             return refused ? state : null;
         }
         if (!(output instanceof Output.Granted granted)) {
@@ -140,7 +140,7 @@ public final class ClaimModel implements Model<ClaimModel.Input, ClaimModel.Outp
             boolean again = rules.reacquire() && (!rules.fenced() || held.fits(hold));
             return again ? with(without(state, held), hold) : null;
         }
-        return room && (!rules.fenced() || granted.token() > state.newest()) ? with(state, hold) : null;
+        return space && (!rules.fenced() || granted.token() > state.newest()) ? with(state, hold) : null;
     }
 
     private static @Nullable State release(State state, Input input, @Nullable Hold held,

@@ -223,8 +223,8 @@ public final class CoordinationMember
     }
 
     @Override
-    public void diskFull(boolean full, long roomBytes) {
-        happened(new MemberEvent.DiskFull(full, roomBytes));
+    public void diskFull(boolean full, long spaceBytes) {
+        happened(new MemberEvent.DiskFull(full, spaceBytes));
     }
 
     @Override

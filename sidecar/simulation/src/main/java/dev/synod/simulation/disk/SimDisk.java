@@ -416,12 +416,12 @@ public final class SimDisk implements Disk {
         }
         long needed = pages((int) offset + length) - pages(file.size());
         if (needed > 0) {
-            long room = quotaBytes - usedBytes();
-            if (needed > room) {
+            long space = quotaBytes - usedBytes();
+            if (needed > space) {
                 faults.count(DiskFault.FULL, true);
-                long reach = pages(file.size()) + Math.max(0, room);
+                long reach = pages(file.size()) + Math.max(0, space);
                 writePart(file, (int) offset, source, from, Math.clamp(reach - offset, 0, length));
-                throw new DiskFullException("no room for " + needed + " more bytes in " + name);
+                throw new DiskFullException("no space for " + needed + " more bytes in " + name);
             }
         }
         writePart(file, (int) offset, source, from, length);

@@ -38,7 +38,7 @@ public final class VolumeDriver {
         void durable(long sequence);
 
         /** The disk became full, or has space again. */
-        void diskFull(boolean full, long roomBytes);
+        void diskFull(boolean full, long spaceBytes);
     }
 
     private final Machine machine;
@@ -216,7 +216,7 @@ public final class VolumeDriver {
 
     private void tellFull() {
         Volume opened = volume;
-        owner.diskFull(toldFull, toldFull && opened != null ? opened.roomBytes() : 0);
+        owner.diskFull(toldFull, toldFull && opened != null ? opened.spaceBytes() : 0);
     }
 
     /** Does everything that is due. */

@@ -50,9 +50,9 @@ public final class Comparison {
      */
     public void applied(Command command, Applied applied) {
         last = command;
-        boolean hadNoRoom = applied.reply() instanceof Reply.Refused refused
+        boolean hadNoSpace = applied.reply() instanceof Reply.Refused refused
                 && refused.reason() == Refusal.STATE_QUOTA;
-        if (hadNoRoom && !plain.grows(command)) {
+        if (hadNoSpace && !plain.grows(command)) {
             throw new Violation("quota", command + " at " + applied.index()
                     + " adds nothing to the state, and was refused because the state is full");
         }
@@ -60,7 +60,7 @@ public final class Comparison {
             plain.treeWasFull(fullAt(applied.events()));
         }
         Reply expected = plain.apply(applied.index(), command,
-                hadNoRoom ? (Reply.Refused) withoutText(applied.reply()) : null);
+                hadNoSpace ? (Reply.Refused) withoutText(applied.reply()) : null);
         same("the reply", withoutText(applied.reply()), expected);
         same("the revision", applied.revision(), plain.revision());
         List<StateEvent> changes =

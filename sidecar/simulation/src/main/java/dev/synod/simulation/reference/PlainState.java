@@ -102,12 +102,12 @@ public final class PlainState {
     /**
      * Applies the command at {@code index}.
      *
-     * @param refusedForRoom the reply of the production code if it refused the command because the state was
+     * @param refusedForSpace the reply of the production code if it refused the command because the state was
      *     full; otherwise null
      */
-    public Reply apply(long index, Command command, Reply.@Nullable Refused refusedForRoom) {
+    public Reply apply(long index, Command command, Reply.@Nullable Refused refusedForSpace) {
         if (!(command instanceof Command.OfClient ofClient) || ofClient.request().session() == 0) {
-            return refusedForRoom == null ? carryOut(index, command) : refusedForRoom;
+            return refusedForSpace == null ? carryOut(index, command) : refusedForSpace;
         }
         Request request = ofClient.request();
         OneSession session = sessions.get(request.session());
@@ -115,7 +115,7 @@ public final class PlainState {
             return gone(request.session());
         }
         if (!request.isRemembered()) {
-            return refusedForRoom == null ? carryOut(index, command) : refusedForRoom;
+            return refusedForSpace == null ? carryOut(index, command) : refusedForSpace;
         }
         session.ackedBelow = Math.max(session.ackedBelow, request.ackedBelow());
         session.replies.headMap(session.ackedBelow).clear();
@@ -131,7 +131,7 @@ public final class PlainState {
         if (session.replies.size() >= Limits.REPLIES_MAX) {
             return new Reply.Refused(Refusal.TOO_MANY_OUTSTANDING, "", session.ackedBelow);
         }
-        Reply reply = refusedForRoom == null ? carryOut(index, command) : refusedForRoom;
+        Reply reply = refusedForSpace == null ? carryOut(index, command) : refusedForSpace;
         session.replies.put(request.id(), new Remembered(level == 1 ? null : repeated(ofClient), reply));
         return reply;
     }
@@ -315,7 +315,7 @@ public final class PlainState {
     // ---- the tree -----------------------------------------------------------------------------------------
 
     /**
-     * The production code had no room for these transactions of the next command: their places in the
+     * The production code had no space for these transactions of the next command: their places in the
      * command, each with the operation that failed.
      */
     void treeWasFull(Map<Integer, Integer> transactions) {

@@ -116,7 +116,7 @@ final class PlainTree {
      * Carries out a transaction.
      *
      * @param next revision if it changes something
-     * @param fullAt the operation for which the production code had no room; -1 for none
+     * @param fullAt the operation for which the production code had no space; -1 for none
      */
     TreeOutcome change(long next, long session, List<AuthId> client, List<TreeOperation> operations,
             int fullAt) {

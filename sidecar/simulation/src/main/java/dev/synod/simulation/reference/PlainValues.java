@@ -74,7 +74,7 @@ final class PlainValues {
     /** Carries out operations at a revision. Each sees the results of the previous ones. */
     List<Outcome> carryOut(List<Operation> operations, long revision) {
         List<Outcome> outcomes = new ArrayList<>();
-        long room = Limits.RANGE_BYTES_MAX;
+        long space = Limits.RANGE_BYTES_MAX;
         for (Operation operation : operations) {
             switch (operation) {
                 case Operation.Put put -> {
@@ -90,8 +90,8 @@ final class PlainValues {
                     outcomes.add(new Outcome.Deleted(there.size()));
                 }
                 case Operation.Range range -> {
-                    Outcome.Found found = range(range, revision, room);
-                    room -= found.values().stream().mapToLong(PlainValues::bytes).sum();
+                    Outcome.Found found = range(range, revision, space);
+                    space -= found.values().stream().mapToLong(PlainValues::bytes).sum();
                     outcomes.add(found);
                 }
             }
@@ -115,10 +115,10 @@ final class PlainValues {
     }
 
     /** The values in a range at a revision, sorted by key, up to the limits of number and bytes. */
-    Outcome.Found range(Operation.Range wanted, long revision, long room) {
+    Outcome.Found range(Operation.Range wanted, long revision, long space) {
         List<KeyValue> all = all(wanted.range()::contains, revision);
         List<KeyValue> told = new ArrayList<>();
-        long left = room;
+        long left = space;
         for (KeyValue value : all) {
             KeyValue shown = wanted.keysOnly()
                     ? new KeyValue(value.key(), Bytes.EMPTY, value.createRevision(), value.modRevision(),

@@ -149,8 +149,8 @@ public final class RegisterMember
     }
 
     @Override
-    public void diskFull(boolean full, long roomBytes) {
-        step(new Event.DiskFull(full, roomBytes));
+    public void diskFull(boolean full, long spaceBytes) {
+        step(new Event.DiskFull(full, spaceBytes));
     }
 
     // ---- one step -----------------------------------------------------------------------------------------

@@ -18,7 +18,7 @@ enum Consequence {
     FRAME_LOST_WITH_ITS_CONNECTION,
     FRAME_REORDERED,
     FRAME_TO_NOBODY,
-    FRAME_WITHOUT_ROOM,
+    FRAME_WITHOUT_SPACE,
     IDENTITY_FORKED_ALIVE,
     IDENTITY_FORKED_STOPPED,
     KILLED_BETWEEN_EFFECTS,
@@ -34,7 +34,7 @@ enum Consequence {
 
     /** Those that happen only in one of hundreds of runs. */
     private static final EnumSet<Consequence> RARE =
-            EnumSet.of(FRAME_WITHOUT_ROOM, NOTHING_THERE_TO_ROT, ROLLED_BACK_MEMBER_BELIEVED,
+            EnumSet.of(FRAME_WITHOUT_SPACE, NOTHING_THERE_TO_ROT, ROLLED_BACK_MEMBER_BELIEVED,
                     ROLLED_BACK_MEMBER_CONDEMNED);
 
     private final String text = name().toLowerCase(Locale.ROOT).replace('_', ' ');

@@ -203,8 +203,8 @@ final class SimMachine {
     }
 
     /** Limits the free space of the disk until then, or for longer if it was full before. */
-    void fillDisk(long roomBytes, long untilNanos) {
-        disk.quota(disk.usedBytes() + roomBytes);
+    void fillDisk(long spaceBytes, long untilNanos) {
+        disk.quota(disk.usedBytes() + spaceBytes);
         diskFullUntilNanos = Math.max(diskFullUntilNanos, untilNanos);
     }
 

@@ -133,7 +133,7 @@ final class SimNetwork {
             return;
         }
         if (link.busyUntilNanos - journal.nowNanos() > queueNanosMax) {
-            lost(from, to, frame, "no room");
+            lost(from, to, frame, "no space");
             return;
         }
         boolean noisy = !(from.isCalm() && to.isCalm());
@@ -208,7 +208,7 @@ final class SimNetwork {
             case "partition" -> Consequence.FRAME_CUT_OFF_BY_PARTITION;
             case "no process" -> Consequence.FRAME_TO_NOBODY;
             case "closed" -> Consequence.FRAME_LOST_WITH_ITS_CONNECTION;
-            case "no room" -> Consequence.FRAME_WITHOUT_ROOM;
+            case "no space" -> Consequence.FRAME_WITHOUT_SPACE;
             default -> Consequence.FRAME_CUT_OFF_FOR_ITS_IDENTITY;
         };
     }

@@ -88,7 +88,7 @@ final class LostClusterCrashTest {
     }
 
     @Test
-    void withoutRoomTheVolumeStaysEmpty() throws Exception {
+    void withoutSpaceTheVolumeStaysEmpty() throws Exception {
         SimDisk uncut = new SimDisk(new SeededRandom(1), 1 << 24);
         begin(uncut);
         for (long quota = 4 << 10; quota < uncut.usedBytes(); quota += 4 << 10) {

@@ -10,7 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class VolumeChaosTest {
-    private static final long ROOM_BYTES = 64 << 20;
+    private static final long SPACE_BYTES = 64 << 20;
 
     /**
      * Processes end, the power fails, syncs and writes fail, and disks are full, at any moment and also
@@ -25,7 +25,7 @@ final class VolumeChaosTest {
         for (int life = 0; life < lives; life++) {
             SimDisk disk = run.disk();
             disk.cancelOrders();
-            disk.quota(random.chance(0.3) ? disk.usedBytes() + random.below(20_000) : ROOM_BYTES);
+            disk.quota(random.chance(0.3) ? disk.usedBytes() + random.below(20_000) : SPACE_BYTES);
             switch (random.below(3)) {
                 case 0 -> disk.order(DiskFault.SYNC_FAILED, 1 + random.below(40));
                 case 1 -> disk.order(DiskFault.WRITE_FAILED, 1 + random.below(60));
@@ -47,7 +47,7 @@ final class VolumeChaosTest {
         try {
             run.start();
             for (int i = 0; i < steps; i++) {
-                run.stepIfThereIsRoom();
+                run.stepIfThereIsSpace();
             }
         } catch (SimulatedCrash | DiskFailedException | DiskFullException death) {
             // It starts again from what the disk holds.

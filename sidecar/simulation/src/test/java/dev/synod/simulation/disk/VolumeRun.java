@@ -205,7 +205,7 @@ final class VolumeRun {
     }
 
     /** A step that has no effect if the disk is full. */
-    void stepIfThereIsRoom() {
+    void stepIfThereIsSpace() {
         try {
             step();
         } catch (DiskFullException e) {

@@ -149,7 +149,7 @@ final class VolumeTest {
         next.sync();
     }
 
-    /** Segments with room for more than what opens them. */
+    /** Segments with space for more than what opens them. */
     private static final VolumeLimits LARGER = VolumeLimits.withSegments(32 << 10);
 
     /** A new volume whose files cannot grow. */
@@ -182,8 +182,8 @@ final class VolumeTest {
         Volume volume = onFullDisk(disk, LARGER);
         long last = appendUntilFull(volume);
         for (int restart = 0; restart < 2; restart++) {
-            assertThat(volume.roomBytes()).isGreaterThan(20 << 10);
-            for (long left = volume.roomBytes(); left > 600; left -= 600) {
+            assertThat(volume.spaceBytes()).isGreaterThan(20 << 10);
+            for (long left = volume.spaceBytes(); left > 600; left -= 600) {
                 volume.append(List.of(entry(++last, 88)));
                 volume.sync();
             }
@@ -223,7 +223,7 @@ final class VolumeTest {
                 volume.seal();
             }
         } catch (DiskFullException e) {
-            assertThat(e).hasMessageContaining("room");
+            assertThat(e).hasMessageContaining("space");
         }
         return last;
     }

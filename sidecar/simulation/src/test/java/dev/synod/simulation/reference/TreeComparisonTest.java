@@ -129,7 +129,7 @@ final class TreeComparisonTest {
         comparison.passed(payload);
     }
 
-    /** Leaves room for a few nodes. */
+    /** Leaves space for a few nodes. */
     private void fill() {
         open();
         int values = 0;

@@ -15,7 +15,7 @@ public sealed interface TreeOperation {
     /** The node it is about. */
     String path();
 
-    /** Whether it may need more room. */
+    /** Whether it may need more space. */
     default boolean enlarges() {
         return !(this instanceof Delete || this instanceof Check);
     }

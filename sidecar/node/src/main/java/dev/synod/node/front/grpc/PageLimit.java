@@ -15,7 +15,7 @@ final class PageLimit {
         this.sizeMax = sizeMax;
     }
 
-    /** Counts the next item, and returns whether the page has room for it. */
+    /** Counts the next item, and returns whether the page has space for it. */
     boolean takes(String name, MessageLite message) {
         int more = message.getSerializedSize();
         if (size == sizeMax || size > 0 && bytes + more > BYTES_MAX) {

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** Builds a JSON object for the answers that the HTTP API creates itself. */
 final class Json {
     /** Space for the other fields, so that the buffer need not grow for a large text. */
-    private static final int ROOM_AROUND = 1 << 10;
+    private static final int SPACE_AROUND = 1 << 10;
 
     private final StringBuilder text = new StringBuilder("{");
 
@@ -35,7 +35,7 @@ final class Json {
 
     /** Adds bytes in Base64. A large value is copied as rarely as possible. */
     Json putBase64(String key, byte[] value) {
-        text.ensureCapacity(text.length() + value.length / 3 * 4 + ROOM_AROUND);
+        text.ensureCapacity(text.length() + value.length / 3 * 4 + SPACE_AROUND);
         key(key);
         text.append('"')
                 .append(new String(Base64.getEncoder().encode(value), StandardCharsets.ISO_8859_1))

@@ -112,7 +112,7 @@ final class StatusTexts {
         }
     }
 
-    /** Asks for the nodes of a session only if there is room for them in the text. */
+    /** Asks for the nodes of a session only if there is space for them in the text. */
     private String dump(Tree tree) {
         List<Long> owners = tree.owners();
         line("Sessions with Ephemerals (", owners.size() + "):");

@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * Runs changes that need no room on most file systems: writes to bytes that a file already has, renames,
- * removals. Those that copy on write (btrfs, ZFS) need room for each of them, so such a change waits until
+ * Runs changes that need no space on most file systems: writes to bytes that a file already has, renames,
+ * removals. Those that copy on write (btrfs, ZFS) need space for each of them, so such a change waits until
  * there is some. Ending the process would not help: its next start has to write too.
  */
-final class FileDiskRoomWait {
+final class FileDiskSpaceWait {
     private volatile FileDisk.WhenFull whenFull = what -> false;
 
     /** A change that can be run again from its beginning. */
@@ -21,7 +21,7 @@ final class FileDiskRoomWait {
         whenFull = asked;
     }
 
-    /** Runs {@code change}, of up to {@code bytes} bytes, until there is room for it. */
+    /** Runs {@code change}, of up to {@code bytes} bytes, until there is space for it. */
     void run(String what, Path path, long bytes, Change change) throws IOException {
         while (true) {
             try {
