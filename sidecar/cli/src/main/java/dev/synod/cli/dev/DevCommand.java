@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
             """
                     The cluster is the one that a CoordinationCluster file describes. Each member is a \
                     process with a volume and ports of its own, on 127.0.0.1. A command after -- is run \
-                    beside an agent, as in a pod, with SYNOD_ENDPOINT set.""",
+                    beside an agent, as in a pod, with SYNOD_ENDPOINT and SYNOD_HTTP_ENDPOINT set.""",
             ""},
         exitCodeListHeading = "Exit status:%n",
         exitCodeList = {"0:the cluster ran until it was interrupted",
@@ -81,6 +81,12 @@ public final class DevCommand implements Callable<Integer> {
                     application or agent:default. The default is the only container.""")
     private @Nullable String client;
 
+    @Option(names = "--for-test",
+            description = """
+                    Run one member on free ports for the tests of an application. Print its addresses as one \
+                    line of JSON, and exit when standard input is closed.""")
+    private boolean forTest;
+
     @Parameters(paramLabel = "COMMAND", arity = "0..*",
             description = "An application to run beside an agent, after --.")
     private List<String> command = new ArrayList<>();
@@ -88,6 +94,9 @@ public final class DevCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
+        if (forTest) {
+            return runForTest();
+        }
         if (file == null && command.isEmpty()) {
             throw new CommandException(ExitStatus.USAGE,
                     "nothing to run: name a cluster with -f, an application after --, or both");
@@ -135,6 +144,15 @@ public final class DevCommand implements Callable<Integer> {
             return runApplication(console, ending, addresses, cluster.plan().name(),
                     cluster.state().log("agent"), environment);
         }
+    }
+
+    private int runForTest() throws IOException, InterruptedException {
+        if (spec.commandLine().getParseResult().matchedArgs().size() > 1) {
+            throw new CommandException(ExitStatus.USAGE,
+                    "--for-test takes no other options and no command; for another cluster, use -f instead");
+        }
+        new SidecarForTests(spec.commandLine().getOut(), spec.commandLine().getErr()).run();
+        return ExitStatus.OK.status();
     }
 
     private LocalCluster start(ClusterFile cluster, Console console, Ending ending)
@@ -239,6 +257,7 @@ public final class DevCommand implements Callable<Integer> {
             }
             Map<String, String> environment = new HashMap<>(more);
             environment.put("SYNOD_ENDPOINT", Ports.loopback(ports.api()));
+            environment.put("SYNOD_HTTP_ENDPOINT", Ports.loopback(ports.http()));
             int status = run(console, ending, environment);
             agent.stop();
             agent.awaitEnd(AGENT_MAX);

@@ -46,7 +46,8 @@ final class LocalClients {
      */
     Map<String, String> environment(String client, MemberPlan member) {
         Path file = Objects.requireNonNull(folder.tokenFiles().get(client), client);
-        return Map.of("SYNOD_ENDPOINT", member.endpoint(), "SYNOD_TOKEN_FILE", file.toString());
+        return Map.of("SYNOD_ENDPOINT", member.endpoint(), "SYNOD_TOKEN_FILE", file.toString(),
+                "SYNOD_HTTP_ENDPOINT", Ports.loopback(member.ports().http()));
     }
 
     /** Prints where the tokens are and how to use one. */
