@@ -85,6 +85,9 @@
         <version.grpc.generator>1.83.0</version.grpc.generator>
         <!-- Protobuf; grpc-java alone would bring version 3.25, whose support ends. -->
         <version.protobuf>4.34.0</version.protobuf>
+        <!-- Its code generator. Generated code refuses an older library, and the BOMs of applications choose the library:
+             this is the version in that of Micronaut 4. -->
+        <version.protobuf.generator>3.25.8</version.protobuf.generator>
         <!-- Unix sockets for gRPC; the same version that grpc-netty brings, so that there is one Netty. -->
         <version.netty>4.2.17.Final</version.netty>
         <!-- Annotations that gRPC, Guava and Gson bring in three versions; nothing of it is needed at run time. -->
@@ -111,6 +114,19 @@
 
         <!-- Makes X.509 certificates, which the JDK can only read; the operator's authority. -->
         <version.bouncycastle>1.84</version.bouncycastle>
+
+        <!-- Locks for scheduled jobs, which clients/shedlock provides. -->
+        <version.shedlock>7.9.0</version.shedlock>
+        <!-- The tests that ShedLock has for its providers; the last version that is published. -->
+        <version.shedlock.tests>6.6.1</version.shedlock.tests>
+        <!-- The starter is compiled against the oldest Spring Boot that it supports, and the versions that this one chooses. -->
+        <version.spring.boot3>3.5.16</version.spring.boot3>
+        <version.spring>6.2.19</version.spring>
+        <version.spring.integration>6.5.10</version.spring.integration>
+        <!-- Further BOMs under which the Java libraries are tested. -->
+        <version.spring.boot4>4.2.0</version.spring.boot4>
+        <version.quarkus>3.33.2</version.quarkus>
+        <version.micronaut>4.10.8</version.micronaut>
 
         <!-- The systems and tools of the benchmark. The version of etcd is in bench/etcd/go.mod. -->
         <version.zookeeper>3.9.5</version.zookeeper>
@@ -468,7 +484,7 @@
                     <artifactId>protobuf-maven-plugin</artifactId>
                     <version>${version.plugin.protobuf}</version>
                     <configuration>
-                        <protocVersion>${version.protobuf}</protocVersion>
+                        <protocVersion>${version.protobuf.generator}</protocVersion>
                         <binaryMavenPlugins>
                             <binaryMavenPlugin>
                                 <groupId>io.grpc</groupId>

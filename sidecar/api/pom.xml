@@ -116,4 +116,21 @@
             </plugin>
         </plugins>
     </build>
+
+    <profiles>
+        <profile>
+            <!-- Compiles the messages against the library of their generator. Against a newer library, javac adds bridge
+                 methods that the older one rejects with a VerifyError. A published pom has no sources beside it, so
+                 applications and the other modules still get the current library. -->
+            <id>oldest-protobuf</id>
+            <activation>
+                <file>
+                    <exists>${basedir}/src/main/protobuf</exists>
+                </file>
+            </activation>
+            <properties>
+                <version.protobuf>${version.protobuf.generator}</version.protobuf>
+            </properties>
+        </profile>
+    </profiles>
 </project>
