@@ -5,6 +5,7 @@ import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -310,7 +311,12 @@ public final class Coordination implements AutoCloseable {
                 try {
                     made.session = made.opened(settings);
                 } catch (RuntimeException | Error failed) {
+                    boolean absent = channel == null && !client.link().isConnected();
                     made.close();
+                    if (absent && failed instanceof CoordinationException late
+                            && late.status() == Status.Code.DEADLINE_EXCEEDED) {
+                        throw Failures.noSidecar(late, endpoint);
+                    }
                     throw failed;
                 }
             }

@@ -52,6 +52,13 @@ final class Failures {
                 maybeApplied, number(info.getMetadataOrDefault("current", "0")), retryAfterNanos, failure);
     }
 
+    /** Returns the exception for a first call that found no sidecar at {@code endpoint}. */
+    static CoordinationException noSidecar(CoordinationException failure, String endpoint) {
+        return new CoordinationException(failure.status(), ErrorReason.ERROR_REASON_SIDECAR_UNAVAILABLE, """
+                no sidecar answers at %s; start one (on this machine: synodctl dev), or set SYNOD_ENDPOINT \
+                to the address of its gRPC port""".formatted(endpoint), false, 0, 0, failure.getCause());
+    }
+
     private static CoordinationException ofReason(
             Status.Code code, ErrorReason reason, String text, boolean maybeApplied, long current,
             long retryAfterNanos, Throwable cause) {
@@ -107,7 +114,9 @@ final class Failures {
      */
     private static String ofTransport(Status status) {
         if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
-            return "no response in time: the sidecar is not running or hangs, or the cluster has no leader";
+            return """
+                    no response in time: the sidecar is not running or hangs, or the cluster has no leader; \
+                    check both with synodctl status, and try again""";
         }
         @Nullable
         Throwable cause = status.getCause();

@@ -127,6 +127,11 @@ final class Link implements AutoCloseable {
         return home != null && home.channel == channel;
     }
 
+    /** Returns whether a sidecar has accepted the connection. */
+    boolean isConnected() {
+        return current.managed.getState(false) == ConnectivityState.READY;
+    }
+
     /** Returns whether there is another endpoint. */
     boolean hasOthers() {
         return endpoints.size() > 1;

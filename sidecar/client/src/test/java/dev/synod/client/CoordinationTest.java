@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.synod.coordination.v1.ErrorReason;
 import io.grpc.Status;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -44,7 +45,9 @@ class CoordinationTest {
         sidecar.stop();
 
         assertThatThrownBy(() -> sidecar.client().connectTimeout(Duration.ofMillis(300)).connect())
-                .isInstanceOf(CoordinationException.class);
+                .hasMessageContainingAll("no sidecar answers at ", "synodctl dev", "SYNOD_ENDPOINT")
+                .isInstanceOfSatisfying(CoordinationException.class, failure -> assertThat(failure.reason())
+                        .isEqualTo(ErrorReason.ERROR_REASON_SIDECAR_UNAVAILABLE));
     }
 
     /** Repeated, because a busy machine may need all the time to create the session. */
