@@ -17,7 +17,7 @@ image:
   digest: ""
   # -- When the nodes pull the image: Always, IfNotPresent or Never.
   pullPolicy: IfNotPresent
-# -- Names of the Secrets for pulling the operator's image. For the sidecar's image, add Secrets to the ServiceAccounts of the pods.
+# -- Names of the Secrets for pulling the operator's image. For the sidecar's image, set spec.pods.imagePullSecrets in each cluster.
 imagePullSecrets: []
 
 sidecar:
@@ -41,6 +41,8 @@ watch:
 replicas: 2
 # -- Lowest level of the log: error, warn, info or debug.
 logLevel: info
+# -- Run the operator and the sidecars as user 65532. Set it to false on OpenShift, which assigns user ids. A change restarts all members, one by one.
+fixedUser: true
 
 # -- Resources of the operator's container. Do not set a CPU limit: a throttled operator may lose its Lease.
 resources:

@@ -203,7 +203,8 @@ spec:
                   replicas:
                     default: 0
                     description: "Number of observers, 0 to 64. kubectl scale and\
-                      \ autoscalers change it."
+                      \ autoscalers change only this number, so scaling to 0 does\
+                      \ not stop the voters."
                     type: "integer"
                     x-kubernetes-validations:
                     - message: "spec.observers.replicas must be 0 to 64: for more\
@@ -222,6 +223,70 @@ spec:
                       reason: "FieldValueInvalid"
                       rule: "self >= 0 && self <= 64"
                 type: "object"
+              pods:
+                description: "Labels, annotations, ServiceAccount and pull Secrets\
+                  \ for the pods of all members, with or without an application. Values\
+                  \ set here replace those in template."
+                properties:
+                  annotations:
+                    additionalProperties:
+                      type: "string"
+                    description: "Additional annotations. Running pods get a change\
+                      \ without a restart."
+                    maxProperties: 64
+                    type: "object"
+                  imagePullSecrets:
+                    description: "Secrets for pulling images, in addition to those\
+                      \ in template. A change restarts the pods one by one."
+                    items:
+                      properties:
+                        name:
+                          description: "Name of a Secret in the namespace of the cluster."
+                          maxLength: 253
+                          minLength: 1
+                          type: "string"
+                      required:
+                      - "name"
+                      type: "object"
+                    maxItems: 16
+                    type: "array"
+                  labels:
+                    additionalProperties:
+                      type: "string"
+                    description: "Additional labels. Running pods get a change without\
+                      \ a restart."
+                    maxProperties: 64
+                    type: "object"
+                  serviceAccountName:
+                    description: "ServiceAccount of the pods. Members need no permissions.\
+                      \ A change restarts the pods one by one."
+                    maxLength: 253
+                    type: "string"
+                type: "object"
+                x-kubernetes-validations:
+                - fieldPath: ".labels"
+                  message: "spec.pods.labels must not contain labels that the operator\
+                    \ or the StatefulSet sets: those that begin with synod.dev/, and\
+                    \ name, instance, part-of, component and managed-by of app.kubernetes.io/"
+                  messageExpression: "\"spec.pods.labels must not contain labels that\
+                    \ the operator or the StatefulSet sets: those that begin with\
+                    \ synod.dev/, and name, instance, part-of, component and managed-by\
+                    \ of app.kubernetes.io/ (\" + 'given: such a label' + \")\""
+                  reason: "FieldValueInvalid"
+                  rule: "!has(self.labels) || self.labels.all(k, !k.startsWith('synod.dev/')\
+                    \ && !(k in ['app.kubernetes.io/name', 'app.kubernetes.io/instance',\
+                    \ 'app.kubernetes.io/part-of', 'app.kubernetes.io/component',\
+                    \ 'app.kubernetes.io/managed-by', 'controller-revision-hash',\
+                    \ 'statefulset.kubernetes.io/pod-name', 'apps.kubernetes.io/pod-index']))"
+                - fieldPath: ".annotations"
+                  message: "spec.pods.annotations must not contain annotations that\
+                    \ begin with synod.dev/: requests to the operator belong in metadata.annotations"
+                  messageExpression: "\"spec.pods.annotations must not contain annotations\
+                    \ that begin with synod.dev/: requests to the operator belong\
+                    \ in metadata.annotations (\" + 'given: such an annotation' +\
+                    \ \")\""
+                  reason: "FieldValueInvalid"
+                  rule: "!has(self.annotations) || self.annotations.all(k, !k.startsWith('synod.dev/'))"
               scheduling:
                 default:
                   nodeSelector: {}
@@ -289,6 +354,23 @@ spec:
                     maxLength: 63
                     minLength: 1
                     pattern: "^[A-Za-z0-9._-]+$"
+                    type: "string"
+                  logFormat:
+                    description: "Format of the members' log; logfmt if not set. A\
+                      \ change restarts the pods one by one."
+                    enum:
+                    - "json"
+                    - "logfmt"
+                    type: "string"
+                  logLevel:
+                    description: "Lowest level that members log; info if not set.\
+                      \ With error, there is no audit log. A change restarts the pods\
+                      \ one by one."
+                    enum:
+                    - "debug"
+                    - "error"
+                    - "info"
+                    - "warn"
                     type: "string"
                   namespace:
                     default: "default"
@@ -521,27 +603,41 @@ spec:
                       \ lose its leadership."
                     properties:
                       limits:
-                        additionalProperties:
-                          pattern: "^[0-9]+(\\.[0-9]+)?(m|k|M|G|T|Ki|Mi|Gi|Ti)?$"
-                          x-kubernetes-int-or-string: true
                         default:
                           memory: "256Mi"
                         description: "Resource limits of the container. The default\
                           \ for memory, 256Mi, grows with stateSize. Any other memory\
                           \ limit must be large enough for stateSize."
                         maxProperties: 16
+                        properties:
+                          cpu:
+                            description: "Processor time, such as 0.5 or 500m."
+                            pattern: "^[+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?$"
+                            x-kubernetes-preserve-unknown-fields: true
+                          memory:
+                            description: "Memory, such as 256Mi."
+                            pattern: "^[+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?$"
+                            x-kubernetes-int-or-string: true
                         type: "object"
+                        x-kubernetes-preserve-unknown-fields: true
                       requests:
-                        additionalProperties:
-                          pattern: "^[0-9]+(\\.[0-9]+)?(m|k|M|G|T|Ki|Mi|Gi|Ti)?$"
-                          x-kubernetes-int-or-string: true
                         default:
                           cpu: "100m"
                           memory: "128Mi"
                         description: "Resource requests of the container. The default\
                           \ for memory, 128Mi, grows with stateSize."
                         maxProperties: 16
+                        properties:
+                          cpu:
+                            description: "Processor time, such as 0.5 or 500m."
+                            pattern: "^[+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?$"
+                            x-kubernetes-preserve-unknown-fields: true
+                          memory:
+                            description: "Memory, such as 256Mi."
+                            pattern: "^[+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?$"
+                            x-kubernetes-int-or-string: true
                         type: "object"
+                        x-kubernetes-preserve-unknown-fields: true
                     type: "object"
                     x-kubernetes-validations:
                     - fieldPath: ".limits"
@@ -549,117 +645,70 @@ spec:
                         \ 64Mi, which a member needs to run"
                       messageExpression: "\"spec.sidecar.resources.limits.memory must\
                         \ be at least 64Mi, which a member needs to run (\" + 'given:\
-                        \ ' + (type(self.limits['memory']) == string ? self.limits['memory']\
-                        \ : (self.limits['memory'] < -999 ? 'less than -999' : self.limits['memory']\
-                        \ > 999 ? 'more than 999' : (self.limits['memory'] < 0 ? '-'\
-                        \ : '') + ((self.limits['memory'] < 0 ? -self.limits['memory']\
-                        \ : self.limits['memory']) < 100 ? '' : '0123456789'.substring((self.limits['memory']\
-                        \ < 0 ? -self.limits['memory'] : self.limits['memory']) /\
-                        \ 100, (self.limits['memory'] < 0 ? -self.limits['memory']\
-                        \ : self.limits['memory']) / 100 + 1)) + ((self.limits['memory']\
-                        \ < 0 ? -self.limits['memory'] : self.limits['memory']) <\
-                        \ 10 ? '' : '0123456789'.substring((self.limits['memory']\
-                        \ < 0 ? -self.limits['memory'] : self.limits['memory']) /\
-                        \ 10 % 10, (self.limits['memory'] < 0 ? -self.limits['memory']\
-                        \ : self.limits['memory']) / 10 % 10 + 1)) + '0123456789'.substring((self.limits['memory']\
-                        \ < 0 ? -self.limits['memory'] : self.limits['memory']) %\
-                        \ 10, (self.limits['memory'] < 0 ? -self.limits['memory']\
-                        \ : self.limits['memory']) % 10 + 1))) + \")\""
+                        \ ' + (type(self.limits.memory) == string ? self.limits.memory\
+                        \ : (self.limits.memory < -999 ? 'less than -999' : self.limits.memory\
+                        \ > 999 ? 'more than 999' : (self.limits.memory < 0 ? '-'\
+                        \ : '') + ((self.limits.memory < 0 ? -self.limits.memory :\
+                        \ self.limits.memory) < 100 ? '' : '0123456789'.substring((self.limits.memory\
+                        \ < 0 ? -self.limits.memory : self.limits.memory) / 100, (self.limits.memory\
+                        \ < 0 ? -self.limits.memory : self.limits.memory) / 100 +\
+                        \ 1)) + ((self.limits.memory < 0 ? -self.limits.memory : self.limits.memory)\
+                        \ < 10 ? '' : '0123456789'.substring((self.limits.memory <\
+                        \ 0 ? -self.limits.memory : self.limits.memory) / 10 % 10,\
+                        \ (self.limits.memory < 0 ? -self.limits.memory : self.limits.memory)\
+                        \ / 10 % 10 + 1)) + '0123456789'.substring((self.limits.memory\
+                        \ < 0 ? -self.limits.memory : self.limits.memory) % 10, (self.limits.memory\
+                        \ < 0 ? -self.limits.memory : self.limits.memory) % 10 + 1)))\
+                        \ + \")\""
                       reason: "FieldValueInvalid"
-                      rule: "!('memory' in self.limits) || !(type(self.limits['memory'])\
-                        \ != string || isQuantity(self.limits['memory'])) || (type(self.limits['memory'])\
-                        \ == string ? quantity(self.limits['memory']) : quantity('0').add(self.limits['memory'])).compareTo(quantity('64Mi'))\
+                      rule: "!has(self.limits.memory) || !(type(self.limits.memory)\
+                        \ != string || isQuantity(self.limits.memory)) || (type(self.limits.memory)\
+                        \ == string ? quantity(self.limits.memory) : quantity('0').add(self.limits.memory)).compareTo(quantity('64Mi'))\
                         \ >= 0"
                     - fieldPath: ".requests"
                       message: "spec.sidecar.resources.requests.memory must not be\
-                        \ above spec.sidecar.resources.limits.memory: lower the request,\
-                        \ or raise the limit"
+                        \ above spec.sidecar.resources.limits.memory. By default,\
+                        \ the request is 128Mi and the limit is 256Mi, so set both"
                       messageExpression: "\"spec.sidecar.resources.requests.memory\
-                        \ must not be above spec.sidecar.resources.limits.memory:\
-                        \ lower the request, or raise the limit (\" + 'given: ' +\
-                        \ (type(self.requests['memory']) == string ? self.requests['memory']\
-                        \ : (self.requests['memory'] < -999 ? 'less than -999' : self.requests['memory']\
-                        \ > 999 ? 'more than 999' : (self.requests['memory'] < 0 ?\
-                        \ '-' : '') + ((self.requests['memory'] < 0 ? -self.requests['memory']\
-                        \ : self.requests['memory']) < 100 ? '' : '0123456789'.substring((self.requests['memory']\
-                        \ < 0 ? -self.requests['memory'] : self.requests['memory'])\
-                        \ / 100, (self.requests['memory'] < 0 ? -self.requests['memory']\
-                        \ : self.requests['memory']) / 100 + 1)) + ((self.requests['memory']\
-                        \ < 0 ? -self.requests['memory'] : self.requests['memory'])\
-                        \ < 10 ? '' : '0123456789'.substring((self.requests['memory']\
-                        \ < 0 ? -self.requests['memory'] : self.requests['memory'])\
-                        \ / 10 % 10, (self.requests['memory'] < 0 ? -self.requests['memory']\
-                        \ : self.requests['memory']) / 10 % 10 + 1)) + '0123456789'.substring((self.requests['memory']\
-                        \ < 0 ? -self.requests['memory'] : self.requests['memory'])\
-                        \ % 10, (self.requests['memory'] < 0 ? -self.requests['memory']\
-                        \ : self.requests['memory']) % 10 + 1))) + ' with a limit\
-                        \ of ' + (type(self.limits['memory']) == string ? self.limits['memory']\
-                        \ : (self.limits['memory'] < -999 ? 'less than -999' : self.limits['memory']\
-                        \ > 999 ? 'more than 999' : (self.limits['memory'] < 0 ? '-'\
-                        \ : '') + ((self.limits['memory'] < 0 ? -self.limits['memory']\
-                        \ : self.limits['memory']) < 100 ? '' : '0123456789'.substring((self.limits['memory']\
-                        \ < 0 ? -self.limits['memory'] : self.limits['memory']) /\
-                        \ 100, (self.limits['memory'] < 0 ? -self.limits['memory']\
-                        \ : self.limits['memory']) / 100 + 1)) + ((self.limits['memory']\
-                        \ < 0 ? -self.limits['memory'] : self.limits['memory']) <\
-                        \ 10 ? '' : '0123456789'.substring((self.limits['memory']\
-                        \ < 0 ? -self.limits['memory'] : self.limits['memory']) /\
-                        \ 10 % 10, (self.limits['memory'] < 0 ? -self.limits['memory']\
-                        \ : self.limits['memory']) / 10 % 10 + 1)) + '0123456789'.substring((self.limits['memory']\
-                        \ < 0 ? -self.limits['memory'] : self.limits['memory']) %\
-                        \ 10, (self.limits['memory'] < 0 ? -self.limits['memory']\
-                        \ : self.limits['memory']) % 10 + 1))) + \")\""
+                        \ must not be above spec.sidecar.resources.limits.memory.\
+                        \ By default, the request is 128Mi and the limit is 256Mi,\
+                        \ so set both (\" + 'given: ' + (type(self.requests.memory)\
+                        \ == string ? self.requests.memory : (self.requests.memory\
+                        \ < -999 ? 'less than -999' : self.requests.memory > 999 ?\
+                        \ 'more than 999' : (self.requests.memory < 0 ? '-' : '')\
+                        \ + ((self.requests.memory < 0 ? -self.requests.memory : self.requests.memory)\
+                        \ < 100 ? '' : '0123456789'.substring((self.requests.memory\
+                        \ < 0 ? -self.requests.memory : self.requests.memory) / 100,\
+                        \ (self.requests.memory < 0 ? -self.requests.memory : self.requests.memory)\
+                        \ / 100 + 1)) + ((self.requests.memory < 0 ? -self.requests.memory\
+                        \ : self.requests.memory) < 10 ? '' : '0123456789'.substring((self.requests.memory\
+                        \ < 0 ? -self.requests.memory : self.requests.memory) / 10\
+                        \ % 10, (self.requests.memory < 0 ? -self.requests.memory\
+                        \ : self.requests.memory) / 10 % 10 + 1)) + '0123456789'.substring((self.requests.memory\
+                        \ < 0 ? -self.requests.memory : self.requests.memory) % 10,\
+                        \ (self.requests.memory < 0 ? -self.requests.memory : self.requests.memory)\
+                        \ % 10 + 1))) + ' with a limit of ' + (type(self.limits.memory)\
+                        \ == string ? self.limits.memory : (self.limits.memory < -999\
+                        \ ? 'less than -999' : self.limits.memory > 999 ? 'more than\
+                        \ 999' : (self.limits.memory < 0 ? '-' : '') + ((self.limits.memory\
+                        \ < 0 ? -self.limits.memory : self.limits.memory) < 100 ?\
+                        \ '' : '0123456789'.substring((self.limits.memory < 0 ? -self.limits.memory\
+                        \ : self.limits.memory) / 100, (self.limits.memory < 0 ? -self.limits.memory\
+                        \ : self.limits.memory) / 100 + 1)) + ((self.limits.memory\
+                        \ < 0 ? -self.limits.memory : self.limits.memory) < 10 ? ''\
+                        \ : '0123456789'.substring((self.limits.memory < 0 ? -self.limits.memory\
+                        \ : self.limits.memory) / 10 % 10, (self.limits.memory < 0\
+                        \ ? -self.limits.memory : self.limits.memory) / 10 % 10 +\
+                        \ 1)) + '0123456789'.substring((self.limits.memory < 0 ? -self.limits.memory\
+                        \ : self.limits.memory) % 10, (self.limits.memory < 0 ? -self.limits.memory\
+                        \ : self.limits.memory) % 10 + 1))) + \")\""
                       reason: "FieldValueInvalid"
-                      rule: "!('memory' in self.requests) || !('memory' in self.limits)\
-                        \ || !(type(self.requests['memory']) != string || isQuantity(self.requests['memory']))\
-                        \ || !(type(self.limits['memory']) != string || isQuantity(self.limits['memory']))\
-                        \ || (type(self.requests['memory']) == string ? quantity(self.requests['memory'])\
-                        \ : quantity('0').add(self.requests['memory'])).compareTo((type(self.limits['memory'])\
-                        \ == string ? quantity(self.limits['memory']) : quantity('0').add(self.limits['memory'])))\
-                        \ <= 0"
-                    - fieldPath: ".requests"
-                      message: "spec.sidecar.resources.requests.cpu must not be above\
-                        \ spec.sidecar.resources.limits.cpu: lower the request, or\
-                        \ raise the limit"
-                      messageExpression: "\"spec.sidecar.resources.requests.cpu must\
-                        \ not be above spec.sidecar.resources.limits.cpu: lower the\
-                        \ request, or raise the limit (\" + 'given: ' + (type(self.requests['cpu'])\
-                        \ == string ? self.requests['cpu'] : (self.requests['cpu']\
-                        \ < -999 ? 'less than -999' : self.requests['cpu'] > 999 ?\
-                        \ 'more than 999' : (self.requests['cpu'] < 0 ? '-' : '')\
-                        \ + ((self.requests['cpu'] < 0 ? -self.requests['cpu'] : self.requests['cpu'])\
-                        \ < 100 ? '' : '0123456789'.substring((self.requests['cpu']\
-                        \ < 0 ? -self.requests['cpu'] : self.requests['cpu']) / 100,\
-                        \ (self.requests['cpu'] < 0 ? -self.requests['cpu'] : self.requests['cpu'])\
-                        \ / 100 + 1)) + ((self.requests['cpu'] < 0 ? -self.requests['cpu']\
-                        \ : self.requests['cpu']) < 10 ? '' : '0123456789'.substring((self.requests['cpu']\
-                        \ < 0 ? -self.requests['cpu'] : self.requests['cpu']) / 10\
-                        \ % 10, (self.requests['cpu'] < 0 ? -self.requests['cpu']\
-                        \ : self.requests['cpu']) / 10 % 10 + 1)) + '0123456789'.substring((self.requests['cpu']\
-                        \ < 0 ? -self.requests['cpu'] : self.requests['cpu']) % 10,\
-                        \ (self.requests['cpu'] < 0 ? -self.requests['cpu'] : self.requests['cpu'])\
-                        \ % 10 + 1))) + ' with a limit of ' + (type(self.limits['cpu'])\
-                        \ == string ? self.limits['cpu'] : (self.limits['cpu'] < -999\
-                        \ ? 'less than -999' : self.limits['cpu'] > 999 ? 'more than\
-                        \ 999' : (self.limits['cpu'] < 0 ? '-' : '') + ((self.limits['cpu']\
-                        \ < 0 ? -self.limits['cpu'] : self.limits['cpu']) < 100 ?\
-                        \ '' : '0123456789'.substring((self.limits['cpu'] < 0 ? -self.limits['cpu']\
-                        \ : self.limits['cpu']) / 100, (self.limits['cpu'] < 0 ? -self.limits['cpu']\
-                        \ : self.limits['cpu']) / 100 + 1)) + ((self.limits['cpu']\
-                        \ < 0 ? -self.limits['cpu'] : self.limits['cpu']) < 10 ? ''\
-                        \ : '0123456789'.substring((self.limits['cpu'] < 0 ? -self.limits['cpu']\
-                        \ : self.limits['cpu']) / 10 % 10, (self.limits['cpu'] < 0\
-                        \ ? -self.limits['cpu'] : self.limits['cpu']) / 10 % 10 +\
-                        \ 1)) + '0123456789'.substring((self.limits['cpu'] < 0 ? -self.limits['cpu']\
-                        \ : self.limits['cpu']) % 10, (self.limits['cpu'] < 0 ? -self.limits['cpu']\
-                        \ : self.limits['cpu']) % 10 + 1))) + \")\""
-                      reason: "FieldValueInvalid"
-                      rule: "!('cpu' in self.requests) || !('cpu' in self.limits)\
-                        \ || !(type(self.requests['cpu']) != string || isQuantity(self.requests['cpu']))\
-                        \ || !(type(self.limits['cpu']) != string || isQuantity(self.limits['cpu']))\
-                        \ || (type(self.requests['cpu']) == string ? quantity(self.requests['cpu'])\
-                        \ : quantity('0').add(self.requests['cpu'])).compareTo((type(self.limits['cpu'])\
-                        \ == string ? quantity(self.limits['cpu']) : quantity('0').add(self.limits['cpu'])))\
+                      rule: "!has(self.requests.memory) || !has(self.limits.memory)\
+                        \ || !(type(self.requests.memory) != string || isQuantity(self.requests.memory))\
+                        \ || !(type(self.limits.memory) != string || isQuantity(self.limits.memory))\
+                        \ || (type(self.requests.memory) == string ? quantity(self.requests.memory)\
+                        \ : quantity('0').add(self.requests.memory)).compareTo((type(self.limits.memory)\
+                        \ == string ? quantity(self.limits.memory) : quantity('0').add(self.limits.memory)))\
                         \ <= 0"
                   stateSize:
                     default: "16Mi"
@@ -702,8 +751,8 @@ spec:
                     default: "Refuse"
                     description: "What to do if volumes of an earlier cluster with\
                       \ the same name exist when this cluster is created: Refuse reports\
-                      \ an error, Adopt continues the cluster on these volumes. Cannot\
-                      \ be changed."
+                      \ an error, Adopt continues the cluster on these volumes. A\
+                      \ change has no effect on a cluster that runs."
                     enum:
                     - "Adopt"
                     - "Refuse"
@@ -761,19 +810,12 @@ spec:
                   rule: "has(self.storageClassName) == has(oldSelf.storageClassName)\
                     \ && (!has(self.storageClassName) || self.storageClassName ==\
                     \ oldSelf.storageClassName)"
-                - fieldPath: ".existing"
-                  message: "spec.storage.existing must stay as it was when the cluster\
-                    \ was created: it has no effect later"
-                  messageExpression: "\"spec.storage.existing must stay as it was\
-                    \ when the cluster was created: it has no effect later (\" + 'was:\
-                    \ ' + oldSelf.existing + ', given: ' + self.existing + \")\""
-                  reason: "FieldValueForbidden"
-                  rule: "self.existing == oldSelf.existing"
               template:
                 description: "Pod template of the application. Its containers run\
                   \ in the pods of voters and observers, beside the sidecar. If not\
                   \ set, the pods contain only members, and applications connect through\
-                  \ agents."
+                  \ agents. For labels and annotations without an application, use\
+                  \ pods."
                 properties:
                   metadata:
                     default: {}
@@ -1022,13 +1064,13 @@ spec:
                       \ a member starts an election, 50ms to 60s and at least five\
                       \ heartbeats. It matters only if the leader hangs or is disconnected:\
                       \ members notice the end of its process at once."
-                    maxLength: 11
+                    maxLength: 20
                     type: "string"
                   heartbeat:
                     default: "100ms"
                     description: "Time between two heartbeats of the leader, 10ms\
                       \ to 10s."
-                    maxLength: 11
+                    maxLength: 20
                     type: "string"
                   polling:
                     description: "Whether a busy member polls briefly for its next\
@@ -1041,22 +1083,24 @@ spec:
                 x-kubernetes-validations:
                 - fieldPath: ".heartbeat"
                   message: "spec.tuning.heartbeat must be 10ms to 10s, written as\
-                    \ 250ms or 1s"
+                    \ 250ms or 1.5s"
                   messageExpression: "\"spec.tuning.heartbeat must be 10ms to 10s,\
-                    \ written as 250ms or 1s (\" + 'given: ' + self.heartbeat + \"\
-                    )\""
+                    \ written as 250ms or 1.5s (\" + 'given: ' + self.heartbeat +\
+                    \ \")\""
                   reason: "FieldValueInvalid"
-                  rule: "self.heartbeat.matches('^[0-9]{1,9}(ms|s|m)$') && duration(self.heartbeat)\
-                    \ >= duration('10ms') && duration(self.heartbeat) <= duration('10s')"
+                  rule: "self.heartbeat.matches('^(0|(([0-9]+([.][0-9]*)?|[.][0-9]+)(ns|us|ms|s|m|h))+)$')\
+                    \ && duration(self.heartbeat) >= duration('10ms') && duration(self.heartbeat)\
+                    \ <= duration('10s')"
                 - fieldPath: ".electionTimeout"
                   message: "spec.tuning.electionTimeout must be 50ms to 60s, written\
-                    \ as 250ms, 10s or 1m"
+                    \ as 250ms, 1.5s or 1m"
                   messageExpression: "\"spec.tuning.electionTimeout must be 50ms to\
-                    \ 60s, written as 250ms, 10s or 1m (\" + 'given: ' + self.electionTimeout\
+                    \ 60s, written as 250ms, 1.5s or 1m (\" + 'given: ' + self.electionTimeout\
                     \ + \")\""
                   reason: "FieldValueInvalid"
-                  rule: "self.electionTimeout.matches('^[0-9]{1,9}(ms|s|m)$') && duration(self.electionTimeout)\
-                    \ >= duration('50ms') && duration(self.electionTimeout) <= duration('60s')"
+                  rule: "self.electionTimeout.matches('^(0|(([0-9]+([.][0-9]*)?|[.][0-9]+)(ns|us|ms|s|m|h))+)$')\
+                    \ && duration(self.electionTimeout) >= duration('50ms') && duration(self.electionTimeout)\
+                    \ <= duration('60s')"
                 - fieldPath: ".electionTimeout"
                   message: "spec.tuning.electionTimeout must be at least five heartbeats,\
                     \ so that one late heartbeat causes no election: raise it, or\
@@ -1066,10 +1110,11 @@ spec:
                     \ raise it, or lower spec.tuning.heartbeat (\" + 'given: ' + self.electionTimeout\
                     \ + ' with a heartbeat of ' + self.heartbeat + \")\""
                   reason: "FieldValueInvalid"
-                  rule: "!self.heartbeat.matches('^[0-9]{1,9}(ms|s|m)$') || !self.electionTimeout.matches('^[0-9]{1,9}(ms|s|m)$')\
-                    \ || duration(self.electionTimeout) >= duration(self.heartbeat)\
-                    \ + duration(self.heartbeat) + duration(self.heartbeat) + duration(self.heartbeat)\
-                    \ + duration(self.heartbeat)"
+                  rule: "!self.heartbeat.matches('^(0|(([0-9]+([.][0-9]*)?|[.][0-9]+)(ns|us|ms|s|m|h))+)$')\
+                    \ || !self.electionTimeout.matches('^(0|(([0-9]+([.][0-9]*)?|[.][0-9]+)(ns|us|ms|s|m|h))+)$')\
+                    \ || duration(self.heartbeat) > duration('10s') || duration(self.electionTimeout)\
+                    \ >= duration(self.heartbeat) + duration(self.heartbeat) + duration(self.heartbeat)\
+                    \ + duration(self.heartbeat) + duration(self.heartbeat)"
               upgrade:
                 description: "When the members start to use the data formats of a\
                   \ new release. After that, the cluster cannot go back to the previous\
@@ -1079,9 +1124,8 @@ spec:
                     default: "10m"
                     description: "How long the cluster must be Ready on the new release\
                       \ before its members begin to use the new data formats, 0s to\
-                      \ 10080m. Until then the cluster can go back to the previous\
-                      \ release."
-                    maxLength: 11
+                      \ 168h. Until then the cluster can go back to the previous release."
+                    maxLength: 20
                     type: "string"
                   level:
                     description: "Highest level of the data formats that the members\
@@ -1096,13 +1140,13 @@ spec:
                 type: "object"
                 x-kubernetes-validations:
                 - fieldPath: ".after"
-                  message: "spec.upgrade.after must be 0s to 10080m, written as 30s\
-                    \ or 10m"
-                  messageExpression: "\"spec.upgrade.after must be 0s to 10080m, written\
-                    \ as 30s or 10m (\" + 'given: ' + self.after + \")\""
+                  message: "spec.upgrade.after must be 0s to 168h, written as 30s,\
+                    \ 10m or 1h30m"
+                  messageExpression: "\"spec.upgrade.after must be 0s to 168h, written\
+                    \ as 30s, 10m or 1h30m (\" + 'given: ' + self.after + \")\""
                   reason: "FieldValueInvalid"
-                  rule: "self.after.matches('^[0-9]{1,9}(ms|s|m)$') && duration(self.after)\
-                    \ <= duration('168h')"
+                  rule: "self.after.matches('^(0|(([0-9]+([.][0-9]*)?|[.][0-9]+)(ns|us|ms|s|m|h))+)$')\
+                    \ && duration(self.after) <= duration('168h')"
               voters:
                 default:
                   replicas: 3
@@ -1131,7 +1175,16 @@ spec:
                         \ : self) % 10, (self < 0 ? -self : self) % 10 + 1)) + \"\
                         )\""
                       reason: "FieldValueInvalid"
-                      rule: "self in [1, 3, 5, 7]"
+                      rule: "self in [0, 1, 3, 5, 7]"
+                    - message: "spec.voters.replicas must be 1, 3, 5 or 7: a cluster\
+                        \ cannot be stopped by scaling. To remove its pods and keep\
+                        \ its data, see docs/operate/scale.md"
+                      messageExpression: "\"spec.voters.replicas must be 1, 3, 5 or\
+                        \ 7: a cluster cannot be stopped by scaling. To remove its\
+                        \ pods and keep its data, see docs/operate/scale.md (\" +\
+                        \ 'given: 0' + \")\""
+                      reason: "FieldValueInvalid"
+                      rule: "self != 0"
                 type: "object"
             type: "object"
             x-kubernetes-validations:
@@ -1160,18 +1213,27 @@ spec:
                 \ || !has(self.template.spec.volumes) || self.template.spec.volumes.all(v,\
                 \ !v.name.startsWith('synod-'))"
           status:
+            default:
+              observedGeneration: -1
             description: "The observed cluster. Only the operator writes it."
             properties:
               agentNamespace:
                 description: "Synod namespace that applications behind agents get\
                   \ when they start."
                 type: "string"
+              checkedAt:
+                description: "Time at which the operator last wrote this status. It\
+                  \ does so at least every ten minutes, so a much older status is\
+                  \ no longer maintained."
+                format: "date-time"
+                type: "string"
               clusterId:
                 description: "UUID of the cluster. It is stored in its volumes, messages\
                   \ and backups."
                 type: "string"
               conditions:
-                description: "Ready, Available, Progressing, Degraded and ReconciliationPaused."
+                description: "The conditions, which docs/operate/read-the-status.md\
+                  \ describes."
                 items:
                   properties:
                     lastTransitionTime:
@@ -1198,8 +1260,7 @@ spec:
                       - "Unknown"
                       type: "string"
                     type:
-                      description: "Type of the condition: Ready, Available, Progressing,\
-                        \ Degraded or ReconciliationPaused."
+                      description: "Type of the condition, such as Ready."
                       maxLength: 64
                       minLength: 1
                       type: "string"
@@ -1270,7 +1331,8 @@ spec:
                 - "name"
                 x-kubernetes-list-type: "map"
               observedGeneration:
-                description: "Generation of the spec to which this status applies."
+                description: "Generation of the spec to which this status applies.\
+                  \ It is -1 until an operator has seen the cluster."
                 type: "integer"
               observerReplicas:
                 description: "Number of existing observer pods."

@@ -1,3 +1,5 @@
+{{- /* "helm upgrade --reuse-values" keeps the values of a release that did not have this one. */ -}}
+{{- $fixedUser := ne (toString .Values.fixedUser) "false" -}}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -34,8 +36,10 @@ spec:
       {{- end }}
       securityContext:
         runAsNonRoot: true
+        {{- if $fixedUser }}
         runAsUser: 65532
         runAsGroup: 65532
+        {{- end }}
         seccompProfile:
           type: RuntimeDefault
       containers:
@@ -63,6 +67,10 @@ spec:
               value: 0.0.0.0:8080
             - name: SYNOD_OPERATOR_LOG_LEVEL
               value: {{ .Values.logLevel }}
+            {{- if not $fixedUser }}
+            - name: SYNOD_OPERATOR_FIXED_USER
+              value: "false"
+            {{- end }}
           ports:
             - name: probes
               containerPort: 8080

@@ -64,6 +64,8 @@ spec:
           value: "127.0.0.1:7400"
         - name: "SYNOD_TOKEN_FILE"
           value: "/var/run/synod/token/token"
+        - name: "SYNOD_HTTP_ENDPOINT"
+          value: "127.0.0.1:7404"
         image: "app:1"
         name: "app"
         volumeMounts:
@@ -195,6 +197,8 @@ spec:
           value: "default"
         - name: "SYNOD_TOKEN_FILE"
           value: "/var/run/synod/token/token"
+        - name: "SYNOD_HTTP_ENDPOINT"
+          value: "127.0.0.1:7404"
         image: "app:1"
         name: "migrate"
         volumeMounts:

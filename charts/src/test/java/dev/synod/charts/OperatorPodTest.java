@@ -143,6 +143,18 @@ final class OperatorPodTest {
     }
 
     @Test
+    void withoutAFixedUserThePlatformAssignsTheIds() {
+        Rendered rendered = Chart.rendered("--set", "fixedUser=false");
+        assertThat(rendered.pod().getSecurityContext().getRunAsNonRoot()).isTrue();
+        assertThat(rendered.pod().getSecurityContext().getRunAsUser()).isNull();
+        assertThat(rendered.pod().getSecurityContext().getRunAsGroup()).isNull();
+        assertThat(rendered.setting("SYNOD_OPERATOR_FIXED_USER")).isEqualTo("false");
+        // As after an upgrade with the values of a release that did not have this one.
+        assertThat(Chart.rendered("--set", "fixedUser=null").pod().getSecurityContext().getRunAsUser())
+                .isEqualTo(65_532);
+    }
+
+    @Test
     void imagesAreThoseOfThisVersion() {
         Rendered rendered = Chart.rendered();
         assertThat(rendered.pod().getContainers().getFirst().getImage())

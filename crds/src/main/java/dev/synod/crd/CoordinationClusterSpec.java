@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  *     because the operator of the first release refuses a cluster with a field that it does not know
  * @param access access rules for clients; without a default for the same reason
  * @param bootstrap how a new cluster starts; without a default for the same reason
+ * @param pods settings for all pods; without a default for the same reason
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @ValidationRule(
@@ -59,7 +60,8 @@ public record CoordinationClusterSpec(
         @JsonPropertyDescription("""
                 Pod template of the application. Its containers run in the pods of voters and observers, \
                 beside the sidecar. If not set, the pods contain only members, and applications connect \
-                through agents.""") @Nullable PodTemplate template,
+                through agents. For labels and annotations without an application, use \
+                pods.""") @Nullable PodTemplate template,
         @JsonPropertyDescription("The sidecar's container in each pod.") @Default("{}") Sidecar sidecar,
         @JsonPropertyDescription("""
                 Source of the certificates of members, agents and the operator.""") @Default("{}") Tls tls,
@@ -76,11 +78,14 @@ public record CoordinationClusterSpec(
                 Access rules for clients. If not set, every client may do everything.""") Access access,
         @JsonPropertyDescription("""
                 How a new cluster starts. A change has no effect on a cluster that \
-                runs.""") Bootstrap bootstrap) {
+                runs.""") Bootstrap bootstrap,
+        @JsonPropertyDescription("""
+                Labels, annotations, ServiceAccount and pull Secrets for the pods of all members, with or \
+                without an application. Values set here replace those in template.""") Pods pods) {
     /** The defaults for an empty spec. */
     public static final CoordinationClusterSpec DEFAULT =
             new CoordinationClusterSpec(null, null, null, null, null, null, null, null, null, null, null,
-                    null);
+                    null, null);
 
     /** Replaces null, which Jackson passes for missing fields, by the defaults. */
     @SuppressWarnings("NullAway") // Jackson passes null
@@ -88,7 +93,8 @@ public record CoordinationClusterSpec(
             @Nullable String image,
             @Nullable Storage storage, @Nullable PodTemplate template, @Nullable Sidecar sidecar,
             @Nullable Tls tls, @Nullable Tuning tuning, @Nullable Scheduling scheduling,
-            @Nullable Upgrade upgrade, @Nullable Access access, @Nullable Bootstrap bootstrap) {
+            @Nullable Upgrade upgrade, @Nullable Access access, @Nullable Bootstrap bootstrap,
+            @Nullable Pods pods) {
         this.voters = voters == null ? new Voters(null) : voters;
         this.observers = observers == null ? new Observers(null) : observers;
         this.image = image;
@@ -101,5 +107,6 @@ public record CoordinationClusterSpec(
         this.upgrade = upgrade == null ? Upgrade.DEFAULT : upgrade;
         this.access = access == null ? Access.DEFAULT : access;
         this.bootstrap = bootstrap == null ? Bootstrap.DEFAULT : bootstrap;
+        this.pods = pods == null ? Pods.DEFAULT : pods;
     }
 }

@@ -26,11 +26,13 @@ import org.jspecify.annotations.Nullable;
  * @param conditions one of each type
  * @param members one for each pod
  * @param agentNamespace the Synod namespace behind agents; null before it is known
+ * @param checkedAt when the operator last confirmed this status, RFC 3339; null before the first pass
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record CoordinationClusterStatus(
         @JsonPropertyDescription("""
-                Generation of the spec to which this status applies.""") @Nullable Long observedGeneration,
+                Generation of the spec to which this status applies. It is -1 until an operator has seen \
+                the cluster.""") @Nullable Long observedGeneration,
         @JsonPropertyDescription("""
                 UUID of the cluster. It is stored in its volumes, messages and \
                 backups.""") @Nullable String clusterId,
@@ -49,19 +51,22 @@ public record CoordinationClusterStatus(
         @JsonPropertyDescription("""
                 Which data formats the members use, and whether the cluster can go back to its previous \
                 release.""") @Nullable Upgrade upgrade,
-        @JsonPropertyDescription("Ready, Available, Progressing, Degraded and ReconciliationPaused.") @Size(
+        @JsonPropertyDescription("The conditions, which docs/operate/read-the-status.md describes.") @Size(
                 max = 16) List<Condition> conditions,
         @JsonPropertyDescription("The pods of the members, and the state of the member in each pod.") @Size(
                 max = 128) List<Member> members,
         @JsonPropertyDescription("""
                 Synod namespace that applications behind agents get when they \
-                start.""") @Nullable String agentNamespace) {
+                start.""") @Nullable String agentNamespace,
+        @JsonPropertyDescription("""
+                Time at which the operator last wrote this status. It does so at least every ten minutes, so \
+                a much older status is no longer maintained.""") @Nullable String checkedAt) {
     public CoordinationClusterStatus(@Nullable Long observedGeneration, @Nullable String clusterId,
             @Nullable String image, @Nullable String voters, @Nullable String leader, @Nullable Integer epoch,
             @Nullable Integer observerReplicas, @Nullable String observerSelector, @Nullable State state,
             @Nullable Upgrade upgrade,
             @Nullable List<Condition> conditions, @Nullable List<Member> members,
-            @Nullable String agentNamespace) {
+            @Nullable String agentNamespace, @Nullable String checkedAt) {
         this.observedGeneration = observedGeneration;
         this.clusterId = clusterId;
         this.image = image;
@@ -75,6 +80,14 @@ public record CoordinationClusterStatus(
         this.conditions = conditions == null ? List.of() : List.copyOf(conditions);
         this.members = members == null ? List.of() : List.copyOf(members);
         this.agentNamespace = agentNamespace;
+        this.checkedAt = checkedAt;
+    }
+
+    /** Returns the same with another time of the check. */
+    public CoordinationClusterStatus withCheckedAt(String time) {
+        return new CoordinationClusterStatus(observedGeneration, clusterId, image, voters, leader, epoch,
+                observerReplicas, observerSelector, state, upgrade, conditions, members, agentNamespace,
+                time);
     }
 
     /**
@@ -130,8 +143,7 @@ public record CoordinationClusterStatus(
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Condition(
             @JsonPropertyDescription("""
-                    Type of the condition: Ready, Available, Progressing, Degraded or \
-                    ReconciliationPaused.""") @Required @Size(min = 1, max = 64) String type,
+                    Type of the condition, such as Ready.""") @Required @Size(min = 1, max = 64) String type,
             @JsonPropertyDescription("Status of the condition.") @Required Truth status,
             @JsonPropertyDescription("Reason of the status, as one word for programs.") @Required @Size(
                     max = 128) String reason,

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record Observers(
         @JsonPropertyDescription("""
-                Number of observers, 0 to \
-                64. kubectl scale and autoscalers change it.""") @Default("0") @SpecReplicas @ValidationRule(
+                Number of observers, 0 to 64. kubectl scale and autoscalers change only this number, so \
+                scaling to 0 does not stop the voters.""") @Default("0") @SpecReplicas @ValidationRule(
                 value = "self >= 0 && self <= 64", reason = "FieldValueInvalid",
                 message = """
                         spec.observers.replicas must be 0 to 64: for more application pods than \

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param ports on which it listens
  * @param namespace the Synod namespace for the application's containers
  * @param agentNamespace the Synod namespace behind agents; null to keep the one in use
+ * @param logLevel null for the default of the members
+ * @param logFormat null for the default of the members
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @ValidationRule(
@@ -53,22 +55,51 @@ public record Sidecar(
                 If not set, they keep the one in status.agentNamespace. A pod gets a change when it is \
                 recreated, so stop these applications first.""") @Pattern("^[A-Za-z0-9._-]+$") @Size(
                 min = 1,
-                max = 63) @Nullable String agentNamespace) {
+                max = 63) @Nullable String agentNamespace,
+        @JsonPropertyDescription("""
+                Lowest level that members log; info if not set. With error, there is no audit log. A change \
+                restarts the pods one by one.""") @Nullable LogLevel logLevel,
+        @JsonPropertyDescription("""
+                Format of the members' log; logfmt if not set. A change restarts the pods one by \
+                one.""") @Nullable LogFormat logFormat) {
     /** The smallest size of a state, and the default. */
     public static final String STATE_SIZE_MIN = "16Mi";
     /** The largest size of a state. */
     public static final String STATE_SIZE_MAX = "256Mi";
 
     /** The defaults for a spec without this part. */
-    public static final Sidecar DEFAULT = new Sidecar(null, null, null, null, null);
+    public static final Sidecar DEFAULT = new Sidecar(null, null, null, null, null, null, null);
 
     public Sidecar(@Nullable String stateSize, @Nullable Resources resources, @Nullable Ports ports,
-            @Nullable String namespace, @Nullable String agentNamespace) {
+            @Nullable String namespace, @Nullable String agentNamespace, @Nullable LogLevel logLevel,
+            @Nullable LogFormat logFormat) {
         this.stateSize = stateSize == null ? STATE_SIZE_MIN : stateSize;
         this.resources = resources == null ? new Resources(null, null) : resources;
         this.ports = ports == null ? Ports.DEFAULT : ports;
         this.namespace = namespace == null ? "default" : namespace;
         this.agentNamespace = agentNamespace;
+        this.logLevel = logLevel;
+        this.logFormat = logFormat;
+    }
+
+    /** The lowest level that is logged. The names are those in the API and in the sidecar's settings. */
+    public enum LogLevel {
+        /** Only errors. */
+        error,
+        /** Also warnings. */
+        warn,
+        /** Also changes in normal operation. */
+        info,
+        /** Everything. */
+        debug
+    }
+
+    /** The format of the log. The names are those in the API and in the sidecar's settings. */
+    public enum LogFormat {
+        /** Pairs of a key and a value. */
+        logfmt,
+        /** One JSON object in each line. */
+        json
     }
 
     /**
@@ -79,37 +110,26 @@ public record Sidecar(
      */
     @ValidationRule(
             value = """
-                    !('memory' in self.limits) || !isAmount(self.limits['memory']) \
-                    || amount(self.limits['memory']).compareTo(quantity('64Mi')) >= 0""",
+                    !has(self.limits.memory) || !isAmount(self.limits.memory) \
+                    || amount(self.limits.memory).compareTo(quantity('64Mi')) >= 0""",
             fieldPath = ".limits", reason = "FieldValueInvalid",
             message = """
                     spec.sidecar.resources.limits.memory must be at least 64Mi, which a member needs to \
                     run""",
-            messageExpression = "'given: ' + shown(self.limits['memory'])")
+            messageExpression = "'given: ' + shown(self.limits.memory)")
     @ValidationRule(
             value = """
-                    !('memory' in self.requests) || !('memory' in self.limits) \
-                    || !isAmount(self.requests['memory']) || !isAmount(self.limits['memory']) \
-                    || amount(self.requests['memory']).compareTo(amount(self.limits['memory'])) <= 0""",
+                    !has(self.requests.memory) || !has(self.limits.memory) \
+                    || !isAmount(self.requests.memory) || !isAmount(self.limits.memory) \
+                    || amount(self.requests.memory).compareTo(amount(self.limits.memory)) <= 0""",
             fieldPath = ".requests", reason = "FieldValueInvalid",
             message = """
                     spec.sidecar.resources.requests.memory must not be above \
-                    spec.sidecar.resources.limits.memory: lower the request, or raise the limit""",
+                    spec.sidecar.resources.limits.memory. By default, the request is 128Mi and the limit is \
+                    256Mi, so set both""",
             messageExpression = """
-                    'given: ' + shown(self.requests['memory']) + ' with a limit of ' + \
-                    shown(self.limits['memory'])""")
-    @ValidationRule(
-            value = """
-                    !('cpu' in self.requests) || !('cpu' in self.limits) \
-                    || !isAmount(self.requests['cpu']) || !isAmount(self.limits['cpu']) \
-                    || amount(self.requests['cpu']).compareTo(amount(self.limits['cpu'])) <= 0""",
-            fieldPath = ".requests", reason = "FieldValueInvalid",
-            message = """
-                    spec.sidecar.resources.requests.cpu must not be above spec.sidecar.resources.limits.cpu: \
-                    lower the request, or raise the limit""",
-            messageExpression = """
-                    'given: ' + shown(self.requests['cpu']) + ' with a limit of ' + \
-                    shown(self.limits['cpu'])""")
+                    'given: ' + shown(self.requests.memory) + ' with a limit of ' + \
+                    shown(self.limits.memory)""")
     public record Resources(
             @JsonPropertyDescription("""
                     Resource requests of the container. The default for memory, 128Mi, grows with \
@@ -120,6 +140,9 @@ public record Sidecar(
                     Resource limits of the container. The default for memory, 256Mi, grows with stateSize. \
                     Any other memory limit must be large enough for stateSize.""") @Size(
                     max = 16) @Default("{\"memory\": \"256Mi\"}") Map<String, String> limits) {
+        /** Format of an amount, as a regular expression that the CRD contains too. */
+        public static final String QUANTITY =
+                "^[+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?$";
         /** The default memory request, for a state of the smallest size. */
         public static final String MEMORY_REQUEST = "128Mi";
         /** The default memory limit, for a state of the smallest size. */

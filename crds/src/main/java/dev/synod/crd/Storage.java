@@ -42,12 +42,6 @@ import org.jspecify.annotations.Nullable;
         messageExpression = """
                 'was: ' + (has(oldSelf.storageClassName) ? oldSelf.storageClassName : 'not set') \
                 + ', given: ' + (has(self.storageClassName) ? self.storageClassName : 'not set')""")
-@ValidationRule(value = "self.existing == oldSelf.existing", fieldPath = ".existing",
-        reason = "FieldValueForbidden",
-        message = """
-                spec.storage.existing must stay as it was when the cluster was created: it has no effect \
-                later""",
-        messageExpression = "'was: ' + oldSelf.existing + ', given: ' + self.existing")
 public record Storage(
         @JsonPropertyDescription("""
                 Size of each volume, 256Mi to 1Ti. It can be raised if the storage class allows it, but \
@@ -66,8 +60,8 @@ public record Storage(
                 deleted.""") @Default("Retain") Retention retention,
         @JsonPropertyDescription("""
                 What to do if volumes of an earlier cluster with the same name exist when this cluster is \
-                created: Refuse reports an error, Adopt continues the cluster on these volumes. Cannot be \
-                changed.""") @Default("Refuse") Existing existing) {
+                created: Refuse reports an error, Adopt continues the cluster on these volumes. A change \
+                has no effect on a cluster that runs.""") @Default("Refuse") Existing existing) {
     /** The defaults for a spec without this part. */
     public static final Storage DEFAULT = new Storage(null, null, null, null, null);
 

@@ -8,7 +8,7 @@ import io.fabric8.generator.annotation.ValidationRule;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The timing of members. Durations are text: {@code 250ms}, {@code 10s}, {@code 1m}. The operator and the
+ * The timing of members. Durations are text: {@code 250ms}, {@code 1.5s}, {@code 1m}. The operator and the
  * local mode pass each field to the members as the setting of the same name. Give a new field no default: it
  * is passed only where it is set, so an upgrade of the operator restarts no member. The operator passes it as
  * a variable, which older members ignore.
@@ -23,19 +23,20 @@ import org.jspecify.annotations.Nullable;
                 ') && duration(self.heartbeat) >= duration('10ms') \
                 && duration(self.heartbeat) <= duration('10s')""",
         fieldPath = ".heartbeat", reason = "FieldValueInvalid",
-        message = "spec.tuning.heartbeat must be 10ms to 10s, written as 250ms or 1s",
+        message = "spec.tuning.heartbeat must be 10ms to 10s, written as 250ms or 1.5s",
         messageExpression = "'given: ' + self.heartbeat")
 @ValidationRule(
         value = "self.electionTimeout.matches('" + Tuning.SPAN + """
                 ') && duration(self.electionTimeout) >= duration('50ms') \
                 && duration(self.electionTimeout) <= duration('60s')""",
         fieldPath = ".electionTimeout", reason = "FieldValueInvalid",
-        message = "spec.tuning.electionTimeout must be 50ms to 60s, written as 250ms, 10s or 1m",
+        message = "spec.tuning.electionTimeout must be 50ms to 60s, written as 250ms, 1.5s or 1m",
         messageExpression = "'given: ' + self.electionTimeout")
 @ValidationRule(
         value = "!self.heartbeat.matches('" + Tuning.SPAN + "') || !self.electionTimeout.matches('"
                 + Tuning.SPAN + """
-                        ') || duration(self.electionTimeout) >= \
+                        ') || duration(self.heartbeat) > duration('10s') \
+                        || duration(self.electionTimeout) >= \
                         duration(self.heartbeat) + duration(self.heartbeat) + duration(self.heartbeat) \
                         + duration(self.heartbeat) + duration(self.heartbeat)""",
         fieldPath = ".electionTimeout", reason = "FieldValueInvalid",
@@ -45,18 +46,18 @@ import org.jspecify.annotations.Nullable;
         messageExpression = "'given: ' + self.electionTimeout + ' with a heartbeat of ' + self.heartbeat")
 public record Tuning(
         @JsonPropertyDescription("Time between two heartbeats of the leader, 10ms to 10s.") @Size(
-                max = 11) @Default(Tuning.HEARTBEAT) String heartbeat,
+                max = 20) @Default(Tuning.HEARTBEAT) String heartbeat,
         @JsonPropertyDescription("""
                 Longest time without a message from the leader before a member starts an election, 50ms to \
                 60s and at least five heartbeats. It matters only if the leader hangs or is disconnected: \
                 members notice the end of its process at once.""") @Size(
-                max = 11) @Default(Tuning.ELECTION_TIMEOUT) String electionTimeout,
+                max = 20) @Default(Tuning.ELECTION_TIMEOUT) String electionTimeout,
         @JsonPropertyDescription("""
                 Whether a busy member polls briefly for its next event instead of sleeping. This shortens \
                 requests but takes more processor time. If not set, members poll. Remove this field before \
                 you go back to an operator that does not have it.""") @Nullable Boolean polling) {
     /** Format of a duration, as a regular expression that the CRD contains too. */
-    public static final String SPAN = "^[0-9]{1,9}(ms|s|m)$";
+    static final String SPAN = "^(0|(([0-9]+([.][0-9]*)?|[.][0-9]+)(ns|us|ms|s|m|h))+)$";
 
     private static final String HEARTBEAT = "100ms";
     private static final String ELECTION_TIMEOUT = "1s";

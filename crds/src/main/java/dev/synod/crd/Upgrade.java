@@ -19,13 +19,13 @@ import org.jspecify.annotations.Nullable;
 @ValidationRule(
         value = "self.after.matches('" + Tuning.SPAN + "') && duration(self.after) <= duration('168h')",
         fieldPath = ".after", reason = "FieldValueInvalid",
-        message = "spec.upgrade.after must be 0s to 10080m, written as 30s or 10m",
+        message = "spec.upgrade.after must be 0s to 168h, written as 30s, 10m or 1h30m",
         messageExpression = "'given: ' + self.after")
 public record Upgrade(
         @JsonPropertyDescription("""
                 How long the cluster must be Ready on the new release before its members begin to use the \
-                new data formats, 0s to 10080m. Until then the cluster can go back to the previous \
-                release.""") @Size(max = 11) @Default(AFTER) String after,
+                new data formats, 0s to 168h. Until then the cluster can go back to the previous \
+                release.""") @Size(max = 20) @Default(AFTER) String after,
         @JsonPropertyDescription("""
                 Highest level of the data formats that the members may use. The operator raises the level to \
                 this value as soon as all members support it, and never above it. Set it to \

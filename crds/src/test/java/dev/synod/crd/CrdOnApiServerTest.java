@@ -120,6 +120,7 @@ final class CrdOnApiServerTest {
                 """, "create", "-o", "json", "-f", "-");
         assertThat(stored.at("/spec/voters/replicas").asInt()).isEqualTo(3);
         assertThat(stored.at("/spec/observers/replicas").asInt(-1)).isZero();
+        assertThat(stored.at("/status/observedGeneration").asInt()).isEqualTo(-1);
         CoordinationClusterSpec spec = Serialization.unmarshal(stored.get("spec").toString(),
                 CoordinationClusterSpec.class);
         // The operator and the API server must use the same defaults for missing fields.

@@ -54,7 +54,6 @@ final class CrdSchemaTest {
         assertThat(rules().keySet()).extracting(ValidationRule::getRule)
                 .filteredOn(rule -> rule.contains("oldSelf"))
                 .anyMatch(rule -> rule.contains("storageClassName"))
-                .anyMatch(rule -> rule.contains("self.existing"))
                 .anyMatch(rule -> rule.contains("quantity(oldSelf.size)"))
                 .anyMatch(rule -> rule.equals("self == oldSelf")) // each port
                 .anyMatch(rule -> rule.contains("self.provider"));
@@ -76,7 +75,7 @@ final class CrdSchemaTest {
     void everyFieldOfTheSpecHasADefaultUnlessAbsenceMeansSomething() {
         assertThat(fields).allSatisfy((path, schema) -> {
             boolean ofSpec = path.startsWith("spec.") && !path.startsWith("spec.template.");
-            if (ofSpec && schema.getDefault() == null) {
+            if (ofSpec && schema.getDefault() == null && !path.matches("spec.(sidecar.resources|pods).*")) {
                 assertThat(path).isIn("spec.image", "spec.template", "spec.storage.storageClassName",
                         "spec.storage.encryptionKeySecret",
                         "spec.sidecar.ports.zookeeper", "spec.tuning.polling",
@@ -84,7 +83,8 @@ final class CrdSchemaTest {
                         "spec.scheduling.priorityClassName", "spec.upgrade", "spec.upgrade.level",
                         "spec.access", "spec.access.rules[].clients", "spec.access.rules[].verbs",
                         "spec.tls.issuerRef", "spec.tls.issuerRef.name", "spec.bootstrap",
-                        "spec.bootstrap.firstRevision", "spec.sidecar.agentNamespace");
+                        "spec.bootstrap.firstRevision", "spec.sidecar.agentNamespace",
+                        "spec.sidecar.logLevel", "spec.sidecar.logFormat");
             }
         });
     }

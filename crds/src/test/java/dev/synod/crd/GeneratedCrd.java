@@ -30,9 +30,6 @@ final class GeneratedCrd {
     static final String REGENERATE = "mvn -q -Dfast -pl :synod-crds test -Dsynod.regenerate=true";
     static final String FILE = "crds/coordinationclusters.synod.dev-v1.yml";
 
-    /** A text or a number: in YAML, {@code cpu: 1} is a number, which a pod may contain. */
-    private static final String QUANTITY = "^[0-9]+(\\.[0-9]+)?(m|k|M|G|T|Ki|Mi|Gi|Ti)?$";
-
     /**
      * The rule for each text in a list. The API server estimates the cost of a rule and its message from the
      * longest allowed text, and does not know it for elements that a rule selects from a list. So each text
@@ -138,6 +135,9 @@ final class GeneratedCrd {
         spec.setDefault(Serialization.unmarshal("{}", JsonNode.class));
         JSONSchemaProps status = property(root, "status");
         status.setDescription("The observed cluster. Only the operator writes it.");
+        // Flux treats an object without a status as finished, but waits if the generations differ.
+        status.setDefault(Serialization.unmarshal("{\"observedGeneration\": -1}", JsonNode.class));
+        property(status, "checkedAt").setFormat("date-time");
         asMap(property(status, "conditions"), "type");
         asMap(property(status, "members"), "name");
         property(property(status, "conditions").getItems().getSchema(), "lastTransitionTime")
@@ -150,8 +150,7 @@ final class GeneratedCrd {
         }
         JSONSchemaProps resources = property(property(spec, "sidecar"), "resources");
         for (String amounts : List.of("requests", "limits")) {
-            property(resources, amounts).getAdditionalProperties().setSchema(new JSONSchemaPropsBuilder()
-                    .withXKubernetesIntOrString(true).withPattern(QUANTITY).build());
+            completeAmounts(property(resources, amounts));
         }
         JSONSchemaProps firstRevision = property(property(spec, "bootstrap"), "firstRevision");
         firstRevision.setType(null);
@@ -162,6 +161,22 @@ final class GeneratedCrd {
         TEXTS_OF_ACCESS.forEach((list, text) -> property(rule, list).getItems().setSchema(text.schema()));
         SchemaFields.of(root).values().forEach(GeneratedCrd::completeRules);
         orderColumns(crd);
+    }
+
+    /**
+     * In YAML, {@code cpu: 0.5} is a number, which a pod may contain. A CRD accepts both a fraction and a
+     * text only in a field without a type, and rules cannot read such a field. So memory, which has rules,
+     * gets its own type, and the operator checks the other resources.
+     */
+    private static void completeAmounts(JSONSchemaProps amounts) {
+        amounts.setAdditionalProperties(null);
+        amounts.setXKubernetesPreserveUnknownFields(true);
+        amounts.setProperties(new TreeMap<>(Map.of(
+                "cpu", new JSONSchemaPropsBuilder().withDescription("Processor time, such as 0.5 or 500m.")
+                        .withXKubernetesPreserveUnknownFields(true).withPattern(Sidecar.Resources.QUANTITY)
+                        .build(),
+                "memory", new JSONSchemaPropsBuilder().withDescription("Memory, such as 256Mi.")
+                        .withXKubernetesIntOrString(true).withPattern(Sidecar.Resources.QUANTITY).build())));
     }
 
     /**

@@ -91,6 +91,9 @@ final class ReferencePage {
         if (Boolean.TRUE.equals(schema.getXKubernetesIntOrString())) {
             return "integer or string";
         }
+        if (schema.getType() == null) {
+            return "number or string";
+        }
         if ("array".equals(schema.getType())) {
             return "list of " + schema.getItems().getSchema().getType() + "s";
         }
@@ -100,7 +103,8 @@ final class ReferencePage {
     /** The default of an object follows from the defaults of its fields. */
     private static String fallback(JSONSchemaProps schema) {
         JsonNode value = schema.getDefault();
-        if (value == null || schema.getProperties() != null && !schema.getProperties().isEmpty()) {
+        if (value == null || schema.getProperties() != null
+                && schema.getProperties().values().stream().anyMatch(field -> field.getDefault() != null)) {
             return "–";
         }
         return "`" + (value.isTextual() ? value.asText() : value.toString()) + "`";

@@ -62,7 +62,8 @@ public final class RuleCases {
     /** Examples for the validation rules. */
     public static Stream<Case> all() {
         return Stream.of(members(), names(), templates(), volumes(), fixedAtCreation(), ports(), timeouts(),
-                resources(), stateSizes(), upgrades(), firstRevisions(), access()).flatMap(cases -> cases);
+                resources(), stateSizes(), upgrades(), firstRevisions(), access(), pods())
+                .flatMap(cases -> cases);
     }
 
     /** Examples that the schema refuses without a validation rule. */
@@ -98,7 +99,9 @@ public final class RuleCases {
                         "voters: {}")),
                 IntStream.of(1, 3, 5, 7).mapToObj(voters -> allowed("an odd number of voters is allowed",
                         "voters: {replicas: " + voters + "}")),
-                IntStream.of(-1, 0, 2, 4, 6, 8, 9, 21, 100).mapToObj(voters -> refused(
+                Stream.of(refused("a cluster cannot be stopped", "voters: {replicas: 0}",
+                        "spec.voters.replicas", " 0", "1, 3, 5 or 7", "cannot be stopped")),
+                IntStream.of(-1, 2, 4, 6, 8, 9, 21, 100).mapToObj(voters -> refused(
                         "any other number of voters is refused", "voters: {replicas: " + voters + "}",
                         "spec.voters.replicas", " " + voters, "1, 3, 5 or 7")),
                 IntStream.of(0, 64).mapToObj(observers -> allowed("0 to 64 observers are allowed",
@@ -150,6 +153,22 @@ public final class RuleCases {
                                         + " volumes: [{name: synod-data, emptyDir: {}}]}}")));
     }
 
+    private static Stream<Case> pods() {
+        return Stream.of(
+                allowed("members without an application take settings for their pods", """
+                        {pods: {labels: {app.kubernetes.io/version: '1'}, annotations: {a.io/b: c},
+                        serviceAccountName: orders, imagePullSecrets: [{name: registry}]},
+                        sidecar: {logLevel: debug, logFormat: json}}"""),
+                allowed("an empty ServiceAccount is not set", "pods: {serviceAccountName: ''}"),
+                refused("labels that select pods are reserved", "pods: {labels: {synod.dev/set: observer}}",
+                        "spec.pods.labels", "synod.dev/", "must not"),
+                refused("the operator's labels are reserved", "pods: {labels: {app.kubernetes.io/name: a}}",
+                        "spec.pods.labels", "app.kubernetes.io/", "must not"),
+                refused("the operator's annotations are reserved",
+                        "pods: {annotations: {synod.dev/restart: now}}", "spec.pods.annotations",
+                        "synod.dev/", "metadata.annotations"));
+    }
+
     private static Stream<Case> volumes() {
         return Stream.of(
                 Stream.of("1Gi", "256Mi", "1Ti", "1.5Gi", "1.3Gi").map(
@@ -176,9 +195,10 @@ public final class RuleCases {
                 changeRefused("a storage class cannot be added", "storage: {}",
                         "storage: {storageClassName: fast}", "spec.storage.storageClassName",
                         "was: not set, given: fast"),
-                changeRefused("the handling of existing volumes cannot be changed",
-                        "storage: {existing: Adopt}",
-                        "storage: {}", "spec.storage.existing", "was: Adopt, given: Refuse"),
+                changeAllowed("the original manifest applies after a restore", "storage: {existing: Adopt}",
+                        "storage: {}"),
+                changeAllowed("volumes that were found can be adopted later", "storage: {}",
+                        "storage: {existing: Adopt}"),
                 changeRefused("the source of certificates cannot be changed", "tls: {provider: Secret}",
                         "tls: {}",
                         "spec.tls.provider", "was: Secret, given: Auto"),
@@ -223,6 +243,11 @@ public final class RuleCases {
                         "tuning: {heartbeat: " + heartbeat + ", electionTimeout: 60s}",
                         "spec.tuning.heartbeat", heartbeat, "10ms to 10s")),
                 Stream.of(
+                        allowed("a duration may have a fraction and several units",
+                                "tuning: {heartbeat: 0.25s, electionTimeout: 1.5s500ms}"),
+                        refused("an election timeout must last at least five heartbeats",
+                                "tuning: {heartbeat: 0.31s, electionTimeout: 1.5s}",
+                                "spec.tuning.electionTimeout", "1.5s with a heartbeat of 0.31s", "five"),
                         allowed("a duration in minutes is allowed",
                                 "tuning: {heartbeat: 10s, electionTimeout: 1m}"),
                         allowed("an election timeout must last at least five heartbeats",
@@ -249,13 +274,15 @@ public final class RuleCases {
 
     private static Stream<Case> upgrades() {
         return Stream.concat(
-                Stream.of("{}", "{after: 0s}", "{after: 10080m}", "{level: 1}").map(
-                        upgrade -> allowed("the level is raised after at most a week",
-                                "upgrade: " + upgrade)),
-                Stream.of("10081m", "1h", "never", "-1s").map(
+                Stream.of("{}", "{after: 0s}", "{after: '0'}", "{after: 10080m}", "{after: 1h}",
+                        "{after: 1h30m}",
+                        "{level: 1}").map(
+                                upgrade -> allowed("the level is raised after at most a week",
+                                        "upgrade: " + upgrade)),
+                Stream.of("10081m", "168h1s", "1d", "10", "never", "-1s").map(
                         after -> refused("the level is raised after at most a week",
                                 "upgrade: {after: '" + after + "'}", "spec.upgrade.after", after,
-                                "0s to 10080m")));
+                                "0s to 168h")));
     }
 
     private static Stream<Case> firstRevisions() {
@@ -329,8 +356,12 @@ public final class RuleCases {
                 refused("a limit below the default request is refused",
                         "sidecar: {resources: {limits: {memory: 100Mi}}}",
                         "spec.sidecar.resources.requests.memory", "128Mi with a limit of 100Mi", "above"),
-                refused("a request above the limit is refused",
-                        resources.formatted("{cpu: 1500m}", "{cpu: 1}"),
-                        "spec.sidecar.resources.requests.cpu", "1500m with a limit of 1", "above"));
+                refused("a request above the default limit is refused with the default",
+                        "sidecar: {resources: {requests: {memory: 512Mi}}}",
+                        "spec.sidecar.resources.requests.memory", "512Mi with a limit of 256Mi", "default"),
+                allowed("a quantity may be a fraction", resources.formatted("{cpu: 0.0005}", "{cpu: 0.5}")),
+                allowed("a quantity may have every form of Kubernetes",
+                        resources.formatted("{cpu: '.5', memory: '2e8'}",
+                                "{memory: 1Pi, ephemeral-storage: 1.5G}")));
     }
 }

@@ -21,10 +21,11 @@ import org.slf4j.event.Level;
  * @param lease the Lease by which operators elect the active one; empty for no election
  * @param listen address for probes and metrics
  * @param logLevel the lowest level that is logged
+ * @param fixedUser whether the pods that the operator creates name a user id and a group id
  */
 record OperatorConfig(
         String namespace, String pod, Map<String, String> podLabels, Set<String> watched, String sidecarImage,
-        String lease, InetSocketAddress listen, Level logLevel) {
+        String lease, InetSocketAddress listen, Level logLevel, boolean fixedUser) {
     static final String NAMESPACE = "SYNOD_OPERATOR_NAMESPACE";
     static final String POD = "SYNOD_OPERATOR_POD";
     static final String POD_LABELS = "SYNOD_OPERATOR_POD_LABELS";
@@ -33,14 +34,16 @@ record OperatorConfig(
     static final String LEASE = "SYNOD_OPERATOR_LEASE";
     static final String LISTEN = "SYNOD_OPERATOR_LISTEN";
     static final String LOG_LEVEL = "SYNOD_OPERATOR_LOG_LEVEL";
+    static final String FIXED_USER = "SYNOD_OPERATOR_FIXED_USER";
 
     private static final String PREFIX = "SYNOD_OPERATOR_";
     private static final Set<String> KNOWN =
-            Set.of(NAMESPACE, POD, POD_LABELS, WATCHED, IMAGE, LEASE, LISTEN, LOG_LEVEL);
+            Set.of(NAMESPACE, POD, POD_LABELS, WATCHED, IMAGE, LEASE, LISTEN, LOG_LEVEL, FIXED_USER);
     private static final Pattern DNS_LABEL = Pattern.compile("[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?");
     private static final Pattern DNS_NAME = Pattern.compile("[a-z0-9]([-.a-z0-9]{0,251}[a-z0-9])?");
     private static final Pattern LABEL =
             Pattern.compile("([A-Za-z0-9][-A-Za-z0-9_./]{0,315})=([-A-Za-z0-9_.]{0,63})");
+    private static final Pattern BOOLEAN = Pattern.compile("true|false");
     private static final int PORT_MAX = 65_535;
 
     /**
@@ -66,11 +69,13 @@ record OperatorConfig(
                 image(value(environment, IMAGE, "")),
                 lease.isEmpty() ? "" : matching(LEASE, lease, DNS_NAME, "the name of a Lease, or nothing"),
                 address(value(environment, LISTEN, "0.0.0.0:8080")),
-                level(value(environment, LOG_LEVEL, "info")));
+                level(value(environment, LOG_LEVEL, "info")),
+                matching(FIXED_USER, value(environment, FIXED_USER, "true"), BOOLEAN, "true or false")
+                        .equals("true"));
     }
 
     OperatorSettings settings() {
-        return new OperatorSettings(sidecarImage, namespace, podLabels);
+        return new OperatorSettings(sidecarImage, namespace, podLabels, fixedUser);
     }
 
     private static String value(Map<String, String> environment, String name, String otherwise) {

@@ -41,6 +41,13 @@ final class OperatorConfigTest {
         assertRefused("SYNOD_OPERATOR_WATCH_NAMESPACES", "Two", "a list of namespaces");
         assertRefused("SYNOD_OPERATOR_POD_LABELS", "app", "name=value");
         assertRefused("SYNOD_OPERATOR_LEASE", "a lease", "the name of a Lease");
+        assertRefused("SYNOD_OPERATOR_FIXED_USER", "no", "true or false");
+    }
+
+    @Test
+    void podsHaveAFixedUserUnlessThatIsSwitchedOff() {
+        assertThat(config(Map.of()).settings().fixedUser()).isTrue();
+        assertThat(config(Map.of("SYNOD_OPERATOR_FIXED_USER", "false")).settings().fixedUser()).isFalse();
     }
 
     @Test

@@ -10,12 +10,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.synod.crd.Annotations;
 import dev.synod.crd.ApiServer;
 import dev.synod.crd.CoordinationCluster;
-import dev.synod.crd.CoordinationClusterSpec;
 import dev.synod.crd.CoordinationClusterStatus;
 import dev.synod.crd.CoordinationClusterStatus.Condition;
 import dev.synod.crd.CoordinationClusterStatus.Truth;
 import dev.synod.crd.Labels;
-import dev.synod.crd.Voters;
+import dev.synod.operator.model.Clusters;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.EventBuilder;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
@@ -362,8 +361,7 @@ final class OperatorOnApiServerTest {
         CoordinationCluster cluster = new CoordinationCluster();
         cluster.setMetadata(new ObjectMetaBuilder().withName(name).withNamespace(NAMESPACE)
                 .withAnnotations(annotations).build());
-        cluster.setSpec(new CoordinationClusterSpec(new Voters(voters), null, null, null, null, null, null,
-                null, null, null, null, null));
+        cluster.setSpec(Clusters.spec("voters: {replicas: " + voters + "}"));
         client.resource(cluster).create();
     }
 

@@ -4,9 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.synod.crd.CoordinationCluster;
-import dev.synod.crd.CoordinationClusterSpec;
-import dev.synod.crd.Voters;
 import dev.synod.operator.act.ScriptedApi;
+import dev.synod.operator.model.Clusters;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -149,8 +148,7 @@ final class OutageTest {
         CoordinationCluster cluster = new CoordinationCluster();
         cluster.setMetadata(new ObjectMetaBuilder().withName(name).withNamespace("shop").withUid(name)
                 .withResourceVersion("1").withGeneration(1L).build());
-        cluster.setSpec(new CoordinationClusterSpec(new Voters(1), null, null, null, null, null, null, null,
-                null, null, null, null));
+        cluster.setSpec(Clusters.spec("voters: {replicas: 1}"));
         api.has("/apis/synod.dev/v1alpha1/namespaces/shop/coordinationclusters/" + name, cluster);
     }
 }

@@ -2,6 +2,7 @@ package dev.synod.operator.model;
 
 import dev.synod.crd.Annotations;
 import dev.synod.crd.PodTemplate;
+import dev.synod.crd.Pods;
 import dev.synod.crd.Scheduling;
 import dev.synod.operator.plan.PodSet;
 import io.fabric8.kubernetes.api.model.Affinity;
@@ -10,6 +11,7 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.EnvVarBuilder;
+import io.fabric8.kubernetes.api.model.LocalObjectReference;
 import io.fabric8.kubernetes.api.model.PodSecurityContext;
 import io.fabric8.kubernetes.api.model.PodSecurityContextBuilder;
 import io.fabric8.kubernetes.api.model.PodSpec;
@@ -24,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +36,9 @@ import org.jspecify.annotations.Nullable;
 final class MemberPod {
     /** The default of Kubernetes. The sidecar needs 10 s of it after the application has ended. */
     private static final long GRACE_SECONDS = 30;
+    private static final String HTTP_ENDPOINT = "SYNOD_HTTP_ENDPOINT";
     static final int READABLE_BY_GROUP = 0440;
+    private static final int READABLE_BY_ALL = 0444;
 
     private MemberPod() {}
 
@@ -49,8 +54,8 @@ final class MemberPod {
                         or(asked.getTerminationGracePeriodSeconds(), GRACE_SECONDS))
                 // Otherwise the variables of a Service called synod-something would be read as settings.
                 .withEnableServiceLinks(or(asked.getEnableServiceLinks(), false))
-                .withSecurityContext(security(asked.getSecurityContext(), template == null))
-                .withVolumes(volumes(desired, asked.getVolumes(), access));
+                .withSecurityContext(security(desired, asked.getSecurityContext(), template == null))
+                .addAllToVolumes(volumes(desired, access));
         if (template == null) {
             pod.withContainers(SidecarContainer.alone(desired)).withAutomountServiceAccountToken(false);
         } else {
@@ -62,6 +67,7 @@ final class MemberPod {
                     .map(container -> connected(desired, container, access)).toList());
         }
         schedule(desired, set, asked, pod);
+        identify(desired, asked, pod);
         return new PodTemplateSpecBuilder()
                 .withNewMetadata()
                 .withLabels(labels(desired, set, template))
@@ -101,12 +107,39 @@ final class MemberPod {
                         .build();
     }
 
-    private static List<Volume> volumes(DesiredObjects desired, List<Volume> asked, AccessMounts access) {
-        List<Volume> volumes = new ArrayList<>(asked);
+    /** Tells the application's containers the address of the HTTP API, unless they set their own. */
+    static void addHttpEndpoint(DesiredObjects desired, PodSpec pod) {
+        String address = "127.0.0.1:" + desired.spec().sidecar().ports().http();
+        Stream.concat(pod.getInitContainers().stream(), pod.getContainers().stream())
+                .filter(container -> !container.getName().equals(SidecarContainer.NAME))
+                .map(Container::getEnv)
+                .filter(variables -> variables.stream().noneMatch(it -> HTTP_ENDPOINT.equals(it.getName())))
+                .forEach(variables -> variables.add(SidecarContainer.variable(HTTP_ENDPOINT, address)));
+    }
+
+    private static List<Volume> volumes(DesiredObjects desired, AccessMounts access) {
+        List<Volume> volumes = new ArrayList<>();
         volumes.add(secret(SidecarContainer.TLS_VOLUME, desired.names().memberTls()));
         volumes.add(secret(SidecarContainer.TOKEN_VOLUME, desired.names().token()));
         volumes.addAll(access.volumes());
         volumes.addAll(new KeyMount(desired).volumes());
+        return readable(desired, volumes);
+    }
+
+    /**
+     * Without a fixed user, the pod has no fsGroup unless the platform assigns one, and its Secrets belong to
+     * root. So every user may read them, in the containers that mount them.
+     */
+    static List<Volume> readable(DesiredObjects desired, List<Volume> volumes) {
+        if (!desired.settings().fixedUser()) {
+            for (Volume volume : volumes) {
+                if (volume.getSecret() != null) {
+                    volume.getSecret().setDefaultMode(READABLE_BY_ALL);
+                } else {
+                    volume.getConfigMap().setDefaultMode(READABLE_BY_ALL);
+                }
+            }
+        }
         return volumes;
     }
 
@@ -120,17 +153,32 @@ final class MemberPod {
      * Security level "restricted" apply to the whole pod only if it has no application, which may need other
      * ones. The sidecar's container always has them.
      */
-    static PodSecurityContext security(@Nullable PodSecurityContext asked, boolean alone) {
+    static PodSecurityContext security(DesiredObjects desired, @Nullable PodSecurityContext asked,
+            boolean alone) {
+        Long user = SidecarContainer.user(desired);
         PodSecurityContext base = asked == null ? new PodSecurityContext() : asked;
         PodSecurityContextBuilder context = new PodSecurityContextBuilder(base)
-                .withFsGroup(or(base.getFsGroup(), SidecarContainer.USER))
+                .withFsGroup(base.getFsGroup() == null ? user : base.getFsGroup())
                 .withFsGroupChangePolicy(or(base.getFsGroupChangePolicy(), "OnRootMismatch"));
         if (alone) {
-            context.withRunAsNonRoot(true).withRunAsUser(SidecarContainer.USER)
-                    .withRunAsGroup(SidecarContainer.USER)
+            context.withRunAsNonRoot(true)
                     .withNewSeccompProfile().withType("RuntimeDefault").endSeccompProfile();
         }
+        if (alone && user != null) {
+            context.withRunAsUser(user).withRunAsGroup(user);
+        }
         return context.build();
+    }
+
+    /** Sets the ServiceAccount and the pull Secrets of {@code spec.pods}. */
+    static void identify(DesiredObjects desired, PodSpec asked, PodSpecBuilder pod) {
+        Pods pods = desired.spec().pods();
+        if (pods.serviceAccountName() != null) {
+            pod.withServiceAccountName(pods.serviceAccountName());
+        }
+        pods.imagePullSecrets().stream().map(secret -> new LocalObjectReference(secret.name())).distinct()
+                .filter(secret -> !asked.getImagePullSecrets().contains(secret))
+                .forEach(pod::addToImagePullSecrets);
     }
 
     static void schedule(DesiredObjects desired, PodSet set, PodSpec asked, PodSpecBuilder pod) {

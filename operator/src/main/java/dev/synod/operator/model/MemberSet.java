@@ -20,7 +20,6 @@ final class MemberSet {
     private MemberSet() {}
 
     static StatefulSet of(DesiredObjects desired, PodSet set, int replicas, String claimSize) {
-        PodTemplateSpec pod = MemberPod.of(desired, set);
         return new StatefulSetBuilder()
                 .withMetadata(desired.meta(desired.names().set(set)))
                 .withNewSpec()
@@ -34,13 +33,22 @@ final class MemberSet {
                 .withWhenScaled("Retain") // the operator deletes a volume after its member has left
                 .endPersistentVolumeClaimRetentionPolicy()
                 .withNewSelector().withMatchLabels(desired.selector(set)).endSelector()
-                .withTemplate(new PodTemplateSpecBuilder(pod).editMetadata()
-                        .addToAnnotations(PodHash.ANNOTATION, PodHash.of(pod))
-                        .addToAnnotations(AppImages.ANNOTATION, AppImages.text(pod.getSpec().getContainers()))
-                        .endMetadata().build())
+                .withTemplate(template(desired, set))
                 .withVolumeClaimTemplates(claim(desired, set, claimSize))
                 .endSpec()
                 .build();
+    }
+
+    /** Running pods are not recreated for what is added after the hash. */
+    private static PodTemplateSpec template(DesiredObjects desired, PodSet set) {
+        PodTemplateSpec pod = MemberPod.of(desired, set);
+        PodTemplateSpec template = new PodTemplateSpecBuilder(pod).editMetadata()
+                .addToAnnotations(PodHash.ANNOTATION, PodHash.of(pod))
+                .addToAnnotations(AppImages.ANNOTATION, AppImages.text(pod.getSpec().getContainers()))
+                .endMetadata().build();
+        PodMetadata.add(desired.spec().pods(), template.getMetadata());
+        MemberPod.addHttpEndpoint(desired, template.getSpec());
+        return template;
     }
 
     private static PersistentVolumeClaim claim(DesiredObjects desired, PodSet set, String size) {

@@ -8,9 +8,16 @@ import java.util.Map;
  * @param sidecarImage the image for clusters whose spec names none
  * @param namespace the namespace in which the operator runs
  * @param podLabels labels of the operator's own pods
+ * @param fixedUser whether pods name the user and group of the image; otherwise the platform assigns them
  */
-public record OperatorSettings(String sidecarImage, String namespace, Map<String, String> podLabels) {
+public record OperatorSettings(
+        String sidecarImage, String namespace, Map<String, String> podLabels, boolean fixedUser) {
     public OperatorSettings {
         podLabels = Map.copyOf(podLabels);
+    }
+
+    /** Settings with the fixed user, which is the default. */
+    public OperatorSettings(String sidecarImage, String namespace, Map<String, String> podLabels) {
+        this(sidecarImage, namespace, podLabels, true);
     }
 }

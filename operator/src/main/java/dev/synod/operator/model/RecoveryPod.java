@@ -43,11 +43,14 @@ public final class RecoveryPod {
     /** The Job for this recovery. It is never changed. */
     public static Job of(DesiredObjects desired, Recovery recovery) {
         Names names = desired.names();
-        Map<String, String> labels = new TreeMap<>(desired.labels());
+        Map<String, String> labels = new TreeMap<>(desired.spec().pods().labels());
+        labels.putAll(desired.labels());
         desired.selector().keySet().forEach(labels::remove);
         labels.put("app.kubernetes.io/component", "recovery");
         labels.put(LABEL, names.cluster());
         labels.put("sidecar.istio.io/inject", "false");
+        Map<String, String> annotations = new TreeMap<>(desired.spec().pods().annotations());
+        annotations.putAll(NOT_INJECTED);
         return new JobBuilder()
                 .withNewMetadataLike(desired.meta(names.recovery()))
                 .addToAnnotations(CLUSTER, recovery.cluster().toString())
@@ -56,7 +59,7 @@ public final class RecoveryPod {
                 .withBackoffLimit(RETRIES)
                 .withActiveDeadlineSeconds(SECONDS_MAX)
                 .withNewTemplate()
-                .withNewMetadata().withLabels(labels).withAnnotations(new TreeMap<>(NOT_INJECTED))
+                .withNewMetadata().withLabels(labels).withAnnotations(annotations)
                 .endMetadata()
                 .withSpec(pod(desired, recovery))
                 .endTemplate()
@@ -76,14 +79,15 @@ public final class RecoveryPod {
                 .withNodeSelector(asked.getNodeSelector())
                 .withTolerations(asked.getTolerations())
                 // As in members' pods, because the files on the volume belong to this user and group.
-                .withSecurityContext(MemberPod.security(asked.getSecurityContext(), true))
+                .withSecurityContext(MemberPod.security(desired, asked.getSecurityContext(), true))
                 .withContainers(container(desired, recovery))
                 .withVolumes(new VolumeBuilder().withName(Names.VOLUME)
                         .withNewPersistentVolumeClaim()
                         .withClaimName(desired.names().claim(recovery.slot()))
                         .endPersistentVolumeClaim().build())
-                .addAllToVolumes(new KeyMount(desired).volumes());
+                .addAllToVolumes(MemberPod.readable(desired, new KeyMount(desired).volumes()));
         MemberPod.schedule(desired, PodSet.VOTERS, asked, pod);
+        MemberPod.identify(desired, asked, pod);
         return pod.build();
     }
 

@@ -79,7 +79,7 @@ final class SidecarContainer {
                 .withEnv(StateResources.heap(desired))
                 .addAllToEnv(key.environment())
                 .withResources(StateResources.of(desired))
-                .withSecurityContext(restricted())
+                .withSecurityContext(restricted(desired))
                 .withTerminationMessagePath("/dev/termination-log")
                 .withTerminationMessagePolicy("FallbackToLogsOnError")
                 .withVolumeMounts(mount(Names.VOLUME, DATA_FOLDER, false))
@@ -109,7 +109,7 @@ final class SidecarContainer {
                 .withReadinessProbe(probe("/healthz/ready", ports.probes(), 5, 1))
                 .withLivenessProbe(probe("/healthz/live", ports.probes(), 10, 3))
                 .withResources(StateResources.of(desired))
-                .withSecurityContext(restricted())
+                .withSecurityContext(restricted(desired))
                 .withTerminationMessagePath("/dev/termination-log")
                 .withTerminationMessagePolicy("FallbackToLogsOnError")
                 .withVolumeMounts(mount(Names.VOLUME, DATA_FOLDER, false),
@@ -138,6 +138,13 @@ final class SidecarContainer {
             variables.add(variable(ZOOKEEPER, zookeeper));
             // Clients in the pod connect from loopback, but access control lists name the pod's address.
             variables.add(field("SYNOD_POD_ADDRESS", "status.podIP"));
+        }
+        Sidecar sidecar = desired.spec().sidecar();
+        if (sidecar.logLevel() != null) {
+            variables.add(variable("SYNOD_LOG_LEVEL", sidecar.logLevel().name()));
+        }
+        if (sidecar.logFormat() != null) {
+            variables.add(variable("SYNOD_LOG_FORMAT", sidecar.logFormat().name()));
         }
         variables.addAll(variables(desired.spec().tuning()));
         variables.addAll(StateResources.size(desired));
@@ -216,13 +223,18 @@ final class SidecarContainer {
     }
 
     /** The settings of the Pod Security level "restricted", and a read-only root file system. */
-    private static SecurityContext restricted() {
+    private static SecurityContext restricted(DesiredObjects desired) {
         return new SecurityContextBuilder()
-                .withRunAsNonRoot(true).withRunAsUser(USER).withRunAsGroup(USER)
+                .withRunAsNonRoot(true).withRunAsUser(user(desired)).withRunAsGroup(user(desired))
                 .withAllowPrivilegeEscalation(false).withPrivileged(false).withReadOnlyRootFilesystem(true)
                 .withNewCapabilities().withDrop("ALL").endCapabilities()
                 .withNewSeccompProfile().withType("RuntimeDefault").endSeccompProfile()
                 .build();
+    }
+
+    /** The id of the sidecar's user and group; null if the platform assigns them, as OpenShift does. */
+    static @Nullable Long user(DesiredObjects desired) {
+        return desired.settings().fixedUser() ? USER : null;
     }
 
     static VolumeMount mount(String volume, String path, boolean readOnly) {

@@ -208,7 +208,7 @@ public final class ObjectReader {
     }
 
     /** A time in the format of Kubernetes; empty if there is none or it is invalid. */
-    static Optional<Instant> time(@Nullable String text) {
+    public static Optional<Instant> time(@Nullable String text) {
         try {
             return text == null ? Optional.empty() : Optional.of(Instant.parse(text));
         } catch (DateTimeParseException e) {

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.synod.crd.CoordinationCluster;
 import dev.synod.crd.CoordinationClusterSpec;
 import dev.synod.crd.Sidecar;
-import dev.synod.crd.Tuning;
 import dev.synod.operator.model.AccessObjects;
 import dev.synod.operator.model.BootstrapRecord;
 import dev.synod.operator.model.Names;
@@ -21,7 +20,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.math.BigDecimal;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -129,9 +127,14 @@ public final class SpecCheck {
         problems.add(field + " must be " + allowed + " (given: " + given + ")");
     }
 
-    /** The definition has such rules for memory and cpu. */
+    /** The definition can check only memory. */
     private void resources(Sidecar.Resources resources) {
         Map<String, String> limits = resources.limits();
+        resources.requests().forEach((resource, amount) -> quantity("requests." + resource, amount));
+        limits.forEach((resource, amount) -> quantity("limits." + resource, amount));
+        if (!problems.isEmpty()) {
+            return;
+        }
         resources.requests().forEach((resource, request) -> {
             String limit = limits.get(resource);
             if (limit != null && amount(request).compareTo(amount(limit)) > 0) {
@@ -139,6 +142,12 @@ public final class SpecCheck {
                         "at most spec.sidecar.resources.limits." + resource + ", which is " + limit, request);
             }
         });
+    }
+
+    private void quantity(String field, String amount) {
+        if (!amount.matches(Sidecar.Resources.QUANTITY)) {
+            wrong("spec.sidecar.resources." + field, "a quantity such as 0.5, 500m or 1Gi", amount);
+        }
     }
 
     private void state(Sidecar sidecar, String volume) {
@@ -201,16 +210,5 @@ public final class SpecCheck {
 
     private static BigDecimal amount(String quantity) {
         return Quantity.getAmountInBytes(Quantity.parse(quantity));
-    }
-
-    /** The duration that a text such as 250ms, 10s or 1m describes; empty if it describes none. */
-    static Optional<Duration> span(String text) {
-        if (!text.matches(Tuning.SPAN)) {
-            return Optional.empty();
-        }
-        long number = Long.parseLong(text.replaceAll("[a-z]", ""));
-        return Optional.of(text.endsWith("ms")
-                ? Duration.ofMillis(number)
-                : text.endsWith("s") ? Duration.ofSeconds(number) : Duration.ofMinutes(number));
     }
 }

@@ -9,6 +9,7 @@ import dev.synod.operator.model.BootstrapRecord;
 import dev.synod.operator.plan.NotedLevels;
 import dev.synod.operator.plan.Reason;
 import dev.synod.operator.plan.Upgrade;
+import dev.synod.spec.schema.Durations;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -38,7 +39,7 @@ public final class UpgradeReader {
         Integer level = spec.upgrade().level();
         return new Upgrade(noted, newImage, refusedImage,
                 level == null ? OptionalInt.empty() : OptionalInt.of(level),
-                SpecCheck.span(spec.upgrade().after()).orElse(Duration.ofMinutes(10)),
+                Durations.parse(spec.upgrade().after()).orElse(Duration.ofMinutes(10)),
                 atRest(conditions).flatMap(each -> ObjectReader.time(each.lastTransitionTime())));
     }
 

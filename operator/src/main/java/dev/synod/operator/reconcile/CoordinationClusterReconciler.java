@@ -17,6 +17,7 @@ import dev.synod.operator.model.DesiredObjects;
 import dev.synod.operator.model.Names;
 import dev.synod.operator.model.OperatorSettings;
 import dev.synod.operator.observe.DesiredReader;
+import dev.synod.operator.observe.ObjectReader;
 import dev.synod.operator.observe.SpecCheck;
 import dev.synod.operator.plan.Decision;
 import dev.synod.operator.status.PassResult;
@@ -48,7 +49,10 @@ import io.javaoperatorsdk.operator.processing.event.source.informer.InformerEven
 import io.javaoperatorsdk.operator.processing.event.source.informer.TransformingItemStore;
 import java.net.HttpURLConnection;
 import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -81,6 +85,9 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
     public static final String NAME = "coordinationcluster";
 
     private static final Logger LOG = LoggerFactory.getLogger(CoordinationClusterReconciler.class);
+
+    /** A status that has not changed is written again after this time, to show that an operator runs. */
+    private static final Duration STATUS_AGE_MAX = Duration.ofMinutes(10);
 
     /** After this number of attempts, a refusal of the API server is treated as final. */
     private static final int ATTEMPTS_MAX = 3;
@@ -297,11 +304,17 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
     }
 
     private CoordinationClusterStatus status(CoordinationCluster cluster, Pass.Result result) {
-        return definition
-                .fitting(new StatusBuilder(result.desiredObjects(), cluster.getMetadata().getGeneration(),
-                        before(cluster), DesiredReader.paused(cluster), clock.instant())
+        Instant now = clock.instant().truncatedTo(ChronoUnit.SECONDS);
+        CoordinationClusterStatus status = definition.fitting(
+                new StatusBuilder(result.desiredObjects(), cluster.getMetadata().getGeneration(),
+                        before(cluster), DesiredReader.paused(cluster), now)
                         .build(result.observed(), result.outcome(), result.agentNamespace()),
-                        clock.instant());
+                now);
+        boolean isRecent = ObjectReader.time(status.checkedAt())
+                .filter(at -> Duration.between(at, now).abs().compareTo(STATUS_AGE_MAX) < 0).isPresent();
+        return isRecent && status.equals(cluster.getStatus())
+                ? status
+                : definition.fitting(status.withCheckedAt(now.toString()), now);
     }
 
     /**

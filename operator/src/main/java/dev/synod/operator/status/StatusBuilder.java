@@ -111,7 +111,8 @@ public final class StatusBuilder {
                         : members(reports, problems),
                 agentNamespace == null
                         ? before.map(CoordinationClusterStatus::agentNamespace).orElse(null)
-                        : agentNamespace);
+                        : agentNamespace,
+                before.map(CoordinationClusterStatus::checkedAt).orElse(null));
     }
 
     /** The content of a condition without its time. */

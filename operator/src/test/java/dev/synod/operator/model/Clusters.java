@@ -1,6 +1,7 @@
 package dev.synod.operator.model;
 
 import dev.synod.crd.CoordinationCluster;
+import dev.synod.crd.CoordinationClusterSpec;
 import dev.synod.operator.tls.CertificateAuthority;
 import dev.synod.operator.tls.Holder;
 import dev.synod.operator.tls.KeyMaterial;
@@ -45,6 +46,11 @@ public final class Clusters {
                   uid: 5e1f1c1e-0000-4000-8000-000000000001
                 spec:
                 """ + spec.indent(2), CoordinationCluster.class);
+    }
+
+    /** The spec that this YAML describes. */
+    public static CoordinationClusterSpec spec(String yaml) {
+        return cluster(yaml).getSpec();
     }
 
     /** For a cluster named orders in the namespace shop. */

@@ -146,7 +146,7 @@ final class SpecCheckTest {
                 spec.voters.replicas must be 1, 3, 5 or 7: an even number survives no more failures than one \
                 voter less (given: 4)
                 spec.storage.size must be 256Mi to 1Ti, such as 1Gi (given: 2Ti)
-                spec.tuning.heartbeat must be 10ms to 10s, written as 250ms or 1s (given: 1h)""";
+                spec.tuning.heartbeat must be 10ms to 10s, written as 250ms or 1.5s (given: 1h)""";
         assertThat(String.join("\n",
                 problems("1st", "{voters: {replicas: 4}, storage: {size: 2Ti}, tuning: {heartbeat: 1h}}")))
                 .isEqualTo(expected);
@@ -161,9 +161,18 @@ final class SpecCheckTest {
     }
 
     @Test
+    void amountsThatTheDefinitionCannotReadAreChecked() {
+        assertThat(problems("orders", "sidecar: {resources: {requests: {cpu: 1500m}, limits: {cpu: 0.5}}}"))
+                .singleElement().asString().contains("requests.cpu must be at most", "which is 0.5");
+        assertThat(problems("orders", "sidecar: {resources: {requests: {ephemeral-storage: much},"
+                + " limits: {ephemeral-storage: 1Gi}}}")).singleElement().asString()
+                .contains("requests.ephemeral-storage must be a quantity", "much");
+    }
+
+    @Test
     void theTypesAndTheDefinitionHaveTheSameDefaults() {
         Map<String, Object> nothingSet =
-                Map.of("upgrade", Map.of(), "access", Map.of(), "bootstrap", Map.of());
+                Map.of("upgrade", Map.of(), "access", Map.of(), "bootstrap", Map.of(), "pods", Map.of());
         assertThat(SpecCheck.object("orders", nothingSet))
                 .isEqualTo(SpecCheck.object("orders", CoordinationClusterSpec.DEFAULT));
     }

@@ -4,14 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.crd.Annotations;
 import dev.synod.crd.CoordinationCluster;
-import dev.synod.crd.CoordinationClusterSpec;
 import dev.synod.crd.CoordinationClusterStatus;
 import dev.synod.crd.CoordinationClusterStatus.State;
 import dev.synod.crd.CoordinationClusterStatus.Upgrade;
-import dev.synod.crd.Sidecar;
-import dev.synod.crd.Voters;
 import dev.synod.operator.act.ScriptedApi;
 import dev.synod.operator.members.MemberAdmin;
+import dev.synod.operator.model.Clusters;
 import dev.synod.operator.model.Names;
 import dev.synod.operator.model.OperatorSettings;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
@@ -98,6 +96,20 @@ final class CoordinationClusterReconcilerTest {
     }
 
     @Test
+    void aStatusThatHasNotChangedIsWrittenOnlyWhenItIsOld() {
+        CoordinationCluster cluster = cluster("first");
+        cluster.getMetadata().setAnnotations(Map.of(Annotations.PAUSED, "true"));
+        api.has(PATH, cluster);
+        CoordinationClusterStatus status = sent(cluster);
+        cluster.setStatus(status);
+        api.has(PATH, cluster);
+        assertThat(reconciler.reconcile(cluster, context(0)).getResource()).isEmpty();
+        cluster.setStatus(status.withCheckedAt("2001-01-01T00:00:00Z"));
+        api.has(PATH, cluster);
+        assertThat(sent(cluster).checkedAt()).isGreaterThanOrEqualTo(status.checkedAt());
+    }
+
+    @Test
     void anInactiveOperatorSendsNoRequests() {
         leads = false;
         UpdateControl<CoordinationCluster> control = reconciler.reconcile(cluster("first"), context(0));
@@ -112,9 +124,7 @@ final class CoordinationClusterReconcilerTest {
         api.has(PATH, cluster);
         reconciler.reconcile(cluster, context(0));
         assertThat(api.requests).noneMatch(sent -> sent.body().contains("TooLittleMemory"));
-        Sidecar.Resources resources = new Sidecar.Resources(Map.of(), Map.of("memory", "200Mi"));
-        cluster.setSpec(new CoordinationClusterSpec(new Voters(3), null, null, null, null,
-                new Sidecar(null, resources, null, null, null), null, null, null, null, null, null));
+        cluster.setSpec(Clusters.spec("sidecar: {resources: {limits: {memory: 200Mi}}}"));
         api.has(PATH, cluster);
         reconciler.reconcile(cluster, context(0));
         assertThat(api.requests).anyMatch(sent -> sent.path().endsWith("/events")
@@ -136,7 +146,7 @@ final class CoordinationClusterReconcilerTest {
         cluster.setStatus(new CoordinationClusterStatus(1L, null, "synod/sidecar:1", null, null, null, 0,
                 null,
                 new State("64Mi", "40Mi", "64Mi"), new Upgrade(1, 1, null, "every release"), List.of(),
-                List.of(), null));
+                List.of(), null, null));
         api.has(PATH, cluster);
         assertThat(sent(cluster).state()).isNotNull();
         assertThat(told(new KubernetesClientException("""
@@ -189,8 +199,7 @@ final class CoordinationClusterReconcilerTest {
         CoordinationCluster cluster = new CoordinationCluster();
         cluster.setMetadata(new ObjectMetaBuilder().withName("orders").withNamespace("shop").withUid(uid)
                 .withResourceVersion(uid + "-17").withGeneration(1L).build());
-        cluster.setSpec(new CoordinationClusterSpec(new Voters(3), null, null, null, null, null, null, null,
-                null, null, null, null));
+        cluster.setSpec(Clusters.spec("voters: {replicas: 3}"));
         return cluster;
     }
 

@@ -6,10 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import dev.synod.crd.Annotations;
 import dev.synod.crd.CoordinationCluster;
-import dev.synod.crd.CoordinationClusterSpec;
 import dev.synod.crd.CoordinationClusterStatus;
 import dev.synod.crd.CoordinationClusterStatus.State;
-import dev.synod.crd.Voters;
 import dev.synod.operator.act.CertificateProblems;
 import dev.synod.operator.act.CertificateRequests;
 import dev.synod.operator.act.MemberIssuer;
@@ -20,6 +18,7 @@ import dev.synod.operator.act.SecretKeeper;
 import dev.synod.operator.act.Steps;
 import dev.synod.operator.members.MemberAdmin;
 import dev.synod.operator.model.BootstrapRecord;
+import dev.synod.operator.model.Clusters;
 import dev.synod.operator.model.DesiredObjects;
 import dev.synod.operator.model.OperatorSettings;
 import dev.synod.operator.plan.Decision;
@@ -156,7 +155,7 @@ final class PassTest {
                                 new Quantity("1Gi"))
                         .endResources().endSpec().build());
         cluster.setStatus(new CoordinationClusterStatus(1L, new UUID(1, 2).toString(), "synod/sidecar:1",
-                null, null, null, 0, null, new State("64Mi", "40Mi", "64Mi"), null, null, null, null));
+                null, null, null, 0, null, new State("64Mi", "40Mi", "64Mi"), null, null, null, null, null));
         assertThat(decision(cluster).reason()).isEqualTo(Reason.LatchLost);
         Container sidecar = api.client.apps().statefulSets().inNamespace("shop").withName("orders").get()
                 .getSpec().getTemplate().getSpec().getContainers().getFirst();
@@ -279,7 +278,7 @@ final class PassTest {
         hasClaim();
         api.has(SETS + "orders", desired(cluster).keeping("wrong/sidecar:1").set(PodSet.VOTERS, 1, "1Gi"));
         cluster.setStatus(new CoordinationClusterStatus(1L, null, "wrong/sidecar:1", null, null, null, 0,
-                null, null, null, null, null, null));
+                null, null, null, null, null, null, null));
         decision(cluster);
         assertThat(String.valueOf(api.stored().get(SETS + "orders"))).contains("synod/sidecar:2")
                 .doesNotContain("wrong/sidecar:1");
@@ -542,8 +541,7 @@ final class PassTest {
         CoordinationCluster cluster = new CoordinationCluster();
         cluster.setMetadata(new ObjectMetaBuilder().withName("orders").withNamespace("shop")
                 .withUid("cluster-1").withGeneration(1L).build());
-        cluster.setSpec(new CoordinationClusterSpec(new Voters(voters), null, null, null, null, null, null,
-                null, null, null, null, null));
+        cluster.setSpec(Clusters.spec("voters: {replicas: " + voters + "}"));
         return cluster;
     }
 }

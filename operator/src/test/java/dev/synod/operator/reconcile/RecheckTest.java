@@ -4,11 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.crd.Annotations;
 import dev.synod.crd.CoordinationCluster;
-import dev.synod.crd.CoordinationClusterSpec;
-import dev.synod.crd.Voters;
 import dev.synod.operator.act.ScriptedApi;
 import dev.synod.operator.act.StepInput;
 import dev.synod.operator.members.MemberAdmin;
+import dev.synod.operator.model.Clusters;
 import dev.synod.operator.model.DesiredObjects;
 import dev.synod.operator.model.Names;
 import dev.synod.operator.model.OperatorSettings;
@@ -201,8 +200,7 @@ final class RecheckTest {
         CoordinationCluster cluster = new CoordinationCluster();
         cluster.setMetadata(new ObjectMetaBuilder().withName("orders").withNamespace("shop")
                 .withUid("cluster-1").withGeneration((long) voters).withAnnotations(annotations).build());
-        cluster.setSpec(new CoordinationClusterSpec(new Voters(voters), null, null, null, null, null, null,
-                null, null, null, null, null));
+        cluster.setSpec(Clusters.spec("voters: {replicas: " + voters + "}"));
         return cluster;
     }
 

@@ -6,6 +6,7 @@ import dev.synod.crd.CoordinationClusterSpec;
 import dev.synod.crd.CoordinationClusterStatus.Condition;
 import dev.synod.crd.CoordinationClusterStatus.Truth;
 import dev.synod.crd.CoordinationClusterStatus.Upgrade;
+import dev.synod.operator.model.Clusters;
 import dev.synod.operator.plan.Confirmed.Levels;
 import java.util.List;
 import java.util.Set;
@@ -14,11 +15,6 @@ import org.junit.jupiter.api.Test;
 final class UpgradeReportTest {
     private static final List<Condition> READY =
             List.of(new Condition("Ready", Truth.True, "AsDesired", "", "2026-11-23T12:00:00Z", 1L));
-
-    private static CoordinationClusterSpec asking(dev.synod.crd.Upgrade upgrade) {
-        return new CoordinationClusterSpec(null, null, null, null, null, null, null, null, null, upgrade,
-                null, null);
-    }
 
     @Test
     void theStatusSaysHowLongThereIsAWayBack() {
@@ -37,7 +33,7 @@ final class UpgradeReportTest {
     @Test
     void aLevelInTheSpecKeepsTheWayBackOpen() {
         Upgrade told =
-                UpgradeReport.of(new Levels(1, 2, Set.of()), asking(new dev.synod.crd.Upgrade("10m", 1)),
+                UpgradeReport.of(new Levels(1, 2, Set.of()), Clusters.spec("upgrade: {after: 10m, level: 1}"),
                         READY);
         assertThat(told.raisesAt()).isNull();
         assertThat(told.message()).contains("can go back", "spec.upgrade.level is below 2");

@@ -134,6 +134,58 @@ spec:
                       reason: "FieldValueInvalid"
                       rule: "self >= 0 && self <= 64"
                 type: "object"
+              pods:
+                properties:
+                  annotations:
+                    additionalProperties:
+                      type: "string"
+                    maxProperties: 64
+                    type: "object"
+                  imagePullSecrets:
+                    items:
+                      properties:
+                        name:
+                          maxLength: 253
+                          minLength: 1
+                          type: "string"
+                      required:
+                      - "name"
+                      type: "object"
+                    maxItems: 16
+                    type: "array"
+                  labels:
+                    additionalProperties:
+                      type: "string"
+                    maxProperties: 64
+                    type: "object"
+                  serviceAccountName:
+                    maxLength: 253
+                    type: "string"
+                type: "object"
+                x-kubernetes-validations:
+                - fieldPath: ".labels"
+                  message: "spec.pods.labels must not contain labels that the operator\
+                    \ or the StatefulSet sets: those that begin with synod.dev/, and\
+                    \ name, instance, part-of, component and managed-by of app.kubernetes.io/"
+                  messageExpression: "\"spec.pods.labels must not contain labels that\
+                    \ the operator or the StatefulSet sets: those that begin with\
+                    \ synod.dev/, and name, instance, part-of, component and managed-by\
+                    \ of app.kubernetes.io/ (\" + 'given: such a label' + \")\""
+                  reason: "FieldValueInvalid"
+                  rule: "!has(self.labels) || self.labels.all(k, !k.startsWith('synod.dev/')\
+                    \ && !(k in ['app.kubernetes.io/name', 'app.kubernetes.io/instance',\
+                    \ 'app.kubernetes.io/part-of', 'app.kubernetes.io/component',\
+                    \ 'app.kubernetes.io/managed-by', 'controller-revision-hash',\
+                    \ 'statefulset.kubernetes.io/pod-name', 'apps.kubernetes.io/pod-index']))"
+                - fieldPath: ".annotations"
+                  message: "spec.pods.annotations must not contain annotations that\
+                    \ begin with synod.dev/: requests to the operator belong in metadata.annotations"
+                  messageExpression: "\"spec.pods.annotations must not contain annotations\
+                    \ that begin with synod.dev/: requests to the operator belong\
+                    \ in metadata.annotations (\" + 'given: such an annotation' +\
+                    \ \")\""
+                  reason: "FieldValueInvalid"
+                  rule: "!has(self.annotations) || self.annotations.all(k, !k.startsWith('synod.dev/'))"
               scheduling:
                 default:
                   nodeSelector: {}
@@ -187,6 +239,18 @@ spec:
                     maxLength: 63
                     minLength: 1
                     pattern: "^[A-Za-z0-9._-]+$"
+                    type: "string"
+                  logFormat:
+                    enum:
+                    - "json"
+                    - "logfmt"
+                    type: "string"
+                  logLevel:
+                    enum:
+                    - "debug"
+                    - "error"
+                    - "info"
+                    - "warn"
                     type: "string"
                   namespace:
                     default: "default"
@@ -399,22 +463,32 @@ spec:
                         memory: "256Mi"
                     properties:
                       limits:
-                        additionalProperties:
-                          pattern: "^[0-9]+(\\.[0-9]+)?(m|k|M|G|T|Ki|Mi|Gi|Ti)?$"
-                          x-kubernetes-int-or-string: true
                         default:
                           memory: "256Mi"
                         maxProperties: 16
+                        properties:
+                          cpu:
+                            pattern: "^[+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?$"
+                            x-kubernetes-preserve-unknown-fields: true
+                          memory:
+                            pattern: "^[+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?$"
+                            x-kubernetes-int-or-string: true
                         type: "object"
+                        x-kubernetes-preserve-unknown-fields: true
                       requests:
-                        additionalProperties:
-                          pattern: "^[0-9]+(\\.[0-9]+)?(m|k|M|G|T|Ki|Mi|Gi|Ti)?$"
-                          x-kubernetes-int-or-string: true
                         default:
                           cpu: "100m"
                           memory: "128Mi"
                         maxProperties: 16
+                        properties:
+                          cpu:
+                            pattern: "^[+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?$"
+                            x-kubernetes-preserve-unknown-fields: true
+                          memory:
+                            pattern: "^[+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?$"
+                            x-kubernetes-int-or-string: true
                         type: "object"
+                        x-kubernetes-preserve-unknown-fields: true
                     type: "object"
                     x-kubernetes-validations:
                     - fieldPath: ".limits"
@@ -422,117 +496,70 @@ spec:
                         \ 64Mi, which a member needs to run"
                       messageExpression: "\"spec.sidecar.resources.limits.memory must\
                         \ be at least 64Mi, which a member needs to run (\" + 'given:\
-                        \ ' + (type(self.limits['memory']) == string ? self.limits['memory']\
-                        \ : (self.limits['memory'] < -999 ? 'less than -999' : self.limits['memory']\
-                        \ > 999 ? 'more than 999' : (self.limits['memory'] < 0 ? '-'\
-                        \ : '') + ((self.limits['memory'] < 0 ? -self.limits['memory']\
-                        \ : self.limits['memory']) < 100 ? '' : '0123456789'.substring((self.limits['memory']\
-                        \ < 0 ? -self.limits['memory'] : self.limits['memory']) /\
-                        \ 100, (self.limits['memory'] < 0 ? -self.limits['memory']\
-                        \ : self.limits['memory']) / 100 + 1)) + ((self.limits['memory']\
-                        \ < 0 ? -self.limits['memory'] : self.limits['memory']) <\
-                        \ 10 ? '' : '0123456789'.substring((self.limits['memory']\
-                        \ < 0 ? -self.limits['memory'] : self.limits['memory']) /\
-                        \ 10 % 10, (self.limits['memory'] < 0 ? -self.limits['memory']\
-                        \ : self.limits['memory']) / 10 % 10 + 1)) + '0123456789'.substring((self.limits['memory']\
-                        \ < 0 ? -self.limits['memory'] : self.limits['memory']) %\
-                        \ 10, (self.limits['memory'] < 0 ? -self.limits['memory']\
-                        \ : self.limits['memory']) % 10 + 1))) + \")\""
+                        \ ' + (type(self.limits.memory) == string ? self.limits.memory\
+                        \ : (self.limits.memory < -999 ? 'less than -999' : self.limits.memory\
+                        \ > 999 ? 'more than 999' : (self.limits.memory < 0 ? '-'\
+                        \ : '') + ((self.limits.memory < 0 ? -self.limits.memory :\
+                        \ self.limits.memory) < 100 ? '' : '0123456789'.substring((self.limits.memory\
+                        \ < 0 ? -self.limits.memory : self.limits.memory) / 100, (self.limits.memory\
+                        \ < 0 ? -self.limits.memory : self.limits.memory) / 100 +\
+                        \ 1)) + ((self.limits.memory < 0 ? -self.limits.memory : self.limits.memory)\
+                        \ < 10 ? '' : '0123456789'.substring((self.limits.memory <\
+                        \ 0 ? -self.limits.memory : self.limits.memory) / 10 % 10,\
+                        \ (self.limits.memory < 0 ? -self.limits.memory : self.limits.memory)\
+                        \ / 10 % 10 + 1)) + '0123456789'.substring((self.limits.memory\
+                        \ < 0 ? -self.limits.memory : self.limits.memory) % 10, (self.limits.memory\
+                        \ < 0 ? -self.limits.memory : self.limits.memory) % 10 + 1)))\
+                        \ + \")\""
                       reason: "FieldValueInvalid"
-                      rule: "!('memory' in self.limits) || !(type(self.limits['memory'])\
-                        \ != string || isQuantity(self.limits['memory'])) || (type(self.limits['memory'])\
-                        \ == string ? quantity(self.limits['memory']) : quantity('0').add(self.limits['memory'])).compareTo(quantity('64Mi'))\
+                      rule: "!has(self.limits.memory) || !(type(self.limits.memory)\
+                        \ != string || isQuantity(self.limits.memory)) || (type(self.limits.memory)\
+                        \ == string ? quantity(self.limits.memory) : quantity('0').add(self.limits.memory)).compareTo(quantity('64Mi'))\
                         \ >= 0"
                     - fieldPath: ".requests"
                       message: "spec.sidecar.resources.requests.memory must not be\
-                        \ above spec.sidecar.resources.limits.memory: lower the request,\
-                        \ or raise the limit"
+                        \ above spec.sidecar.resources.limits.memory. By default,\
+                        \ the request is 128Mi and the limit is 256Mi, so set both"
                       messageExpression: "\"spec.sidecar.resources.requests.memory\
-                        \ must not be above spec.sidecar.resources.limits.memory:\
-                        \ lower the request, or raise the limit (\" + 'given: ' +\
-                        \ (type(self.requests['memory']) == string ? self.requests['memory']\
-                        \ : (self.requests['memory'] < -999 ? 'less than -999' : self.requests['memory']\
-                        \ > 999 ? 'more than 999' : (self.requests['memory'] < 0 ?\
-                        \ '-' : '') + ((self.requests['memory'] < 0 ? -self.requests['memory']\
-                        \ : self.requests['memory']) < 100 ? '' : '0123456789'.substring((self.requests['memory']\
-                        \ < 0 ? -self.requests['memory'] : self.requests['memory'])\
-                        \ / 100, (self.requests['memory'] < 0 ? -self.requests['memory']\
-                        \ : self.requests['memory']) / 100 + 1)) + ((self.requests['memory']\
-                        \ < 0 ? -self.requests['memory'] : self.requests['memory'])\
-                        \ < 10 ? '' : '0123456789'.substring((self.requests['memory']\
-                        \ < 0 ? -self.requests['memory'] : self.requests['memory'])\
-                        \ / 10 % 10, (self.requests['memory'] < 0 ? -self.requests['memory']\
-                        \ : self.requests['memory']) / 10 % 10 + 1)) + '0123456789'.substring((self.requests['memory']\
-                        \ < 0 ? -self.requests['memory'] : self.requests['memory'])\
-                        \ % 10, (self.requests['memory'] < 0 ? -self.requests['memory']\
-                        \ : self.requests['memory']) % 10 + 1))) + ' with a limit\
-                        \ of ' + (type(self.limits['memory']) == string ? self.limits['memory']\
-                        \ : (self.limits['memory'] < -999 ? 'less than -999' : self.limits['memory']\
-                        \ > 999 ? 'more than 999' : (self.limits['memory'] < 0 ? '-'\
-                        \ : '') + ((self.limits['memory'] < 0 ? -self.limits['memory']\
-                        \ : self.limits['memory']) < 100 ? '' : '0123456789'.substring((self.limits['memory']\
-                        \ < 0 ? -self.limits['memory'] : self.limits['memory']) /\
-                        \ 100, (self.limits['memory'] < 0 ? -self.limits['memory']\
-                        \ : self.limits['memory']) / 100 + 1)) + ((self.limits['memory']\
-                        \ < 0 ? -self.limits['memory'] : self.limits['memory']) <\
-                        \ 10 ? '' : '0123456789'.substring((self.limits['memory']\
-                        \ < 0 ? -self.limits['memory'] : self.limits['memory']) /\
-                        \ 10 % 10, (self.limits['memory'] < 0 ? -self.limits['memory']\
-                        \ : self.limits['memory']) / 10 % 10 + 1)) + '0123456789'.substring((self.limits['memory']\
-                        \ < 0 ? -self.limits['memory'] : self.limits['memory']) %\
-                        \ 10, (self.limits['memory'] < 0 ? -self.limits['memory']\
-                        \ : self.limits['memory']) % 10 + 1))) + \")\""
+                        \ must not be above spec.sidecar.resources.limits.memory.\
+                        \ By default, the request is 128Mi and the limit is 256Mi,\
+                        \ so set both (\" + 'given: ' + (type(self.requests.memory)\
+                        \ == string ? self.requests.memory : (self.requests.memory\
+                        \ < -999 ? 'less than -999' : self.requests.memory > 999 ?\
+                        \ 'more than 999' : (self.requests.memory < 0 ? '-' : '')\
+                        \ + ((self.requests.memory < 0 ? -self.requests.memory : self.requests.memory)\
+                        \ < 100 ? '' : '0123456789'.substring((self.requests.memory\
+                        \ < 0 ? -self.requests.memory : self.requests.memory) / 100,\
+                        \ (self.requests.memory < 0 ? -self.requests.memory : self.requests.memory)\
+                        \ / 100 + 1)) + ((self.requests.memory < 0 ? -self.requests.memory\
+                        \ : self.requests.memory) < 10 ? '' : '0123456789'.substring((self.requests.memory\
+                        \ < 0 ? -self.requests.memory : self.requests.memory) / 10\
+                        \ % 10, (self.requests.memory < 0 ? -self.requests.memory\
+                        \ : self.requests.memory) / 10 % 10 + 1)) + '0123456789'.substring((self.requests.memory\
+                        \ < 0 ? -self.requests.memory : self.requests.memory) % 10,\
+                        \ (self.requests.memory < 0 ? -self.requests.memory : self.requests.memory)\
+                        \ % 10 + 1))) + ' with a limit of ' + (type(self.limits.memory)\
+                        \ == string ? self.limits.memory : (self.limits.memory < -999\
+                        \ ? 'less than -999' : self.limits.memory > 999 ? 'more than\
+                        \ 999' : (self.limits.memory < 0 ? '-' : '') + ((self.limits.memory\
+                        \ < 0 ? -self.limits.memory : self.limits.memory) < 100 ?\
+                        \ '' : '0123456789'.substring((self.limits.memory < 0 ? -self.limits.memory\
+                        \ : self.limits.memory) / 100, (self.limits.memory < 0 ? -self.limits.memory\
+                        \ : self.limits.memory) / 100 + 1)) + ((self.limits.memory\
+                        \ < 0 ? -self.limits.memory : self.limits.memory) < 10 ? ''\
+                        \ : '0123456789'.substring((self.limits.memory < 0 ? -self.limits.memory\
+                        \ : self.limits.memory) / 10 % 10, (self.limits.memory < 0\
+                        \ ? -self.limits.memory : self.limits.memory) / 10 % 10 +\
+                        \ 1)) + '0123456789'.substring((self.limits.memory < 0 ? -self.limits.memory\
+                        \ : self.limits.memory) % 10, (self.limits.memory < 0 ? -self.limits.memory\
+                        \ : self.limits.memory) % 10 + 1))) + \")\""
                       reason: "FieldValueInvalid"
-                      rule: "!('memory' in self.requests) || !('memory' in self.limits)\
-                        \ || !(type(self.requests['memory']) != string || isQuantity(self.requests['memory']))\
-                        \ || !(type(self.limits['memory']) != string || isQuantity(self.limits['memory']))\
-                        \ || (type(self.requests['memory']) == string ? quantity(self.requests['memory'])\
-                        \ : quantity('0').add(self.requests['memory'])).compareTo((type(self.limits['memory'])\
-                        \ == string ? quantity(self.limits['memory']) : quantity('0').add(self.limits['memory'])))\
-                        \ <= 0"
-                    - fieldPath: ".requests"
-                      message: "spec.sidecar.resources.requests.cpu must not be above\
-                        \ spec.sidecar.resources.limits.cpu: lower the request, or\
-                        \ raise the limit"
-                      messageExpression: "\"spec.sidecar.resources.requests.cpu must\
-                        \ not be above spec.sidecar.resources.limits.cpu: lower the\
-                        \ request, or raise the limit (\" + 'given: ' + (type(self.requests['cpu'])\
-                        \ == string ? self.requests['cpu'] : (self.requests['cpu']\
-                        \ < -999 ? 'less than -999' : self.requests['cpu'] > 999 ?\
-                        \ 'more than 999' : (self.requests['cpu'] < 0 ? '-' : '')\
-                        \ + ((self.requests['cpu'] < 0 ? -self.requests['cpu'] : self.requests['cpu'])\
-                        \ < 100 ? '' : '0123456789'.substring((self.requests['cpu']\
-                        \ < 0 ? -self.requests['cpu'] : self.requests['cpu']) / 100,\
-                        \ (self.requests['cpu'] < 0 ? -self.requests['cpu'] : self.requests['cpu'])\
-                        \ / 100 + 1)) + ((self.requests['cpu'] < 0 ? -self.requests['cpu']\
-                        \ : self.requests['cpu']) < 10 ? '' : '0123456789'.substring((self.requests['cpu']\
-                        \ < 0 ? -self.requests['cpu'] : self.requests['cpu']) / 10\
-                        \ % 10, (self.requests['cpu'] < 0 ? -self.requests['cpu']\
-                        \ : self.requests['cpu']) / 10 % 10 + 1)) + '0123456789'.substring((self.requests['cpu']\
-                        \ < 0 ? -self.requests['cpu'] : self.requests['cpu']) % 10,\
-                        \ (self.requests['cpu'] < 0 ? -self.requests['cpu'] : self.requests['cpu'])\
-                        \ % 10 + 1))) + ' with a limit of ' + (type(self.limits['cpu'])\
-                        \ == string ? self.limits['cpu'] : (self.limits['cpu'] < -999\
-                        \ ? 'less than -999' : self.limits['cpu'] > 999 ? 'more than\
-                        \ 999' : (self.limits['cpu'] < 0 ? '-' : '') + ((self.limits['cpu']\
-                        \ < 0 ? -self.limits['cpu'] : self.limits['cpu']) < 100 ?\
-                        \ '' : '0123456789'.substring((self.limits['cpu'] < 0 ? -self.limits['cpu']\
-                        \ : self.limits['cpu']) / 100, (self.limits['cpu'] < 0 ? -self.limits['cpu']\
-                        \ : self.limits['cpu']) / 100 + 1)) + ((self.limits['cpu']\
-                        \ < 0 ? -self.limits['cpu'] : self.limits['cpu']) < 10 ? ''\
-                        \ : '0123456789'.substring((self.limits['cpu'] < 0 ? -self.limits['cpu']\
-                        \ : self.limits['cpu']) / 10 % 10, (self.limits['cpu'] < 0\
-                        \ ? -self.limits['cpu'] : self.limits['cpu']) / 10 % 10 +\
-                        \ 1)) + '0123456789'.substring((self.limits['cpu'] < 0 ? -self.limits['cpu']\
-                        \ : self.limits['cpu']) % 10, (self.limits['cpu'] < 0 ? -self.limits['cpu']\
-                        \ : self.limits['cpu']) % 10 + 1))) + \")\""
-                      reason: "FieldValueInvalid"
-                      rule: "!('cpu' in self.requests) || !('cpu' in self.limits)\
-                        \ || !(type(self.requests['cpu']) != string || isQuantity(self.requests['cpu']))\
-                        \ || !(type(self.limits['cpu']) != string || isQuantity(self.limits['cpu']))\
-                        \ || (type(self.requests['cpu']) == string ? quantity(self.requests['cpu'])\
-                        \ : quantity('0').add(self.requests['cpu'])).compareTo((type(self.limits['cpu'])\
-                        \ == string ? quantity(self.limits['cpu']) : quantity('0').add(self.limits['cpu'])))\
+                      rule: "!has(self.requests.memory) || !has(self.limits.memory)\
+                        \ || !(type(self.requests.memory) != string || isQuantity(self.requests.memory))\
+                        \ || !(type(self.limits.memory) != string || isQuantity(self.limits.memory))\
+                        \ || (type(self.requests.memory) == string ? quantity(self.requests.memory)\
+                        \ : quantity('0').add(self.requests.memory)).compareTo((type(self.limits.memory)\
+                        \ == string ? quantity(self.limits.memory) : quantity('0').add(self.limits.memory)))\
                         \ <= 0"
                   stateSize:
                     default: "16Mi"
@@ -612,14 +639,6 @@ spec:
                   rule: "has(self.storageClassName) == has(oldSelf.storageClassName)\
                     \ && (!has(self.storageClassName) || self.storageClassName ==\
                     \ oldSelf.storageClassName)"
-                - fieldPath: ".existing"
-                  message: "spec.storage.existing must stay as it was when the cluster\
-                    \ was created: it has no effect later"
-                  messageExpression: "\"spec.storage.existing must stay as it was\
-                    \ when the cluster was created: it has no effect later (\" + 'was:\
-                    \ ' + oldSelf.existing + ', given: ' + self.existing + \")\""
-                  reason: "FieldValueForbidden"
-                  rule: "self.existing == oldSelf.existing"
               template:
                 properties:
                   metadata:
@@ -820,11 +839,11 @@ spec:
                 properties:
                   electionTimeout:
                     default: "1s"
-                    maxLength: 11
+                    maxLength: 20
                     type: "string"
                   heartbeat:
                     default: "100ms"
-                    maxLength: 11
+                    maxLength: 20
                     type: "string"
                   polling:
                     type: "boolean"
@@ -832,22 +851,24 @@ spec:
                 x-kubernetes-validations:
                 - fieldPath: ".heartbeat"
                   message: "spec.tuning.heartbeat must be 10ms to 10s, written as\
-                    \ 250ms or 1s"
+                    \ 250ms or 1.5s"
                   messageExpression: "\"spec.tuning.heartbeat must be 10ms to 10s,\
-                    \ written as 250ms or 1s (\" + 'given: ' + self.heartbeat + \"\
-                    )\""
+                    \ written as 250ms or 1.5s (\" + 'given: ' + self.heartbeat +\
+                    \ \")\""
                   reason: "FieldValueInvalid"
-                  rule: "self.heartbeat.matches('^[0-9]{1,9}(ms|s|m)$') && duration(self.heartbeat)\
-                    \ >= duration('10ms') && duration(self.heartbeat) <= duration('10s')"
+                  rule: "self.heartbeat.matches('^(0|(([0-9]+([.][0-9]*)?|[.][0-9]+)(ns|us|ms|s|m|h))+)$')\
+                    \ && duration(self.heartbeat) >= duration('10ms') && duration(self.heartbeat)\
+                    \ <= duration('10s')"
                 - fieldPath: ".electionTimeout"
                   message: "spec.tuning.electionTimeout must be 50ms to 60s, written\
-                    \ as 250ms, 10s or 1m"
+                    \ as 250ms, 1.5s or 1m"
                   messageExpression: "\"spec.tuning.electionTimeout must be 50ms to\
-                    \ 60s, written as 250ms, 10s or 1m (\" + 'given: ' + self.electionTimeout\
+                    \ 60s, written as 250ms, 1.5s or 1m (\" + 'given: ' + self.electionTimeout\
                     \ + \")\""
                   reason: "FieldValueInvalid"
-                  rule: "self.electionTimeout.matches('^[0-9]{1,9}(ms|s|m)$') && duration(self.electionTimeout)\
-                    \ >= duration('50ms') && duration(self.electionTimeout) <= duration('60s')"
+                  rule: "self.electionTimeout.matches('^(0|(([0-9]+([.][0-9]*)?|[.][0-9]+)(ns|us|ms|s|m|h))+)$')\
+                    \ && duration(self.electionTimeout) >= duration('50ms') && duration(self.electionTimeout)\
+                    \ <= duration('60s')"
                 - fieldPath: ".electionTimeout"
                   message: "spec.tuning.electionTimeout must be at least five heartbeats,\
                     \ so that one late heartbeat causes no election: raise it, or\
@@ -857,15 +878,16 @@ spec:
                     \ raise it, or lower spec.tuning.heartbeat (\" + 'given: ' + self.electionTimeout\
                     \ + ' with a heartbeat of ' + self.heartbeat + \")\""
                   reason: "FieldValueInvalid"
-                  rule: "!self.heartbeat.matches('^[0-9]{1,9}(ms|s|m)$') || !self.electionTimeout.matches('^[0-9]{1,9}(ms|s|m)$')\
-                    \ || duration(self.electionTimeout) >= duration(self.heartbeat)\
-                    \ + duration(self.heartbeat) + duration(self.heartbeat) + duration(self.heartbeat)\
-                    \ + duration(self.heartbeat)"
+                  rule: "!self.heartbeat.matches('^(0|(([0-9]+([.][0-9]*)?|[.][0-9]+)(ns|us|ms|s|m|h))+)$')\
+                    \ || !self.electionTimeout.matches('^(0|(([0-9]+([.][0-9]*)?|[.][0-9]+)(ns|us|ms|s|m|h))+)$')\
+                    \ || duration(self.heartbeat) > duration('10s') || duration(self.electionTimeout)\
+                    \ >= duration(self.heartbeat) + duration(self.heartbeat) + duration(self.heartbeat)\
+                    \ + duration(self.heartbeat) + duration(self.heartbeat)"
               upgrade:
                 properties:
                   after:
                     default: "10m"
-                    maxLength: 11
+                    maxLength: 20
                     type: "string"
                   level:
                     maximum: 1000.0
@@ -874,13 +896,13 @@ spec:
                 type: "object"
                 x-kubernetes-validations:
                 - fieldPath: ".after"
-                  message: "spec.upgrade.after must be 0s to 10080m, written as 30s\
-                    \ or 10m"
-                  messageExpression: "\"spec.upgrade.after must be 0s to 10080m, written\
-                    \ as 30s or 10m (\" + 'given: ' + self.after + \")\""
+                  message: "spec.upgrade.after must be 0s to 168h, written as 30s,\
+                    \ 10m or 1h30m"
+                  messageExpression: "\"spec.upgrade.after must be 0s to 168h, written\
+                    \ as 30s, 10m or 1h30m (\" + 'given: ' + self.after + \")\""
                   reason: "FieldValueInvalid"
-                  rule: "self.after.matches('^[0-9]{1,9}(ms|s|m)$') && duration(self.after)\
-                    \ <= duration('168h')"
+                  rule: "self.after.matches('^(0|(([0-9]+([.][0-9]*)?|[.][0-9]+)(ns|us|ms|s|m|h))+)$')\
+                    \ && duration(self.after) <= duration('168h')"
               voters:
                 default:
                   replicas: 3
@@ -903,7 +925,16 @@ spec:
                         \ : self) % 10, (self < 0 ? -self : self) % 10 + 1)) + \"\
                         )\""
                       reason: "FieldValueInvalid"
-                      rule: "self in [1, 3, 5, 7]"
+                      rule: "self in [0, 1, 3, 5, 7]"
+                    - message: "spec.voters.replicas must be 1, 3, 5 or 7: a cluster\
+                        \ cannot be stopped by scaling. To remove its pods and keep\
+                        \ its data, see docs/operate/scale.md"
+                      messageExpression: "\"spec.voters.replicas must be 1, 3, 5 or\
+                        \ 7: a cluster cannot be stopped by scaling. To remove its\
+                        \ pods and keep its data, see docs/operate/scale.md (\" +\
+                        \ 'given: 0' + \")\""
+                      reason: "FieldValueInvalid"
+                      rule: "self != 0"
                 type: "object"
             type: "object"
             x-kubernetes-validations:

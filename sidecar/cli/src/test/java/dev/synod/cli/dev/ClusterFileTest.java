@@ -188,6 +188,15 @@ final class ClusterFileTest {
     }
 
     @Test
+    void durationsAndQuantitiesHaveTheFormsOfKubernetes() {
+        assertThat(parsed("""
+                tuning: {electionTimeout: 1.5s}
+                upgrade: {after: 1h}
+                sidecar: {resources: {limits: {cpu: 0.5}}}""").tuning())
+                .containsEntry("electionTimeout", "1.5s");
+    }
+
+    @Test
     void invalidYamlIsRefusedWithItsLine() {
         assertRefused(() -> ClusterFile.parse("f.yaml", "a: b\n  c: [d"), "f.yaml:2");
     }

@@ -30,7 +30,8 @@ final class Functions {
             Map.entry("size/1", it -> size(it.get(0))),
             Map.entry(".size/1", it -> size(it.get(0))),
             Map.entry("type/1", it -> typeOf(it.get(0))),
-            Map.entry("duration/1", it -> duration(text(it.get(0)))),
+            Map.entry("duration/1", it -> Durations.parse(text(it.get(0)))
+                    .orElseThrow(() -> new IllegalArgumentException(it.get(0) + " is not a duration"))),
             Map.entry("isQuantity/1", it -> quantity(text(it.get(0))).isPresent()),
             Map.entry("quantity/1", it -> quantity(text(it.get(0)))
                     .orElseThrow(() -> new IllegalArgumentException(it.get(0) + " is not a quantity"))),
@@ -47,7 +48,6 @@ final class Functions {
 
     private static final Pattern QUANTITY = Pattern.compile(
             "([-+]?(?:\\d+(?:\\.\\d*)?|\\.\\d+))(?:([num]|k|[MGTPE]|[KMGTPE]i)?|[eE]([-+]?\\d{1,3}))");
-    private static final Pattern DURATION = Pattern.compile("([0-9]{1,12})(ms|s|m|h)");
 
     private Functions() {}
 
@@ -186,19 +186,5 @@ final class Functions {
             return Optional.of(number.multiply(BigDecimal.valueOf(1L << 10 * power)));
         }
         return Optional.of(number.scaleByPowerOfTen(3 * ("num kMGTPE".indexOf(suffix) - 3)));
-    }
-
-    private static Duration duration(String text) {
-        Matcher matcher = DURATION.matcher(text);
-        if (!matcher.matches()) {
-            throw new IllegalArgumentException(text + " is not a duration");
-        }
-        long count = Long.parseLong(matcher.group(1));
-        return switch (matcher.group(2)) {
-            case "ms" -> Duration.ofMillis(count);
-            case "s" -> Duration.ofSeconds(count);
-            case "m" -> Duration.ofMinutes(count);
-            default -> Duration.ofHours(count);
-        };
     }
 }
