@@ -1,6 +1,5 @@
 package dev.synod.node;
 
-import dev.synod.node.tls.NamedMember;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -18,6 +17,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -89,10 +89,10 @@ final class Connections {
     }
 
     /** Closes the connections whose clients, by their certificates, are refused. */
-    void closeIf(Predicate<NamedMember> refused) {
+    void closeIf(Predicate<SSLSession> refused) {
         for (Channel connection : List.copyOf(open)) {
             SslHandler tls = connection.pipeline().get(SslHandler.class);
-            if (tls != null && refused.test(NamedMember.of(tls.engine().getSession()))) {
+            if (tls != null && refused.test(tls.engine().getSession())) {
                 CertificateEnd.close(connection);
             }
         }

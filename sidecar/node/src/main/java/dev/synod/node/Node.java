@@ -21,6 +21,7 @@ import dev.synod.node.registry.FrontEndRegistry;
 import dev.synod.node.rpc.ApiSettings;
 import dev.synod.node.settings.Setting;
 import dev.synod.node.settings.Settings;
+import dev.synod.node.tls.NamedMember;
 import dev.synod.node.tls.PeerSecurity;
 import dev.synod.node.transport.Dialer;
 import dev.synod.node.transport.PeerLinks;
@@ -149,7 +150,7 @@ public final class Node implements Running {
             runtime.bulk().every(RULES_REFRESH, forApplications.access()::refresh);
             loop.scheduleWithFixedDelay(() -> {
                 links.review();
-                ports.review(links::refuses);
+                ports.review(end -> links.refuses(NamedMember.of(end)) || security.isRemovedAgent(end));
             }, REVIEW.toNanos(), REVIEW.toNanos(), TimeUnit.NANOSECONDS);
             host.started().join();
             security.ensureSound();

@@ -19,7 +19,6 @@ import dev.synod.node.settings.Setting;
 import dev.synod.node.settings.Settings;
 import dev.synod.node.socket.Sockets;
 import dev.synod.node.socket.SpareBuffers;
-import dev.synod.node.tls.NamedMember;
 import dev.synod.node.tls.PeerRole;
 import dev.synod.node.tls.PeerSecurity;
 import dev.synod.node.transport.PeerLinks;
@@ -56,6 +55,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /** All ports and sockets on which the process listens. */
@@ -335,8 +335,11 @@ public final class Ports implements AutoCloseable {
                 cause);
     }
 
-    /** Closes the connections of members that are no longer allowed. Call it on the event loop. */
-    void review(Predicate<NamedMember> refused) {
+    /**
+     * Closes the connections of members and agents that are no longer allowed. Their streams break and are
+     * not completed, so their sessions last as long as they were guaranteed. Call it on the event loop.
+     */
+    void review(Predicate<SSLSession> refused) {
         peers.closeIf(refused);
         administrators.closeIf(refused);
     }

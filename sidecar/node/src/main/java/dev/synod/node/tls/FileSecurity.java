@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,6 +62,7 @@ final class FileSecurity implements PeerSecurity {
     private record InUse(SslContext client, SslContext server, OwnCertificate.@Nullable Held own) {}
 
     private final CertificateFiles files;
+    private final AllowedAgents agents;
     private final @Nullable OwnCertificate own;
     private final SslContext server = new LatestContext(() -> inUse().server());
     /**
@@ -77,6 +79,7 @@ final class FileSecurity implements PeerSecurity {
     private FileSecurity(CertificateFiles files, @Nullable OwnCertificate own) throws StartException,
             GeneralSecurityException, IOException {
         this.files = files;
+        this.agents = new AllowedAgents(files.authorities());
         this.own = own;
         CertificateFiles.Loaded first = files.load();
         this.loaded = first;
@@ -148,6 +151,7 @@ final class FileSecurity implements PeerSecurity {
 
     @Override
     public synchronized boolean refresh() {
+        agents.refresh();
         if (own != null) {
             request = own.request();
         }
@@ -264,12 +268,18 @@ final class FileSecurity implements PeerSecurity {
 
     @Override
     public ServerInterceptor allow(Set<PeerRole> roles, Function<String, StatusException> refusal) {
-        return new RoleCheck(roles, refusal, member -> membership.refusal(member), () -> false);
+        return new RoleCheck(roles, refusal, member -> membership.refusal(member), agents, () -> false);
     }
 
     @Override
     public ServerInterceptor allowPeers(Set<PeerRole> roles) {
-        return new RoleCheck(roles, RoleCheck::plain, member -> membership.refusal(member), this::onlyOwn);
+        return new RoleCheck(roles, RoleCheck::plain, member -> membership.refusal(member), agents,
+                this::onlyOwn);
+    }
+
+    @Override
+    public boolean isRemovedAgent(SSLSession client) {
+        return agents.refusal(client) != null;
     }
 
     /**

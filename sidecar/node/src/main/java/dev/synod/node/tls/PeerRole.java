@@ -20,6 +20,12 @@ public enum PeerRole {
 
     private static final String PREFIX = "urn:synod:role:";
 
+    /**
+     * Prefix of the role of agents in another Kubernetes namespace. Members of releases without
+     * {@link AllowedAgents} do not know this role, so they never accept a namespace that was removed.
+     */
+    static final String AGENT_OF_NAMESPACE = PREFIX + "agent:";
+
     /** The URI in a certificate. */
     public String uri() {
         return PREFIX + word();
@@ -33,6 +39,9 @@ public enum PeerRole {
             if (shown.contains(role.word())) {
                 roles.add(role);
             }
+        }
+        if (shown.stream().anyMatch(word -> (PREFIX + word).startsWith(AGENT_OF_NAMESPACE))) {
+            roles.add(AGENT);
         }
         return roles;
     }

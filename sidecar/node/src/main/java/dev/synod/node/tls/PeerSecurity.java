@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /** The security of connections between processes: TLS with certificates, or none. */
@@ -65,6 +66,11 @@ public interface PeerSecurity {
      */
     default @Nullable ServerInterceptor allowPeers(Set<PeerRole> roles) {
         return null;
+    }
+
+    /** Whether a client is an agent of a Kubernetes namespace that the cluster does not allow. */
+    default boolean isRemovedAgent(SSLSession client) {
+        return false;
     }
 
     /**

@@ -17,11 +17,12 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/** Refuses calls of clients without an allowed role, and of members that were removed. */
+/** Refuses calls of clients without an allowed role, and of members and agents that were removed. */
 final class RoleCheck implements ServerInterceptor {
     private final Set<PeerRole> allowed;
     private final Function<String, StatusException> refusal;
     private final Membership membership;
+    private final AllowedAgents agents;
     private final BooleanSupplier onlyOwn;
 
     /**
@@ -30,10 +31,11 @@ final class RoleCheck implements ServerInterceptor {
      * @param onlyOwn whether a certificate with the role member must name a member
      */
     RoleCheck(Set<PeerRole> allowed, Function<String, StatusException> refusal, Membership membership,
-            BooleanSupplier onlyOwn) {
+            AllowedAgents agents, BooleanSupplier onlyOwn) {
         this.allowed = allowed;
         this.refusal = refusal;
         this.membership = membership;
+        this.agents = agents;
         this.onlyOwn = onlyOwn;
     }
 
@@ -43,7 +45,7 @@ final class RoleCheck implements ServerInterceptor {
         SSLSession session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
         Set<PeerRole> shown = rolesOf(session);
         String wrong = shown.stream().anyMatch(allowed::contains)
-                ? wrongMember(session, shown)
+                ? wrongClient(session, shown)
                 : "this call requires a certificate with "
                         + String.join(" or ", allowed.stream().map(PeerRole::uri).toList())
                         + " in its subject alternative names; the certificate of the client has "
@@ -57,6 +59,11 @@ final class RoleCheck implements ServerInterceptor {
         Metadata trailers = refused.getTrailers();
         call.close(refused.getStatus(), trailers == null ? new Metadata() : trailers);
         return new ServerCall.Listener<Q>() {};
+    }
+
+    private @Nullable String wrongClient(@Nullable SSLSession session, Set<PeerRole> shown) {
+        String removed = agents.refusal(session);
+        return removed == null ? wrongMember(session, shown) : removed;
     }
 
     private @Nullable String wrongMember(@Nullable SSLSession session, Set<PeerRole> shown) {
@@ -75,12 +82,18 @@ final class RoleCheck implements ServerInterceptor {
     }
 
     private static Set<PeerRole> rolesOf(@Nullable SSLSession session) {
+        X509Certificate shown = certificateOf(session);
+        return shown == null ? EnumSet.noneOf(PeerRole.class) : PeerRole.of(shown);
+    }
+
+    /** The certificate of the other end; null if it has shown none. */
+    static @Nullable X509Certificate certificateOf(@Nullable SSLSession session) {
         try {
             return session != null && session.getPeerCertificates()[0] instanceof X509Certificate own
-                    ? PeerRole.of(own)
-                    : EnumSet.noneOf(PeerRole.class);
+                    ? own
+                    : null;
         } catch (SSLPeerUnverifiedException e) {
-            return EnumSet.noneOf(PeerRole.class);
+            return null;
         }
     }
 

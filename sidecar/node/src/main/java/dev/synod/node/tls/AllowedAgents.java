@@ -1,0 +1,82 @@
+package dev.synod.node.tls;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The agents of other Kubernetes namespaces that a member accepts. A team keeps its certificate when it is
+ * removed, so the certificate alone is not enough: a file must also have the line {@code NAMESPACE NAME}.
+ * Without the file, no such agent is accepted. The file lies beside the authorities, in a Secret that members
+ * already have, so the first entry needs no restart.
+ */
+final class AllowedAgents {
+    private static final Logger LOG = LoggerFactory.getLogger(AllowedAgents.class);
+    private static final String FILE = "allowed-agents";
+
+    private final Path file;
+    private volatile Set<String> allowed = Set.of();
+    private boolean isUnreadable;
+
+    /** Reads the file beside {@code authorities}. */
+    AllowedAgents(Path authorities) {
+        file = authorities.resolveSibling(FILE);
+        refresh();
+    }
+
+    /** Reads the file again. If that fails, the previous agents stay allowed. May block. */
+    synchronized void refresh() {
+        try {
+            Set<String> found = read();
+            isUnreadable = false;
+            if (!found.equals(allowed)) {
+                allowed = found;
+                LOG.info("agents of {} other namespaces are allowed, as listed in {}", found.size(), file);
+            }
+        } catch (IOException e) {
+            if (!isUnreadable) {
+                LOG.error("{} cannot be read, so the same agents as before are allowed: {}", file,
+                        e.toString());
+            }
+            isUnreadable = true;
+        }
+    }
+
+    private Set<String> read() throws IOException {
+        try {
+            return Files.readAllLines(file).stream().map(String::strip).filter(line -> !line.isEmpty())
+                    .collect(Collectors.toUnmodifiableSet());
+        } catch (NoSuchFileException e) {
+            // The kubelet replaces the folder behind the file, so one attempt may miss a file that exists.
+            return Files.exists(file) ? allowed : Set.of();
+        }
+    }
+
+    /** Why a client is refused; null if it is allowed, or is no such agent. Any thread may call this. */
+    @Nullable
+    String refusal(@Nullable SSLSession session) {
+        X509Certificate certificate = RoleCheck.certificateOf(session);
+        if (certificate == null) {
+            return null;
+        }
+        List<String> namespaces = CertificateNames.after(PeerRole.AGENT_OF_NAMESPACE, certificate);
+        if (namespaces.isEmpty()) {
+            return null;
+        }
+        String namespace = String.join(",", namespaces);
+        String name = String.join(",", CertificateNames.after("urn:synod:client:", certificate));
+        return allowed.contains(namespace + " " + name)
+                ? null
+                : "spec.agents.allow of the cluster does not list the namespace %s with the name %s"
+                        .formatted(namespace, name);
+    }
+}
