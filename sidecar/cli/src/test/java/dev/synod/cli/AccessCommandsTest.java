@@ -27,6 +27,49 @@ final class AccessCommandsTest {
     }
 
     @Test
+    void aContainerUsesItsTokenOnZooKeepersPortAndSeesItsRights(@TempDir Path folder) throws Exception {
+        Path rules = Files.writeString(folder.resolve("rules"), """
+                mode names audit
+                mode paths enforce
+                application  read,write  path:/orders
+                """);
+        Path token = Files.writeString(folder.resolve("token"), "of-application\n");
+        Path wrong = Files.writeString(folder.resolve("wrong"), "of-nobody\n");
+        try (LoopbackMember member = LoopbackMember.alone(
+                LoopbackMember.settings(folder.resolve("volume"), "member", "127.0.0.1")
+                        .with(Setting.ACCESS_FILE, rules.toString())
+                        .with(Setting.TOKEN_FILE, token.toString()),
+                (code, message, cause) -> {
+                    throw new AssertionError(code + ": " + message, cause);
+                })) {
+            String endpoint = member.address(Setting.LISTEN_NATIVE);
+            String server = member.address(Setting.LISTEN_ZOOKEEPER);
+
+            assertThat(Run.of("whoami", "--endpoint", endpoint, "--token-file", token).out()).isEqualTo("""
+                    application (by token)
+                    may do nothing
+                    the rules are only audited: other requests are logged and served
+                    on ZooKeeper's port: may read /orders
+                    on ZooKeeper's port: may write /orders
+                    """);
+            assertThat(Run.of("can", "write", "a", "--endpoint", endpoint, "--token-file", token).out())
+                    .startsWith("yes: the rules are only audited; when they are enforced, the client");
+            assertThat(Run.of("kv", "put", "a", "b", "--endpoint", endpoint, "--token-file", token,
+                    "--timeout", "60s").status()).isZero();
+
+            assertThat(Run.of("zk", "create", "/orders", "--server", server, "--token-file", token,
+                    "--timeout", "60s").status()).isZero();
+            Run other = Run.of("zk", "create", "/other", "--server", server, "--token-file", token,
+                    "--timeout", "60s");
+            assertThat(other.status()).isEqualTo(ExitStatus.DENIED.status());
+            assertThat(other.err()).contains("access rules", "synodctl whoami");
+            // After a refused token, the command continues without one.
+            assertThat(Run.of("zk", "get", "/zookeeper/config", "--server", server, "--token-file", wrong,
+                    "--timeout", "60s").status()).isZero();
+        }
+    }
+
+    @Test
     void whoamiAndCanShowTheNameAndTheRightsOfAClient(@TempDir Path folder) throws Exception {
         Object uid = Files.getAttribute(folder, "unix:uid");
         Path rules = Files.writeString(folder.resolve("rules"), """
@@ -42,6 +85,7 @@ final class AccessCommandsTest {
                     may read default/config/
                     may write default/config/
                     may hold every name
+                    ZooKeeper's port is open to all clients: it has no rules
                     """.formatted(Files.getOwner(folder).getName()));
 
             assertThat(Run.of("wait", "--for", "leader", "--endpoint", endpoint).status()).isZero();

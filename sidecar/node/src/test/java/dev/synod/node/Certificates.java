@@ -78,9 +78,17 @@ public final class Certificates {
         return (X509Certificate) load().getCertificate(alias);
     }
 
-    /** The same for files that may already exist. */
+    /** Writes the files of the certificate of the client {@code agent:NAME}. */
+    public CertificateFiles issueToAgent(String name) throws Exception {
+        CertificateFiles files = new CertificateFiles(
+                folder.resolve(name + ".pem"), folder.resolve(name + ".key"), folder.resolve("ca.pem"));
+        issue(files, List.of(), ",uri:urn:synod:client:" + name, PeerRole.AGENT);
+        return files;
+    }
+
+    /** The same as {@link #issue(PeerRole...)} for files that may already exist. */
     public void issue(CertificateFiles files, PeerRole... roles) throws Exception {
-        issue(files, List.of(), roles);
+        issue(files, List.of(), "", roles);
     }
 
     /** Writes the files of a certificate that expires after this number of seconds. */
@@ -88,13 +96,14 @@ public final class Certificates {
         String alias = "short-" + issued++;
         CertificateFiles files = new CertificateFiles(
                 folder.resolve(alias + ".pem"), folder.resolve(alias + ".key"), folder.resolve("ca.pem"));
-        issue(files, List.of("-validity", "1", "-startdate", "-1d+" + seconds + "S"), roles);
+        issue(files, List.of("-validity", "1", "-startdate", "-1d+" + seconds + "S"), "", roles);
         return files;
     }
 
-    private void issue(CertificateFiles files, List<String> more, PeerRole... roles) throws Exception {
+    private void issue(CertificateFiles files, List<String> more, String moreNames, PeerRole... roles)
+            throws Exception {
         String alias = "key-" + issued++;
-        StringBuilder names = new StringBuilder("san=dns:localhost,ip:127.0.0.1");
+        StringBuilder names = new StringBuilder("san=dns:localhost,ip:127.0.0.1" + moreNames);
         for (PeerRole role : roles) {
             names.append(",uri:").append(role.uri());
         }

@@ -5,6 +5,7 @@ import dev.synod.cli.output.OutputOption;
 import dev.synod.cli.output.Tree;
 import dev.synod.cli.sidecar.Sidecar;
 import dev.synod.cli.sidecar.SidecarOptions;
+import dev.synod.coordination.v1.AccessMode;
 import dev.synod.coordination.v1.NameProof;
 import dev.synod.coordination.v1.Right;
 import dev.synod.coordination.v1.WhoAmIRequest;
@@ -32,15 +33,31 @@ public final class WhoamiCommand implements Callable<Integer> {
         try (Sidecar sidecar = options.open()) {
             response = sidecar.access().whoAmI(WhoAmIRequest.getDefaultInstance());
         }
-        List<Object> rights = new ArrayList<>();
-        for (Right right : response.getRightsList()) {
-            rights.add(new Tree().with("verb", Verbs.word(right.getVerb()))
-                    .with("prefixes", List.copyOf(right.getPrefixesList())).fields());
-        }
         output.print(new Tree().with("client", response.getClient()).with("proof", proof(response.getProof()))
-                .with("unrestricted", response.getUnrestricted()).with("rights", rights),
+                .with("unrestricted", response.getUnrestricted()).with("mode", mode(response.getMode()))
+                .with("rights", fields(response.getRightsList()))
+                .with("pathMode", mode(response.getPathMode()))
+                .with("pathRights", fields(response.getPathRightsList())),
                 () -> text(response));
         return ExitStatus.OK.status();
+    }
+
+    private static List<Object> fields(List<Right> rights) {
+        List<Object> fields = new ArrayList<>();
+        for (Right right : rights) {
+            fields.add(new Tree().with("verb", Verbs.word(right.getVerb()))
+                    .with("prefixes", List.copyOf(right.getPrefixesList())).fields());
+        }
+        return fields;
+    }
+
+    private static String mode(AccessMode mode) {
+        return switch (mode) {
+            case ACCESS_MODE_OPEN -> "open";
+            case ACCESS_MODE_AUDIT -> "audit";
+            case ACCESS_MODE_ENFORCE -> "enforce";
+            case ACCESS_MODE_UNSPECIFIED, UNRECOGNIZED -> "none";
+        };
     }
 
     private static String proof(NameProof proof) {
@@ -56,16 +73,31 @@ public final class WhoamiCommand implements Callable<Integer> {
         String client = response.getClient().isEmpty()
                 ? "a client without a name"
                 : output.line(response.getClient()) + " (by " + proof(response.getProof()) + ")";
-        if (response.getUnrestricted()) {
-            return client + "\nmay do everything: the sidecar has no rules\n";
-        }
-        StringBuilder text = new StringBuilder(client).append('\n');
-        for (Right right : response.getRightsList()) {
+        String names = response.getUnrestricted()
+                ? "may do everything: the sidecar has no rules\n"
+                : lines("", response.getRightsList(), response.getMode());
+        return client + '\n' + names + switch (response.getPathMode()) {
+            case ACCESS_MODE_OPEN -> "ZooKeeper's port is open to all clients: it has no rules\n";
+            case ACCESS_MODE_AUDIT, ACCESS_MODE_ENFORCE ->
+                    lines("on ZooKeeper's port: ", response.getPathRightsList(), response.getPathMode());
+            case ACCESS_MODE_UNSPECIFIED, UNRECOGNIZED -> "";
+        };
+    }
+
+    private String lines(String place, List<Right> rights, AccessMode mode) {
+        StringBuilder text = new StringBuilder();
+        for (Right right : rights) {
             for (String prefix : right.getPrefixesList()) {
-                text.append("may ").append(Verbs.word(right.getVerb())).append(' ')
+                text.append(place).append("may ").append(Verbs.word(right.getVerb())).append(' ')
                         .append(prefix.isEmpty() ? "every name" : output.line(prefix)).append('\n');
             }
         }
-        return response.getRightsCount() == 0 ? text.append("may do nothing\n").toString() : text.toString();
+        if (rights.isEmpty()) {
+            text.append(place).append("may do nothing\n");
+        }
+        if (mode == AccessMode.ACCESS_MODE_AUDIT) {
+            text.append(place).append("the rules are only audited: other requests are logged and served\n");
+        }
+        return text.toString();
     }
 }

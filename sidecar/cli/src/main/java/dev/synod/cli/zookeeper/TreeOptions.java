@@ -5,12 +5,18 @@ import dev.synod.cli.command.ExitStatus;
 import dev.synod.cli.command.Spans;
 import dev.synod.member.tree.TreeAnswer;
 import dev.synod.member.tree.TreeRequest;
+import dev.synod.node.access.TokenFile;
+import dev.synod.node.core.HostPort;
+import dev.synod.node.front.zookeeper.ClientForms;
 import dev.synod.state.tree.ErrorCode;
 import dev.synod.state.tree.TreeOperation;
 import dev.synod.state.tree.TreeOutcome;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -31,6 +37,12 @@ final class TreeOptions {
                     Credentials such as digest:anna:secret, for nodes with an access control list. Can be \
                     repeated.""")
     private List<String> credentials = new ArrayList<>();
+
+    @Option(names = "--token-file", paramLabel = "FILE",
+            description = """
+                    File with the token that proves the name of this client to its sidecar; default \
+                    $SYNOD_TOKEN_FILE. It is only sent to loopback addresses.""")
+    private @Nullable Path tokenFile;
 
     @Option(names = "--timeout", paramLabel = "DURATION", defaultValue = "5s", converter = Spans.class,
             description = "How long a call may take, such as 500ms or 10s; default ${DEFAULT-VALUE}.")
@@ -57,7 +69,35 @@ final class TreeOptions {
     }
 
     TreeClient open() {
-        return TreeClient.open(address(), credentials, timeout(), """
+        String token = token();
+        if (token != null && address().hosts().stream().allMatch(HostPort::isLoopback)) {
+            try {
+                return open(Stream.concat(Stream.of(ClientForms.TOKEN_SCHEME + ':' + token),
+                        credentials.stream()).toList());
+            } catch (CommandException e) {
+                // ZooKeeper, and members of release 0.2.0, close a connection that sends a token.
+                if (e.status() != ExitStatus.DENIED) {
+                    throw e;
+                }
+            }
+        }
+        return open(credentials);
+    }
+
+    private @Nullable String token() {
+        String variable = System.getenv("SYNOD_TOKEN_FILE");
+        Path file = tokenFile != null || variable == null ? tokenFile : Path.of(variable);
+        byte[] token = file == null ? null : TokenFile.read(file);
+        if (token == null && tokenFile != null) {
+            throw new CommandException(ExitStatus.USAGE,
+                    "--token-file is %s, which cannot be read or is not one line of ASCII"
+                            .formatted(tokenFile));
+        }
+        return token == null ? null : new String(token, StandardCharsets.US_ASCII);
+    }
+
+    private TreeClient open(List<String> shown) {
+        return TreeClient.open(address(), shown, timeout(), """
                 for a sidecar, set spec.sidecar.ports.zookeeper or start synodctl dev with --zookeeper; for \
                 another address, set --server or SYNOD_ZOOKEEPER""");
     }
@@ -100,8 +140,8 @@ final class TreeOptions {
             case NO_CHILDREN_FOR_EPHEMERALS -> new CommandException(ExitStatus.NO,
                     "the parent of %s is ephemeral and cannot have children".formatted(path));
             case NO_AUTH -> new CommandException(ExitStatus.DENIED, """
-                    the access control list does not permit this for %s: prove who you are with --auth \
-                    digest:USER:PASSWORD"""
+                    the access control list or the access rules do not permit this for %s: prove who you \
+                    are with --auth digest:USER:PASSWORD, or see your rights with synodctl whoami"""
                     .formatted(path));
             case INVALID_ACL -> new CommandException(ExitStatus.USAGE, """
                     the access control list for %s is not valid; allowed schemes: world with the id anyone, \

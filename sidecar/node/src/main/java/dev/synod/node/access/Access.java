@@ -12,6 +12,7 @@ public final class Access {
     private final Tokens tokens;
     private final @Nullable AccessFile file;
     private final Needs needs = new Needs();
+    private volatile boolean servesPaths;
 
     private Access(Tokens tokens, @Nullable AccessFile file) {
         this.tokens = tokens;
@@ -70,9 +71,19 @@ public final class Access {
         return tokens.locations();
     }
 
-    /** Whether there are rules, so that a client needs a name. */
+    /** Whether there are rules. */
     public boolean hasRules() {
         return file != null;
+    }
+
+    /** Records that this process serves a protocol whose names are paths. Any thread may call it. */
+    public void servePaths() {
+        servesPaths = true;
+    }
+
+    /** Whether {@link PathRights} have an effect in this process. */
+    public boolean servesPaths() {
+        return servesPaths;
     }
 
     /** The client with this token; null if there is none. */

@@ -25,7 +25,8 @@ public final class AuditLog {
     private enum Kind {
         /** The limit is high enough to log every lock if an operator breaks several ones. */
         DONE(Level.INFO, 20, "done", "more calls within a second"),
-        REFUSED(Level.WARN, 1, "refused", "more refusals within a second");
+        REFUSED(Level.WARN, 1, "refused", "more refusals within a second"),
+        WOULD_BE_REFUSED(Level.WARN, 1, "would be refused", "more that would be refused within a second");
 
         private final Level level;
         private final int linesMax;
@@ -67,6 +68,11 @@ public final class AuditLog {
     /** Logs a call that was refused because of a wrong token or a missing right. */
     public void refused(String client, String method, String names, String outcome) {
         write(Kind.REFUSED, client, method, names, outcome);
+    }
+
+    /** Logs a call that no rule allows, and that is served because of {@link Mode#AUDIT}. */
+    public void wouldBeRefused(String client, String method, String names, String outcome) {
+        write(Kind.WOULD_BE_REFUSED, client, method, names, outcome);
     }
 
     private void write(Kind kind, String client, String method, String names, String outcome) {

@@ -9,6 +9,7 @@ public final class CallCheck {
     private final CallRule rule;
     private final Needs needs;
     private final boolean isRead;
+    private Mode mode = Mode.OPEN;
 
     CallCheck(Access access, CallRule rule, boolean isRead, Needs needs) {
         this.access = access;
@@ -29,10 +30,16 @@ public final class CallCheck {
      */
     public @Nullable String denial(Caller caller, Message request) {
         Rights rights = access.rightsOf(caller);
+        mode = rights.mode();
         needs.begin(rights);
         rule.needs().accept(request, needs);
         Verb denied = needs.denied();
         return denied == null ? null : Access.denial(caller, rights, denied, needs.deniedNames());
+    }
+
+    /** Whether the last call is served even if it was denied. */
+    public boolean onlyAudits() {
+        return mode == Mode.AUDIT;
     }
 
     /** The names for which the last call was denied. */

@@ -21,6 +21,9 @@ public record Caller(String name, Proof proof, Object key) {
     /** A client that has proved no name. */
     public static final Caller UNKNOWN = new Caller("", Proof.NONE, "");
 
+    /** A client that has sent no token in a protocol in which tokens are optional. */
+    public static final Caller ANONYMOUS = new Caller("anonymous", Proof.NONE, "anonymous");
+
     /** The client with the token of {@code --token-file}. */
     static final Caller APPLICATION = new Caller(
             APPLICATION_NAME, Proof.TOKEN, APPLICATION_NAME);
@@ -61,6 +64,6 @@ public record Caller(String name, Proof proof, Object key) {
 
     /** The name in messages and in the log. */
     public String shownName() {
-        return isNamed() ? name : "unknown";
+        return name.isEmpty() ? "unknown" : name;
     }
 }

@@ -15,14 +15,19 @@ public final class Rights {
     public static final Rights ALL = everything();
 
     /** Nothing is allowed. */
-    public static final Rights NONE = new Rights(Map.of());
+    public static final Rights NONE =
+            new Rights(Mode.ENFORCE, Map.of(), new PathRights(Mode.ENFORCE, List.of(), List.of()));
 
     /** Limits the length of messages, because gRPC sends them in headers, which are limited to 8 KiB. */
     private static final int NAMES_SHOWN_MAX = 3;
 
     private final String[][] prefixes = new String[Verb.values().length][];
+    private final Mode mode;
+    private final PathRights paths;
 
-    Rights(Map<Verb, List<String>> allowed) {
+    Rights(Mode mode, Map<Verb, List<String>> allowed, PathRights paths) {
+        this.mode = mode;
+        this.paths = paths;
         for (Verb verb : Verb.values()) {
             prefixes[verb.ordinal()] = shortest(allowed.getOrDefault(verb, List.of()));
         }
@@ -33,7 +38,17 @@ public final class Rights {
         for (Verb verb : Verb.values()) {
             all.put(verb, List.of(""));
         }
-        return new Rights(all);
+        return new Rights(Mode.OPEN, all, PathRights.ALL);
+    }
+
+    /** What happens to a call that these rights do not allow. */
+    public Mode mode() {
+        return mode;
+    }
+
+    /** The rights for paths, which are separate from those for names. */
+    public PathRights paths() {
+        return paths;
     }
 
     /** Removes prefixes that are covered by shorter ones. */

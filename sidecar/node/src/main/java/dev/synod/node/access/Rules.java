@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,13 +30,19 @@ final class Rules {
     private static final Pattern CLIENT = Pattern.compile("(container|agent|user):[^\\s*]+|application|\\*");
     private static final Pattern NAMES =
             Pattern.compile("[A-Za-z0-9._-][A-Za-z0-9._/-]{0," + (Limits.NAME_BYTES_MAX - 1) + "}");
+    // Members of release 0.2.0 refuse a file with a path or a mode, so they never run without such a limit.
+    private static final String PATH = "path:";
+    private static final Pattern PATHS = Pattern.compile("/([A-Za-z0-9._/-]{0,190}[A-Za-z0-9._-])?");
+    private static final Pattern MODE = Pattern.compile("mode (names|paths) (enforce|audit)");
 
     private final Map<Object, Rights> byClient;
     private final Rights ofOthers;
+    private final Rights ofUnnamed;
 
-    private Rules(Map<Object, Rights> byClient, Rights ofOthers) {
+    private Rules(Map<Object, Rights> byClient, Rights ofOthers, Rights ofUnnamed) {
         this.byClient = byClient;
         this.ofOthers = ofOthers;
+        this.ofUnnamed = ofUnnamed;
     }
 
     /** The file contains an invalid rule. */
@@ -54,48 +61,107 @@ final class Rules {
             throw new WrongRuleException(
                     "%s has %s lines; allowed: at most %s".formatted(name, lines.size(), LINES_MAX));
         }
-        Map<Object, Map<Verb, List<String>>> given = new HashMap<>();
+        Parser parser = new Parser();
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i);
             int comment = line.indexOf('#');
             String rule = (comment < 0 ? line : line.substring(0, comment)).strip();
             if (!rule.isEmpty()) {
-                add(given, name + " line " + (i + 1), rule.split("\\s+"));
+                parser.add(name + " line " + (i + 1), rule.split("\\s+"));
             }
         }
-        Map<Verb, List<String>> everyone = given.getOrDefault(EVERYONE, Map.of());
-        Map<Object, Rights> byClient = new HashMap<>();
-        given.forEach((client, own) -> byClient.put(client, new Rights(joined(own, everyone))));
-        return new Rules(Map.copyOf(byClient), new Rights(everyone));
+        return parser.rules();
     }
 
-    private static void add(Map<Object, Map<Verb, List<String>>> given, String where, String[] columns)
-            throws WrongRuleException {
-        if (columns.length != 3) {
-            throw new WrongRuleException("""
-                    %s has %s columns; a rule has three: CLIENT VERBS NAMES, for example: container:app \
-                    read,write default/config/"""
-                    .formatted(where, columns.length));
+    /** Collects the lines of a file. */
+    private static final class Parser {
+        private final Map<Object, Map<Verb, List<String>>> names = new HashMap<>();
+        private final Map<Object, Map<Verb, List<String>>> paths = new HashMap<>();
+        /** The modes that the file sets, by their second column. */
+        private final Map<String, Mode> modes = new HashMap<>();
+
+        void add(String where, String[] columns) throws WrongRuleException {
+            if (columns[0].equals("mode")) {
+                addMode(where, columns);
+                return;
+            }
+            if (columns.length != 3) {
+                throw new WrongRuleException("""
+                        %s has %s columns; a rule has three: CLIENT VERBS NAMES, for example: container:app \
+                        read,write default/config/"""
+                        .formatted(where, columns.length));
+            }
+            String client = columns[0];
+            boolean isPath = columns[2].startsWith(PATH);
+            if (!CLIENT.matcher(client).matches() && !(isPath && client.equals(Caller.ANONYMOUS.name()))) {
+                throw new WrongRuleException("""
+                        %s: the client is "%s"; allowed: container:NAME, agent:NAME, user:NAME, application, \
+                        * for every client that has proved a name, and, with a path, anonymous"""
+                        .formatted(where, client));
+            }
+            String subject = isPath ? path(where, columns) : prefix(where, columns[2]);
+            Map<Verb, List<String>> own = (isPath ? paths : names)
+                    .computeIfAbsent(key(where, client), key -> new EnumMap<>(Verb.class));
+            for (Verb verb : verbs(where, columns[1])) {
+                own.computeIfAbsent(verb, key -> new ArrayList<>()).add(subject);
+            }
         }
-        String client = columns[0];
-        String names = columns[2];
-        if (!CLIENT.matcher(client).matches()) {
-            throw new WrongRuleException("""
-                    %s: the client is "%s"; allowed: container:NAME, agent:NAME, user:NAME, application, \
-                    and * for every client that has proved a name"""
-                    .formatted(where, client));
+
+        private void addMode(String where, String[] columns) throws WrongRuleException {
+            String line = String.join(" ", columns);
+            if (!MODE.matcher(line).matches() || modes.containsKey(columns[1])) {
+                throw new WrongRuleException("""
+                        %s is "%s"; allowed: one line "mode names MODE" and one line "mode paths MODE", \
+                        where MODE is enforce or audit"""
+                        .formatted(where, line));
+            }
+            modes.put(columns[1], columns[2].equals("audit") ? Mode.AUDIT : Mode.ENFORCE);
         }
+
+        Rules rules() {
+            Map<Object, Rights> byClient = new HashMap<>();
+            Stream.concat(names.keySet().stream(), paths.keySet().stream()).distinct()
+                    .forEach(client -> byClient.put(client, rights(List.of(client, EVERYONE))));
+            return new Rules(Map.copyOf(byClient), rights(List.of(EVERYONE)),
+                    rights(List.of(Caller.ANONYMOUS.key())));
+        }
+
+        /** The sum of the rights of some clients. */
+        private Rights rights(List<Object> clients) {
+            Mode mode = modes.getOrDefault("names", Mode.ENFORCE);
+            Mode ofPaths = modes.getOrDefault("paths", paths.isEmpty() ? Mode.OPEN : mode);
+            Map<Verb, List<String>> allowed = joined(paths, clients);
+            return new Rights(mode, joined(names, clients), ofPaths == Mode.OPEN
+                    ? PathRights.ALL
+                    : new PathRights(ofPaths, allowed.getOrDefault(Verb.READ, List.of()),
+                            allowed.getOrDefault(Verb.WRITE, List.of())));
+        }
+    }
+
+    private static String prefix(String where, String names) throws WrongRuleException {
         if (!names.equals(ALL) && !NAMES.matcher(names).matches()) {
             throw new WrongRuleException("""
-                    %s: the names are "%s"; allowed: * for all names, and a prefix such as default/config/, \
-                    which begins with a namespace, of at most %s characters of [A-Za-z0-9._/-]"""
+                    %s: the names are "%s"; allowed: * for all names, a path such as path:/orders, and a \
+                    prefix such as default/config/, which begins with a namespace, of at most %s characters \
+                    of [A-Za-z0-9._/-]"""
                     .formatted(where, names, Limits.NAME_BYTES_MAX));
         }
-        Map<Verb, List<String>> own =
-                given.computeIfAbsent(key(where, client), key -> new EnumMap<>(Verb.class));
-        for (Verb verb : verbs(where, columns[1])) {
-            own.computeIfAbsent(verb, key -> new ArrayList<>()).add(names.equals(ALL) ? "" : names);
+        return names.equals(ALL) ? "" : names;
+    }
+
+    private static String path(String where, String[] columns) throws WrongRuleException {
+        String path = columns[2].substring(PATH.length());
+        if (!PATHS.matcher(path).matches() || path.contains("//")) {
+            throw new WrongRuleException("""
+                    %s: the path is "%s"; allowed: / and a path such as /orders/locks, without / at its \
+                    end, of at most 192 characters of [A-Za-z0-9._/-]"""
+                    .formatted(where, path));
         }
+        if (!columns[1].equals(ALL) && !Set.of(Verb.READ, Verb.WRITE).containsAll(verbs(where, columns[1]))) {
+            throw new WrongRuleException("%s: the verbs are \"%s\"; allowed for a path: read, write and *"
+                    .formatted(where, columns[1]));
+        }
+        return path;
     }
 
     private static Set<Verb> verbs(String where, String column) throws WrongRuleException {
@@ -137,11 +203,13 @@ final class Rules {
         return client;
     }
 
-    private static Map<Verb, List<String>> joined(Map<Verb, List<String>> one,
-            Map<Verb, List<String>> other) {
+    private static Map<Verb, List<String>> joined(Map<Object, Map<Verb, List<String>>> given,
+            List<Object> clients) {
         Map<Verb, List<String>> all = new EnumMap<>(Verb.class);
-        for (Map<Verb, List<String>> part : List.of(one, other)) {
-            part.forEach((verb, names) -> all.computeIfAbsent(verb, key -> new ArrayList<>()).addAll(names));
+        for (Object client : clients) {
+            given.getOrDefault(client, Map.of())
+                    .forEach((verb, names) -> all.computeIfAbsent(verb, key -> new ArrayList<>())
+                            .addAll(names));
         }
         return all;
     }
@@ -149,7 +217,7 @@ final class Rules {
     /** The rights of a client. */
     Rights of(Caller caller) {
         if (!caller.isNamed()) {
-            return Rights.NONE;
+            return ofUnnamed;
         }
         @Nullable
         Rights own = byClient.get(caller.key());

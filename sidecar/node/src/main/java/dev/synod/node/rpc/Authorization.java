@@ -38,11 +38,15 @@ final class Authorization {
             return null;
         }
         String why = check.denial(caller, request);
-        isLetIn = why == null;
-        if (why != null) {
+        isLetIn = why == null || check.onlyAudits();
+        if (why != null && !isLetIn) {
             audit.refused(caller.shownName(), check.method(), check.deniedNames(),
                     Status.Code.PERMISSION_DENIED.name());
             return Errors.permissionDenied(why);
+        }
+        if (why != null) {
+            audit.wouldBeRefused(caller.shownName(), check.method(), check.deniedNames(),
+                    Status.Code.PERMISSION_DENIED.name());
         }
         if (check.isAudited()) {
             auditedNames = check.names(request);

@@ -2,6 +2,8 @@ package dev.synod.node.rpc;
 
 import dev.synod.node.access.Access;
 import dev.synod.node.access.Caller;
+import dev.synod.node.access.Mode;
+import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import java.util.Objects;
@@ -31,6 +33,15 @@ public final class Callers {
         return Objects.requireNonNull(CONTEXT.get(), "every call passes the gate");
     }
 
+    /** The client at the other end of a connection to the port for members and agents. */
+    public static Caller ofPeer(Attributes connection) {
+        return ofPeer(ClientIdentity.of(connection));
+    }
+
+    private static Caller ofPeer(Caller proved) {
+        return proved.isNamed() ? proved : Caller.AGENT;
+    }
+
     /**
      * Returns the client of a call, or throws the status of a refused call.
      *
@@ -39,7 +50,7 @@ public final class Callers {
     Caller of(ServedApi.Trust trust, Metadata headers, Caller peer) {
         return switch (trust) {
             case PROBE -> Caller.MEMBER;
-            case CONNECTION -> peer.isNamed() ? peer : Caller.AGENT;
+            case CONNECTION -> ofPeer(peer);
             case TOKEN -> onLoopback(access.asksForToken() ? headers.get(AUTHORIZATION) : null, peer);
         };
     }
@@ -68,7 +79,7 @@ public final class Callers {
                     tokens of its clients from %s"""
                     .formatted(access.tokenPlaces()));
         }
-        if (access.hasRules()) {
+        if (access.rightsOf(peer).mode() == Mode.ENFORCE) {
             throw Errors.unauthenticated("""
                     the client has no name, but this sidecar has access rules for named clients: call over \
                     its Unix socket, or give each client a token (--client-tokens, --token-file)""");

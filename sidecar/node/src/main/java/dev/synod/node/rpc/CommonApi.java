@@ -1,5 +1,6 @@
 package dev.synod.node.rpc;
 
+import dev.synod.node.access.Access;
 import dev.synod.node.access.AuditLog;
 import dev.synod.node.access.Caller;
 import io.grpc.Metadata;
@@ -26,6 +27,7 @@ public final class CommonApi {
     private final BooleanSupplier ready;
     private final Gate gate;
     private final Callers callers;
+    private final Access access;
     private final AuditLog audit;
     private final HealthReport health = new HealthReport();
     private final ServerTransportFilter filter;
@@ -40,6 +42,7 @@ public final class CommonApi {
         this.limits = settings.limits();
         this.eventLoop = eventLoop;
         this.ready = ready;
+        this.access = settings.access();
         this.audit = new AuditLog(eventLoop);
         this.gate = new Gate(settings.limits(), settings.access(), audit, eventLoop);
         this.callers = new Callers(settings.access());
@@ -57,6 +60,16 @@ public final class CommonApi {
     @SuppressWarnings("deprecation")
     private static ServerServiceDefinition reflectionOfBefore() {
         return ProtoReflectionService.newInstance().bindService();
+    }
+
+    /** The clients and their rights, for front ends whose requests are no calls of this API. */
+    public Access access() {
+        return access;
+    }
+
+    /** The audit log of all front ends. */
+    public AuditLog audit() {
+        return audit;
     }
 
     /** The limits for clients. */

@@ -102,11 +102,47 @@ final class RulesTest {
         "container:app read, default/            | there is no verb \"\"",
         "container:app read /config              | the names are \"/config\"",
         "container:app read default/config/*     | the names are \"default/config/*\"",
+        "container:app read path:/a/             | the path is \"/a/\"",
+        "container:app read path:a               | the path is \"a\"",
+        "container:app read path:/a//b           | the path is \"/a//b\"",
+        "container:app read,hold path:/a         | allowed for a path: read, write and *",
+        "anonymous read default/                 | the client is \"anonymous\"",
+        "mode audit                              | mode names MODE",
+        "mode paths open                         | enforce or audit",
     })
     void aWrongRuleIsNamedByItsLine(String line, String message) {
         assertThatThrownBy(() -> rights(APP, "# first", line))
                 .isInstanceOf(WrongRuleException.class)
                 .hasMessageContaining("rules line 2").hasMessageContaining(message);
+    }
+
+    @Test
+    void rightsForPathsAndForNamesAreSeparate() throws Exception {
+        String[] rules = {"container:app * *", "container:web write path:/a", "* read path:/a/b"};
+
+        assertThat(rights(APP, rules).paths().allow(Verb.READ, "/a")).isFalse();
+        assertThat(rights(APP, rules).paths().allow(Verb.READ, "/a/b/c")).isTrue();
+        assertThat(rights(WEB, rules).paths().allow(Verb.WRITE, "/a")).isTrue();
+        assertThat(rights(WEB, rules).paths().allow(Verb.WRITE, "/ab")).isFalse();
+        assertThat(rights(WEB, rules).prefixes(Verb.WRITE)).isEmpty();
+        assertThat(rights(Caller.ANONYMOUS, rules).paths().allow(Verb.READ, "/a/b")).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "* read *,           '',                 ENFORCE, OPEN",
+        "* read path:/,      '',                 ENFORCE, ENFORCE",
+        "mode names audit,   '',                 AUDIT,   OPEN",
+        "mode names audit,   * read path:/,      AUDIT,   AUDIT",
+        "mode names audit,   mode paths enforce, AUDIT,   ENFORCE",
+        "mode paths audit,   '',                 ENFORCE, AUDIT",
+    })
+    void pathsAreOpenUntilTheFileHasAPathOrAModeForThem(String first, String second, Mode names, Mode paths)
+            throws Exception {
+        for (Caller caller : List.of(APP, Caller.ANONYMOUS)) {
+            assertThat(rights(caller, first, second).mode()).isEqualTo(names);
+            assertThat(rights(caller, first, second).paths().mode()).isEqualTo(paths);
+        }
     }
 
     @Test

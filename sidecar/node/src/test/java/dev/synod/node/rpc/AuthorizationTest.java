@@ -8,10 +8,14 @@ import dev.synod.coordination.v1.ReleaseLockRequest;
 import dev.synod.node.access.Access;
 import dev.synod.node.access.AuditLines;
 import dev.synod.node.access.Caller;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class AuthorizationTest {
     private final AuditLines lines = new AuditLines();
@@ -32,6 +36,22 @@ final class AuthorizationTest {
 
         assertThat(lines.all()).containsExactly("WARN refused client=agent:default"
                 + " method=LockService/ReleaseLock names= outcome=PERMISSION_DENIED");
+    }
+
+    @Test
+    void anAuditServesACallWithoutTheRightAndLogsIt(@TempDir Path folder) throws Exception {
+        Access access = Access.of(null, null, Files.writeString(folder.resolve("rules"), "mode names audit"));
+        Caller caller = new Callers(access).of(ServedApi.Trust.TOKEN, new Metadata(), Caller.UNKNOWN);
+        var broken = new Authorization(caller, Methods.of(LockServiceGrpc.getBreakLockMethod()).check(access),
+                lines.log(new EmbeddedChannel().eventLoop()));
+
+        assertThat(broken.denial(BreakLockRequest.newBuilder().setName("a").build())).isNull();
+        broken.ended(Status.OK);
+
+        assertThat(lines.all()).containsExactly("""
+                WARN would be refused client=unknown method=LockService/BreakLock names=default/a \
+                outcome=PERMISSION_DENIED""",
+                "INFO done client=unknown method=LockService/BreakLock names=default/a outcome=OK");
     }
 
     @Test

@@ -22,7 +22,9 @@ public enum CreateMode {
     private static final CreateMode[] BY_FLAGS = values();
 
     final Lifetime lifetime;
-    final boolean sequential;
+
+    /** Whether the name of the node gets a number at its end. */
+    public final boolean sequential;
 
     CreateMode(Lifetime lifetime, boolean sequential) {
         this.lifetime = lifetime;
@@ -30,7 +32,7 @@ public enum CreateMode {
     }
 
     /** The mode with this number in the protocol; null when there is none. */
-    static @Nullable CreateMode of(int flags) {
+    public static @Nullable CreateMode of(int flags) {
         return flags < 0 || flags >= BY_FLAGS.length ? null : BY_FLAGS[flags];
     }
 }

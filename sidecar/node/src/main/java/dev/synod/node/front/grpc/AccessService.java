@@ -1,5 +1,6 @@
 package dev.synod.node.front.grpc;
 
+import dev.synod.coordination.v1.AccessMode;
 import dev.synod.coordination.v1.AccessServiceGrpc;
 import dev.synod.coordination.v1.CheckAccessRequest;
 import dev.synod.coordination.v1.CheckAccessResponse;
@@ -9,6 +10,7 @@ import dev.synod.coordination.v1.WhoAmIRequest;
 import dev.synod.coordination.v1.WhoAmIResponse;
 import dev.synod.node.access.Access;
 import dev.synod.node.access.Caller;
+import dev.synod.node.access.Mode;
 import dev.synod.node.access.Rights;
 import dev.synod.node.access.Verb;
 import dev.synod.node.rpc.Callers;
@@ -16,6 +18,8 @@ import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reports the names and rights of clients. */
@@ -33,14 +37,26 @@ final class AccessService extends AccessServiceGrpc.AccessServiceImplBase {
         Caller caller = Callers.current();
         Rights rights = access.rightsOf(caller);
         var response = WhoAmIResponse.newBuilder().setClient(caller.name()).setProof(proof(caller))
-                .setUnrestricted(!access.hasRules());
-        for (Verb verb : Verb.values()) {
-            List<String> prefixes = rights.prefixes(verb);
-            if (!prefixes.isEmpty()) {
-                response.addRights(Right.newBuilder().setVerb(shown(verb)).addAllPrefixes(prefixes));
-            }
+                .setUnrestricted(!access.hasRules()).setMode(shown(rights.mode()))
+                .addAllRights(shown(rights::prefixes));
+        if (access.servesPaths()) {
+            response.setPathMode(shown(rights.paths().mode())).addAllPathRights(shown(rights.paths()::paths));
         }
         calls.answer(out, fields -> CompletableFuture.completedFuture(response.build()));
+    }
+
+    private static List<Right> shown(Function<Verb, List<String>> allowed) {
+        return Stream.of(Verb.values()).filter(verb -> !allowed.apply(verb).isEmpty())
+                .map(verb -> Right.newBuilder().setVerb(shown(verb)).addAllPrefixes(allowed.apply(verb)))
+                .map(Right.Builder::build).toList();
+    }
+
+    private static AccessMode shown(Mode mode) {
+        return switch (mode) {
+            case OPEN -> AccessMode.ACCESS_MODE_OPEN;
+            case AUDIT -> AccessMode.ACCESS_MODE_AUDIT;
+            case ENFORCE -> AccessMode.ACCESS_MODE_ENFORCE;
+        };
     }
 
     private static NameProof proof(Caller caller) {
@@ -80,6 +96,10 @@ final class AccessService extends AccessServiceGrpc.AccessServiceImplBase {
 
     private CheckAccessResponse decision(Caller caller, Verb verb, Namespace namespace, String name) {
         String denial = access.denial(caller, verb, namespace.name(), name);
+        if (denial != null && access.rightsOf(caller).mode() == Mode.AUDIT) {
+            return CheckAccessResponse.newBuilder().setAllowed(true)
+                    .setReason("the rules are only audited; when they are enforced, " + denial).build();
+        }
         if (denial != null) {
             return CheckAccessResponse.newBuilder().setReason(denial).build();
         }

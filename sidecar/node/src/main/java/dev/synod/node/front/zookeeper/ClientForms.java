@@ -28,6 +28,8 @@ public final class ClientForms {
     public static final int PING = -2;
     /** The xid of credentials and their answer. */
     public static final int AUTH = -4;
+    /** The scheme of credentials that are the token of a container. Only Synod has it. */
+    public static final String TOKEN_SCHEME = "token";
 
     /** Largest frame that servers of ZooKeeper read with their default settings. */
     public static final int REQUEST_BYTES_MAX = 1_048_575;

@@ -42,6 +42,16 @@ final class Credentials {
         return new AuthId(scheme, user + ':' + sha1(text));
     }
 
+    /** The token in the body of an {@link Opcode#AUTH} request; null if it has another scheme. */
+    static @Nullable String token(ByteBuf in) {
+        try {
+            int _ = Jute.readInt(in);
+            return Jute.readText(in).equals(ClientForms.TOKEN_SCHEME) ? Jute.readText(in).strip() : null;
+        } catch (MalformedException e) {
+            return null;
+        }
+    }
+
     private static String sha1(String text) {
         try {
             byte[] digest = MessageDigest.getInstance("SHA-1").digest(text.getBytes(StandardCharsets.UTF_8));

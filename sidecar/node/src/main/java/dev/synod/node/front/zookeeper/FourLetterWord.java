@@ -8,6 +8,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,9 +19,11 @@ public final class FourLetterWord extends ByteToMessageDecoder {
     private static final int LETTERS = 4;
 
     private final ZooKeeperPort zooKeeper;
+    private final PathCheck check;
     private boolean answered;
 
-    FourLetterWord(ZooKeeperPort zooKeeper) {
+    FourLetterWord(ZooKeeperPort zooKeeper, PathCheck check) {
+        this.check = check;
         this.zooKeeper = zooKeeper;
     }
 
@@ -58,7 +61,11 @@ public final class FourLetterWord extends ByteToMessageDecoder {
             return;
         }
         answered = true;
-        Uncaught.then(new StatusTexts(zooKeeper).answer(word), answer -> {
+        CompletableFuture<String> text = check.accepts(word)
+                ? new StatusTexts(zooKeeper).answer(word)
+                : CompletableFuture.completedFuture(
+                        word + " is not executed because it needs an access rule for the path /.\n");
+        Uncaught.then(text, answer -> {
             context.write(ByteBufUtil.writeUtf8(context.alloc(), answer));
             ZooKeeperPort.closeAfterWriting(context.channel());
         });

@@ -2,6 +2,7 @@ package dev.synod.node.front.zookeeper;
 
 import dev.synod.member.Answer;
 import dev.synod.member.Consistency;
+import dev.synod.member.tree.TreeAnswer;
 import dev.synod.member.tree.TreeOutput;
 import dev.synod.member.tree.TreeRequest;
 import dev.synod.node.core.ByteBudget;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -68,9 +70,11 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> imp
     /**
      * A request that the member has.
      *
+     * @param answer see {@link PathCheck.Checked#answer}
      * @param share its part of the memory for requests
      */
-    private record Open(Call call, int share, int weight, long askedNanos) {}
+    private record Open(
+            Call call, UnaryOperator<TreeAnswer> answer, int share, int weight, long askedNanos) {}
 
     private enum Phase {
         /** The first frame is still to come. */
@@ -89,6 +93,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> imp
     private final Channel channel;
     private final ArrayDeque<Open> open = new ArrayDeque<>();
     private final Outbox outbox;
+    private final PathCheck check;
     private List<AuthId> client;
     private Phase phase = Phase.NEW;
     private long connection;
@@ -109,8 +114,9 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> imp
     private final ConnectionReport report = new ConnectionReport();
 
     /** @param address the address of the client */
-    ZooKeeperConnection(ZooKeeperPort zooKeeper, Channel channel, AuthId address) {
+    ZooKeeperConnection(ZooKeeperPort zooKeeper, Channel channel, AuthId address, PathCheck check) {
         this.zooKeeper = zooKeeper;
+        this.check = check;
         this.channel = channel;
         this.outbox = new Outbox(channel, zooKeeper.buffers, zooKeeper.notifications, this);
         this.client = List.of(address);
@@ -346,12 +352,14 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> imp
                     "SASL is not supported; start the client with -Dzookeeper.sasl.client=false");
         }
         usesSession &= !(call.request() instanceof TreeRequest.CloseSession);
-        Open next = new Open(call.forAnswer(), nextShare, weightOf(call.request()), System.nanoTime());
+        PathCheck.Checked checked = check.check(call.request());
+        Open next = new Open(call.forAnswer(), checked.answer(), nextShare, weightOf(call.request()),
+                System.nanoTime());
         arrived();
         open.add(next);
         openWeight += next.weight();
         // The identity of the client includes what this request has proved.
-        zooKeeper.trees.ask(connection, client, call.request(), bytes);
+        zooKeeper.trees.ask(connection, client, checked.request(), bytes);
         if (!mayAsk()) {
             channel.config().setAutoRead(false);
         }
@@ -359,6 +367,12 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> imp
 
     /** What the client proves counts for the requests after this one. */
     private Call authenticate(Call call, ByteBuf body) {
+        String token = Credentials.token(body.duplicate());
+        if (token != null) {
+            return call.with(check.identify(token)
+                    ? new TreeRequest.Settled(ErrorCode.OK, false)
+                    : new TreeRequest.Settled(ErrorCode.AUTH_FAILED, true));
+        }
         AuthId proved = Credentials.read(body, client.getFirst());
         if (proved == null) {
             return call.with(new TreeRequest.Settled(ErrorCode.AUTH_FAILED, true));
@@ -408,7 +422,11 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> imp
     private void receive(TreeOutput output) {
         switch (output) {
             case TreeOutput.Answered answered -> answer(open.remove(), answered);
-            case TreeOutput.Notified notified -> outbox.add(notified);
+            case TreeOutput.Notified notified -> {
+                if (check.accepts(notified)) {
+                    outbox.add(notified);
+                }
+            }
             case TreeOutput.Held held -> {
                 outbox.hold(held.isHeld());
                 readOn();
@@ -438,7 +456,8 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> imp
         report.answered(request.call(), answered.revision(), request.askedNanos(), nowNanos);
         openWeight -= request.weight();
         long revision = request.call().opcode() == Opcode.AUTH ? 0 : answered.revision();
-        outbox.add(AnswerForms.of(request.call(), revision, answered.answer()), request.weight());
+        outbox.add(AnswerForms.of(request.call(), revision, request.answer().apply(answered.answer())),
+                request.weight());
         if (request.share() > 0) {
             zooKeeper.requests.giveBack(share, Math.min(request.share(), share.bytes()));
         }

@@ -75,7 +75,8 @@ public final class ZooKeeperFrontEnd implements FrontEnd {
         sidecar.offers().forAdministrators.add(new Imports(member).method());
         if (isOn(sidecar.settings())) {
             var port = new ZooKeeperPort(member.coordinator(), trees, settingsOf(sidecar.settings()),
-                    member.loop()::status, sidecar.metrics().registry(), sidecar.loops().next());
+                    sidecar.api().common().access(), sidecar.api().common().audit(), member.loop()::status,
+                    sidecar.metrics().registry(), sidecar.loops().next());
             sidecar.offers().forAgents.add(port.tunnels());
             sidecar.offers().ports.add(
                     new Offers.TcpPort(Setting.LISTEN_ZOOKEEPER,

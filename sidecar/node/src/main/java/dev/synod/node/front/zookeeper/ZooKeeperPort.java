@@ -1,8 +1,12 @@
 package dev.synod.node.front.zookeeper;
 
+import dev.synod.node.access.Access;
+import dev.synod.node.access.AuditLog;
+import dev.synod.node.access.Caller;
 import dev.synod.node.core.ByteBudget;
 import dev.synod.node.core.Coordinator;
 import dev.synod.node.loop.NodeStatus;
+import dev.synod.node.rpc.Callers;
 import dev.synod.node.socket.EndOfInput;
 import dev.synod.node.socket.Sockets;
 import dev.synod.node.socket.SpareBuffers;
@@ -67,6 +71,8 @@ public final class ZooKeeperPort {
     final ByteBudget requests = ByteBudget.of(SHARED_REQUEST_BYTES);
     final ByteBudget buffers = ByteBudget.of(BUFFERS_BYTES);
     final Notifications notifications;
+    private final Access access;
+    private final AuditLog audit;
     private final EventLoop loop;
     private final Set<ZooKeeperConnection> connections = new LinkedHashSet<>();
     private @Nullable InetSocketAddress address;
@@ -79,7 +85,11 @@ public final class ZooKeeperPort {
      * @param loop the event loop of the member, which serves the connections too
      */
     public ZooKeeperPort(Coordinator coordinator, TreeCoordinator trees, ZooKeeperSettings settings,
-            Supplier<NodeStatus> status, MeterRegistry registry, EventLoop loop) {
+            Access access, AuditLog audit, Supplier<NodeStatus> status, MeterRegistry registry,
+            EventLoop loop) {
+        access.servePaths();
+        this.access = access;
+        this.audit = audit;
         this.coordinator = coordinator;
         this.trees = trees;
         this.settings = settings;
@@ -109,7 +119,8 @@ public final class ZooKeeperPort {
                     @Override
                     protected void initChannel(Channel channel) {
                         String pod = settings.podAddress();
-                        enter(channel, pod.isEmpty() ? hostOf(channel.remoteAddress()) : pod);
+                        enter(channel, pod.isEmpty() ? hostOf(channel.remoteAddress()) : pod,
+                                Caller.ANONYMOUS);
                     }
                 })
                 .bind(wanted);
@@ -138,7 +149,7 @@ public final class ZooKeeperPort {
                     call.sendHeaders(TunnelFlow.headers());
                     var channel = new TunnelChannel(call, agent, new TunnelFlow(pool, headers));
                     loop.register(channel);
-                    enter(channel, hostOf(agent));
+                    enter(channel, hostOf(agent), Callers.ofPeer(call.getAttributes()));
                     return channel.new Listener();
                 }).build();
     }
@@ -151,8 +162,9 @@ public final class ZooKeeperPort {
      * Serves a connection.
      *
      * @param host the address of the client's pod
+     * @param caller the client in the access rules, unless it sends a token
      */
-    private void enter(Channel channel, String host) {
+    private void enter(Channel channel, String host, Caller caller) {
         if (!channel.eventLoop().equals(loop)) {
             throw new IllegalStateException("the connection is not on the event loop of the member");
         }
@@ -161,14 +173,19 @@ public final class ZooKeeperPort {
             channel.close();
             return;
         }
-        var connection = new ZooKeeperConnection(this, channel, new AuthId("ip", host));
+        PathCheck check = checkOf(caller);
+        var connection = new ZooKeeperConnection(this, channel, new AuthId("ip", host), check);
         connections.add(connection);
         channel.closeFuture().addListener(closed -> connections.remove(connection));
         channel.pipeline().addLast(
                 new EndOfInput(),
-                new FourLetterWord(this),
+                new FourLetterWord(this, check),
                 new Frames(connection),
                 connection);
+    }
+
+    PathCheck checkOf(Caller caller) {
+        return new PathCheck(access, audit, caller);
     }
 
     /** Reports why the connection of a client is closed; see {@link #report}. */

@@ -7,6 +7,9 @@ import dev.synod.member.tree.TreeAnswer;
 import dev.synod.member.tree.TreeOutput;
 import dev.synod.member.tree.TreeRequest;
 import dev.synod.node.InMemoryCoordinator;
+import dev.synod.node.access.Access;
+import dev.synod.node.access.AuditLog;
+import dev.synod.node.access.Caller;
 import dev.synod.node.socket.Sockets;
 import dev.synod.state.tree.AuthId;
 import dev.synod.state.tree.ErrorCode;
@@ -114,7 +117,7 @@ final class PendingRequestsTest {
     private ZooKeeperPort zooKeeper(EventLoop loop, SilentMember member) {
         return new ZooKeeperPort(new InMemoryCoordinator(loop), member,
                 new ZooKeeperSettings(Duration.ofSeconds(4), Duration.ofSeconds(40), null, "", ""),
-                () -> {
+                Access.toAll(null), new AuditLog(loop), () -> {
                     throw new IllegalStateException("nobody asks for the status");
                 }, new SimpleMeterRegistry(), loop);
     }
@@ -178,10 +181,15 @@ final class PendingRequestsTest {
         }
     }
 
+    private static ZooKeeperConnection connection(ZooKeeperPort zooKeeper, Channel channel) {
+        return new ZooKeeperConnection(zooKeeper, channel, new AuthId("ip", "10.1.2.3"),
+                zooKeeper.checkOf(Caller.ANONYMOUS));
+    }
+
     /** Opens a session over a channel whose time stands still. */
     private static EmbeddedChannel connect(ZooKeeperPort zooKeeper, EmbeddedChannel channel) {
         channel.freezeTime();
-        var connection = new ZooKeeperConnection(zooKeeper, channel, new AuthId("ip", "10.1.2.3"));
+        var connection = connection(zooKeeper, channel);
         channel.pipeline().addLast(new Frames(connection), connection);
         channel.writeInbound(
                 framed(RequestFormsTest.written(new ConnectRequest(0, 0, 30_000, 0, new byte[16], false))));
@@ -243,8 +251,9 @@ final class PendingRequestsTest {
     void aClientOfAnotherProtocolIsDisconnectedBeforeItSendsMore(String first) {
         var channel = new EmbeddedChannel();
         ZooKeeperPort zooKeeper = zooKeeper(channel.eventLoop(), new SilentMember());
-        var connection = new ZooKeeperConnection(zooKeeper, channel, new AuthId("ip", "10.1.2.3"));
-        channel.pipeline().addLast(new FourLetterWord(zooKeeper), new Frames(connection), connection);
+        var connection = connection(zooKeeper, channel);
+        channel.pipeline().addLast(new FourLetterWord(zooKeeper, zooKeeper.checkOf(Caller.ANONYMOUS)),
+                new Frames(connection), connection);
         channel.writeInbound(Unpooled.copiedBuffer(first, StandardCharsets.ISO_8859_1));
         assertThat(channel.isOpen()).isFalse();
     }
@@ -253,8 +262,7 @@ final class PendingRequestsTest {
     void aClientThatConnectsAndSaysNothingDoesNotKeepItsConnection() {
         var channel = new EmbeddedChannel();
         channel.freezeTime();
-        channel.pipeline().addLast(new ZooKeeperConnection(zooKeeper(channel.eventLoop(), new SilentMember()),
-                channel, new AuthId("ip", "10.1.2.3")));
+        channel.pipeline().addLast(connection(zooKeeper(channel.eventLoop(), new SilentMember()), channel));
         channel.advanceTimeBy(ZooKeeperConnection.SILENT_SECONDS - 1, TimeUnit.SECONDS);
         channel.runScheduledPendingTasks();
         assertThat(channel.isOpen()).isTrue();
