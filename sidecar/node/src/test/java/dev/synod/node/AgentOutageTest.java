@@ -113,6 +113,7 @@ final class AgentOutageTest {
         start(settings(member));
 
         awaitProbe("/healthz/started", "^503 starting: .*" + reason);
+        awaitProbe("/healthz/ready?or=started", "^503 starting: .*" + reason);
         awaitProbe("/healthz/ready", "^503 not ready: .*" + reason);
         awaitProbe("/metrics", "synod_agent_failures_total.reason=\"refused\". [1-9]");
         assertThat(probe("/metrics")).contains("\nsynod_agent_connected 0");
@@ -146,6 +147,7 @@ final class AgentOutageTest {
 
             awaitProbe("/healthz/started", "^200");
             awaitProbe("/healthz/ready", "^503 .*it is not ready");
+            awaitProbe("/healthz/ready?or=started", "^200");
             assertThat(errorOfRead().reason()).isEqualTo("NO_LEADER");
         }
 

@@ -87,7 +87,9 @@ public final class Probes {
         if (!method.equals("GET") && !method.equals("HEAD")) {
             return now(405, "only GET is allowed here");
         }
-        return switch (path) {
+        // The startup probe of injected agents. Earlier releases ignore the query, and answer if they are
+        // ready; their /healthz/started does not wait for a member.
+        return switch (uri.equals("/healthz/ready?or=started") ? "/healthz/started" : path) {
             // The result does not depend on other members.
             case "/healthz/live" -> pulse.missed() < LIVE_BEATS
                     ? now(200, "live")
