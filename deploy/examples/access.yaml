@@ -95,6 +95,7 @@ spec:
     metadata:
       labels:
         app: reports
+        synod.dev/agent-of: shop
     spec:
       initContainers:
         # Added by synodctl inject --cluster shop --agent reports, with the Secret of this agent.
@@ -121,7 +122,7 @@ spec:
               containerPort: 7403
           startupProbe:
             httpGet:
-              path: /healthz/started
+              path: /healthz/ready?or=started
               port: 7403
             periodSeconds: 1
             failureThreshold: 3600
@@ -161,6 +162,8 @@ spec:
           env:
             - name: SYNOD_ENDPOINT
               value: 127.0.0.1:7400
+            - name: SYNOD_HTTP_ENDPOINT
+              value: 127.0.0.1:7404
           resources:
             requests:
               cpu: 50m

@@ -18,6 +18,7 @@ spec:
         metadata:
           labels:
             app: nightly
+            synod.dev/agent-of: minimal
         spec:
           restartPolicy: Never
           initContainers:
@@ -45,7 +46,7 @@ spec:
                   containerPort: 7403
               startupProbe:
                 httpGet:
-                  path: /healthz/started
+                  path: /healthz/ready?or=started
                   port: 7403
                 periodSeconds: 1
                 failureThreshold: 3600
@@ -86,6 +87,8 @@ spec:
               env:
                 - name: SYNOD_ENDPOINT
                   value: 127.0.0.1:7400
+                - name: SYNOD_HTTP_ENDPOINT
+                  value: 127.0.0.1:7404
               resources:
                 requests:
                   cpu: 50m

@@ -16,6 +16,7 @@ spec:
     metadata:
       labels:
         app: worker
+        synod.dev/agent-of: minimal
     spec:
       initContainers:
         # Added by synodctl inject --cluster minimal. The agent starts before the application and ends after it.
@@ -42,7 +43,7 @@ spec:
               containerPort: 7403
           startupProbe:
             httpGet:
-              path: /healthz/started
+              path: /healthz/ready?or=started
               port: 7403
             periodSeconds: 1
             failureThreshold: 3600
@@ -83,6 +84,8 @@ spec:
           env:
             - name: SYNOD_ENDPOINT
               value: 127.0.0.1:7400
+            - name: SYNOD_HTTP_ENDPOINT
+              value: 127.0.0.1:7404
           resources:
             requests:
               cpu: 50m

@@ -13,6 +13,7 @@ spec:
     metadata:
       labels:
         app: migrate
+        synod.dev/agent-of: minimal
     spec:
       restartPolicy: OnFailure
       initContainers:
@@ -40,7 +41,7 @@ spec:
               containerPort: 7403
           startupProbe:
             httpGet:
-              path: /healthz/started
+              path: /healthz/ready?or=started
               port: 7403
             periodSeconds: 1
             failureThreshold: 3600
@@ -81,6 +82,8 @@ spec:
           env:
             - name: SYNOD_ENDPOINT
               value: 127.0.0.1:7400
+            - name: SYNOD_HTTP_ENDPOINT
+              value: 127.0.0.1:7404
           resources:
             requests:
               cpu: 50m

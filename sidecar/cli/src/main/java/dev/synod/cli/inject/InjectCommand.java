@@ -6,7 +6,12 @@ import dev.synod.cli.command.Input;
 import dev.synod.cli.command.Version;
 import dev.synod.cli.output.Output;
 import dev.synod.spec.AccessRule;
+import dev.synod.spec.inject.Agent;
+import dev.synod.spec.schema.Quantities;
 import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -19,19 +24,24 @@ import picocli.CommandLine.Spec;
             "",
             """
                     The agent is a native sidecar: it starts before the application and ends after it, so \
-                    that a Job can finish. The containers get SYNOD_ENDPOINT, and SYNOD_NAMESPACE from the \
-                    ConfigMap NAME-synod-namespace, which the operator writes. Other objects, and workloads \
-                    that already have an agent, are not changed.""",
+                    that a Job can finish. The containers get SYNOD_ENDPOINT, SYNOD_HTTP_ENDPOINT, and \
+                    SYNOD_NAMESPACE from a ConfigMap of the operator. An existing agent is updated to the \
+                    given options. Other objects are not changed, and are listed on standard error.""",
+            "",
+            """
+                    The label synod.dev/inject gives a pod the same agent without this command, and with the \
+                    image and the ports of the cluster. Both read the annotations \
+                    synod.dev/wait and synod.dev/agent-* of the pod.""",
             "",
             "The result is written to standard output, for kubectl apply -f -.",
             ""},
         exitCodeListHeading = "Exit status:%n",
         exitCodeList = {"0:the manifest was written",
-            "64:the manifest contains no workload",
+            "64:the manifest contains no workload, or one that cannot have an agent",
             "78:the manifest is not valid YAML"},
         footer = {"", "Examples:",
             "  synodctl inject -f deployment.yaml --cluster orders | kubectl apply -f -",
-            "  helm template . | synodctl inject -f - --cluster orders --voters 5",
+            "  helm template . | synodctl inject -f - --binding orders --cpu-limit 1",
             "  synodctl inject -f reports.yaml --cluster orders --agent reports | kubectl apply -f -"})
 public final class InjectCommand implements Callable<Integer> {
     private static final int VOTERS_MAX = 7;
@@ -44,9 +54,15 @@ public final class InjectCommand implements Callable<Integer> {
             description = "The manifest; - for standard input.")
     private String file = "-";
 
-    @Option(names = "--cluster", paramLabel = "NAME", required = true,
+    @Option(names = "--cluster", paramLabel = "NAME",
             description = "The name of the CoordinationCluster, which is in the same namespace.")
     private String cluster = "";
+
+    @Option(names = "--binding", paramLabel = "NAME",
+            description = """
+                    In place of --cluster: the name of a CoordinationBinding, for a cluster in another \
+                    namespace.""")
+    private String binding = "";
 
     @Option(names = "--voters", paramLabel = "N", defaultValue = "3",
             description = "The number of voters of the cluster; default ${DEFAULT-VALUE}.")
@@ -56,6 +72,18 @@ public final class InjectCommand implements Callable<Integer> {
             description = "The spec.sidecar.ports.peers of the cluster; default ${DEFAULT-VALUE}.")
     private int peersPort = 7401;
 
+    @Option(names = "--api-port", paramLabel = "PORT", defaultValue = "7400",
+            description = "The port of the agent for the native API; default ${DEFAULT-VALUE}.")
+    private int apiPort = 7400;
+
+    @Option(names = "--http-port", paramLabel = "PORT", defaultValue = "7404",
+            description = "The port of the agent for the HTTP API; default ${DEFAULT-VALUE}.")
+    private int httpPort = 7404;
+
+    @Option(names = "--probes-port", paramLabel = "PORT", defaultValue = "7403",
+            description = "The port of the agent for probes and metrics; default ${DEFAULT-VALUE}.")
+    private int probesPort = 7403;
+
     @Option(names = "--zookeeper", paramLabel = "PORT",
             description = """
                     Serve ZooKeeper's protocol on this port, such as 2181. The containers get the address \
@@ -63,7 +91,9 @@ public final class InjectCommand implements Callable<Integer> {
     private int zookeeper;
 
     @Option(names = "--image", paramLabel = "IMAGE",
-            description = "The image of the agent; default is synod/sidecar in the version of synodctl.")
+            description = """
+                    The image of the agent, usually status.image of the cluster. The default is \
+                    synod/sidecar in the version of synodctl, without a registry.""")
     private String image = "synod/sidecar:" + Version.current();
 
     @Option(names = "--agent", paramLabel = "NAME", defaultValue = "",
@@ -83,58 +113,126 @@ public final class InjectCommand implements Callable<Integer> {
                     The Synod namespace of the containers, in place of the one of the cluster. With an \
                     operator before release 0.3.0, pods start only with this option.""")
     private String namespace = "";
+
+    @Option(names = "--cpu-request", paramLabel = "QUANTITY",
+            description = "The CPU request of the agent; default 100m.")
+    private String cpuRequest = "";
+
+    @Option(names = "--cpu-limit", paramLabel = "QUANTITY",
+            description = "The CPU limit of the agent; by default, there is none.")
+    private String cpuLimit = "";
+
+    @Option(names = "--memory-request", paramLabel = "QUANTITY",
+            description = "The memory request of the agent; default 128Mi.")
+    private String memoryRequest = "";
+
+    @Option(names = "--memory-limit", paramLabel = "QUANTITY",
+            description = "The memory limit of the agent; default 256Mi.")
+    private String memoryLimit = "";
     // spotless:on
 
     @Override
     public Integer call() throws IOException {
-        if (voters < 1 || voters > VOTERS_MAX || voters % 2 == 0) {
-            throw new CommandException(ExitStatus.USAGE,
-                    "--voters is %s; allowed: 1, 3, 5 and 7".formatted(voters));
-        }
-        if (peersPort < 1 || peersPort > PORT_MAX) {
-            throw new CommandException(ExitStatus.USAGE,
-                    "--peers-port is %s; allowed: 1 to %s".formatted(peersPort, PORT_MAX));
-        }
-        if (zookeeper < 0 || zookeeper > PORT_MAX) {
-            throw new CommandException(ExitStatus.USAGE,
-                    "--zookeeper is %s; allowed: 1 to %s".formatted(zookeeper, PORT_MAX));
-        }
-        if (!name.isEmpty() && !secret.isEmpty()) {
-            throw new CommandException(ExitStatus.USAGE,
-                    "--agent and --tls-secret both choose the Secret; use only one of them");
-        }
-        if (!name.isEmpty() && !AccessRule.isAgent(name)) {
-            throw new CommandException(ExitStatus.USAGE,
-                    "--agent is %s; allowed: 1 to 40 of a-z, 0-9 and '-', with a letter or digit at both ends"
-                            .formatted(name));
-        }
-        if (!namespace.matches("[A-Za-z0-9._-]{0,63}")) {
-            throw new CommandException(ExitStatus.USAGE,
-                    "--synod-namespace is %s; allowed: 1 to 63 of A-Z, a-z, 0-9, '.', '_' and '-'"
-                            .formatted(namespace));
-        }
-        Agent agent = new Agent(cluster, voters, peersPort, image, secret(), zookeeper);
-        Injection injection = new Injection(Input.name(file), agent, new SynodNamespace(cluster, namespace));
+        Injection injection = new Injection(Input.name(file), agent());
         String result = injection.of(Input.text(file));
+        if (!injection.skipped().isEmpty()) {
+            Output.note(spec, "skipped, because they are not supported workloads: "
+                    + String.join(", ", injection.skipped()));
+        }
         if (injection.workloads() == 0) {
-            throw new CommandException(ExitStatus.USAGE, """
+            throw usage("""
                     the manifest contains no workload; supported are Deployment, StatefulSet, DaemonSet, \
                     ReplicaSet, Job, CronJob and Pod""");
         }
-        injection.withoutNamespace()
-                .forEach(workload -> Output.note(spec,
-                        """
-                                warning: %s has an agent, but does not set SYNOD_NAMESPACE. It is not \
-                                changed, so its names may be in another Synod namespace than those of the \
-                                cluster: see docs/operate/ways-to-run.md"""
-                                .formatted(workload)));
+        injection.notes().forEach(note -> Output.note(spec, note));
+        if (!isGiven("--image")) {
+            Output.note(spec, "the agents use the image %s; if the cluster has another one, use --image"
+                    .formatted(image));
+        }
         Output.text(spec, result);
         return ExitStatus.OK.status();
     }
 
+    private Agent agent() {
+        if (cluster.isEmpty() == binding.isEmpty()) {
+            throw usage("use either --cluster, or --binding for a cluster in another namespace");
+        }
+        if (!namespace.matches("[A-Za-z0-9._-]{0,63}")) {
+            throw usage("--synod-namespace is %s; allowed: 1 to 63 of A-Z, a-z, 0-9, '.', '_' and '-'"
+                    .formatted(namespace));
+        }
+        Agent.Ports ports = new Agent.Ports(port("--api-port", apiPort), port("--http-port", httpPort),
+                port("--probes-port", probesPort), zookeeper == 0 ? 0 : port("--zookeeper", zookeeper));
+        return new Agent(binding.isEmpty() ? cluster() : binding(), image, ports, namespace,
+                new Agent.Resources(quantities("request", cpuRequest, memoryRequest),
+                        quantities("limit", cpuLimit, memoryLimit)),
+                List.of());
+    }
+
+    private Agent.Source binding() {
+        for (String option : List.of("--voters", "--peers-port", "--agent", "--tls-secret")) {
+            if (isGiven(option)) {
+                throw usage(
+                        "%s cannot be used with --binding, which provides this setting".formatted(option));
+            }
+        }
+        return new Agent.Binding(name("--binding", binding));
+    }
+
+    private Agent.Source cluster() {
+        if (cluster.contains("/")) {
+            throw usage(
+                    "--cluster is %s; for a cluster in another namespace, use --binding".formatted(cluster));
+        }
+        if (voters < 1 || voters > VOTERS_MAX || voters % 2 == 0) {
+            throw usage("--voters is %s; allowed: 1, 3, 5 and 7".formatted(voters));
+        }
+        return new Agent.Cluster(name("--cluster", cluster), voters, port("--peers-port", peersPort),
+                secret());
+    }
+
     private String secret() {
+        if (!name.isEmpty() && !secret.isEmpty()) {
+            throw usage("--agent and --tls-secret both choose the Secret; use only one of them");
+        }
         String usual = cluster + "-client";
         boolean named = !name.isEmpty() && !name.equals(AccessRule.DEFAULT_AGENT);
-        return !secret.isEmpty() ? secret : named ? usual + "-" + name : usual;
+        return !secret.isEmpty() ? secret : named ? usual + "-" + name("--agent", name) : usual;
+    }
+
+    private boolean isGiven(String option) {
+        return spec.commandLine().getParseResult().hasMatchedOption(option);
+    }
+
+    /** Clusters, bindings and agents have the same rule for their names. */
+    private static String name(String option, String value) {
+        if (!AccessRule.isAgent(value)) {
+            throw usage("%s is %s; allowed: 1 to 40 of a-z, 0-9 and '-', with a letter or digit at both ends"
+                    .formatted(option, value));
+        }
+        return value;
+    }
+
+    private static int port(String option, int value) {
+        if (value < 1 || value > PORT_MAX) {
+            throw usage("%s is %s; allowed: 1 to %s".formatted(option, value, PORT_MAX));
+        }
+        return value;
+    }
+
+    private static Map<String, String> quantities(String kind, String cpu, String memory) {
+        Map<String, String> given = new TreeMap<>(Map.of("cpu", cpu, "memory", memory));
+        given.values().removeIf(String::isEmpty);
+        given.forEach((resource, value) -> {
+            if (Quantities.amount(value).filter(amount -> amount.signum() > 0).isEmpty()) {
+                throw usage("--%s-%s is %s; allowed: a quantity above 0, such as %s"
+                        .formatted(resource, kind, value, resource.equals("cpu") ? "500m" : "256Mi"));
+            }
+        });
+        return given;
+    }
+
+    private static CommandException usage(String message) {
+        return new CommandException(ExitStatus.USAGE, message);
     }
 }

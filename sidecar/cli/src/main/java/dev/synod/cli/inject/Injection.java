@@ -1,13 +1,16 @@
 package dev.synod.cli.inject;
 
+import dev.synod.cli.command.CommandException;
+import dev.synod.cli.command.ExitStatus;
 import dev.synod.cli.output.Format;
 import dev.synod.cli.yaml.NotYaml;
+import dev.synod.spec.inject.Agent;
+import dev.synod.spec.inject.AgentPod;
+import dev.synod.spec.inject.InjectionException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.ListIterator;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.DumpSettings;
 import org.snakeyaml.engine.v2.api.LoadSettings;
@@ -15,34 +18,15 @@ import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.api.lowlevel.Present;
 import org.snakeyaml.engine.v2.api.lowlevel.Serialize;
 import org.snakeyaml.engine.v2.common.FlowStyle;
-import org.snakeyaml.engine.v2.common.ScalarStyle;
 import org.snakeyaml.engine.v2.constructor.StandardConstructor;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
-import org.snakeyaml.engine.v2.nodes.NodeTuple;
-import org.snakeyaml.engine.v2.nodes.ScalarNode;
-import org.snakeyaml.engine.v2.nodes.SequenceNode;
-import org.snakeyaml.engine.v2.nodes.Tag;
 import org.snakeyaml.engine.v2.schema.CoreSchema;
 import org.snakeyaml.engine.v2.schema.Schema;
 
-/**
- * Adds the agent to one manifest, which can have several documents. It edits the nodes of the YAML text and
- * does not convert their values, so that quotes remain: some parsers read {@code yes} as a string, others as
- * a boolean.
- */
+/** Adds the agent to one manifest, which can have several documents. */
 final class Injection {
-    /** The path of the pod specification in each kind of object. */
-    private static final Map<String, List<String>> PODS = Map.of(
-            "Pod", List.of("spec"),
-            "Deployment", List.of("spec", "template", "spec"),
-            "StatefulSet", List.of("spec", "template", "spec"),
-            "DaemonSet", List.of("spec", "template", "spec"),
-            "ReplicaSet", List.of("spec", "template", "spec"),
-            "Job", List.of("spec", "template", "spec"),
-            "CronJob", List.of("spec", "jobTemplate", "spec", "template", "spec"));
-
     /**
      * Supports merge keys: an object that inherits a list through one must not lose it when it gets its own
      * list.
@@ -51,14 +35,13 @@ final class Injection {
 
     private final String file;
     private final Agent agent;
-    private final SynodNamespace namespace;
-    private final List<String> withoutNamespace = new ArrayList<>();
+    private final List<String> notes = new ArrayList<>();
+    private final List<String> skipped = new ArrayList<>();
     private int workloads;
 
-    Injection(String file, Agent agent, SynodNamespace namespace) {
+    Injection(String file, Agent agent) {
         this.file = file;
         this.agent = agent;
-        this.namespace = namespace;
     }
 
     /** The number of workloads, including those that already had an agent. */
@@ -66,9 +49,14 @@ final class Injection {
         return workloads;
     }
 
-    /** The workloads that already had an agent, and have a container without a Synod namespace. */
-    List<String> withoutNamespace() {
-        return withoutNamespace;
+    /** Updated agents, and warnings. */
+    List<String> notes() {
+        return notes;
+    }
+
+    /** The objects that are not supported workloads. */
+    List<String> skipped() {
+        return skipped;
     }
 
     /** Returns the manifest with agents. Documents without workloads keep every byte. */
@@ -87,170 +75,67 @@ final class Injection {
     }
 
     private @Nullable String changed(String document, int linesBefore) {
-        Optional<Node> root;
+        EditedYaml yaml = new EditedYaml();
+        Optional<Object> object;
         try {
-            root = composed(document);
+            object = new Compose(
+                    LoadSettings.builder().setLabel(file).setSchema(SCHEMA).setParseComments(true)
+                            .build())
+                    .composeString(document).filter(MappingNode.class::isInstance).map(yaml::read);
         } catch (YamlEngineException e) {
             throw NotYaml.of(file, document, linesBefore, e);
         }
-        if (root.isEmpty() || !(root.get() instanceof MappingNode object) || !addTo(object)) {
+        if (object.isEmpty() || !addTo(object.get())) {
             return null;
         }
+        Node root = yaml.write(object.get());
         if (document.stripLeading().startsWith("{")) {
             // kubectl reads this document as JSON, which needs quotes everywhere
             Object tree = new StandardConstructor(LoadSettings.builder().setSchema(SCHEMA).build())
-                    .constructSingleDocument(root);
+                    .constructSingleDocument(Optional.of(root));
             return Format.JSON.of(tree, () -> "");
         }
         DumpSettings settings = DumpSettings.builder().setSchema(SCHEMA).setDefaultFlowStyle(FlowStyle.AUTO)
                 .setIndicatorIndent(0).setWidth(500).setDumpComments(true).setDereferenceAliases(true)
                 .build();
         String text =
-                new Present(settings).emitToString(new Serialize(settings).serializeOne(object).iterator());
+                new Present(settings).emitToString(new Serialize(settings).serializeOne(root).iterator());
         return text.replaceFirst("^\\n+", ""); // the YAML library treats empty lines as comments
     }
 
-    private Optional<Node> composed(String text) {
-        LoadSettings settings = LoadSettings.builder().setLabel(file).setSchema(SCHEMA).setParseComments(true)
-                .build();
-        return new Compose(settings).composeString(text);
-    }
-
-    private boolean addTo(MappingNode object) {
-        String kind = text(object, "kind");
-        if (kind.equals("List") && field(object, "items") instanceof SequenceNode items) {
+    /** Returns whether the object has changed. */
+    private boolean addTo(Object value) {
+        if (!(value instanceof Map<?, ?> object) || !object.containsKey("kind")) {
+            return false;
+        }
+        String kind = String.valueOf(object.get("kind"));
+        if (kind.equals("List") && object.get("items") instanceof List<?> items) {
             boolean changed = false;
-            for (Node item : items.getValue()) {
-                changed |= item instanceof MappingNode each && addTo(each);
+            for (Object item : items) {
+                changed |= addTo(item);
             }
             return changed;
         }
-        Node pod = object;
-        for (String field : PODS.getOrDefault(kind, List.of("", ""))) {
-            pod = pod instanceof MappingNode parent ? field(parent, field) : null;
-        }
-        if (!(pod instanceof MappingNode found)) {
+        String name = object.get("metadata") instanceof Map<?, ?> metadata && metadata.containsKey("name")
+                ? kind + " " + metadata.get("name")
+                : kind;
+        AgentPod pod = AgentPod.in(object).orElse(null);
+        if (pod == null) {
+            skipped.add(name);
             return false;
         }
         workloads++;
-        boolean added = addToPod(found);
-        if (!added && !elements(found, "containers").allMatch(this::hasNamespace)) {
-            withoutNamespace.add(field(object, "metadata") instanceof MappingNode metadata
-                    ? kind + " " + text(metadata, "name")
-                    : kind);
+        boolean hadAgent = pod.hasAgent();
+        String before = object.toString();
+        try {
+            pod.inject(agent).ifPresent(warning -> notes.add("warning: " + name + ": " + warning));
+        } catch (InjectionException e) {
+            throw new CommandException(ExitStatus.USAGE, name + ": " + e.getMessage());
         }
-        return added;
-    }
-
-    private boolean addToPod(MappingNode pod) {
-        List<Node> first = ownList(pod, "initContainers");
-        for (Node container : first) {
-            if (container instanceof MappingNode one && text(one, "name").equals(Agent.NAME)) {
-                return false;
-            }
+        boolean changed = !object.toString().equals(before);
+        if (hadAgent && changed) {
+            notes.add("updated the agent of " + name);
         }
-        List<Node> applications = new ArrayList<>(list(pod, "containers"));
-        applications.addAll(first);
-        for (Node container : applications) {
-            if (container instanceof MappingNode one) {
-                setEndpoint(one);
-                setNamespace(one);
-            }
-        }
-        MappingNode sidecar = (MappingNode) made(agent.container());
-        setNamespace(sidecar); // for synodctl in it
-        first.addFirst(sidecar); // before other init containers, which may use the agent
-        ownList(pod, "volumes").add(made(agent.volume()));
-        return true;
-    }
-
-    private void setEndpoint(MappingNode container) {
-        List<Node> variables = list(container, "env");
-        for (Node variable : variables) {
-            if (variable instanceof MappingNode one && text(one, "name").equals("SYNOD_ENDPOINT")) {
-                return;
-            }
-        }
-        variables.add(made(Agent.ENDPOINT));
-        if (!agent.connectionString().isEmpty()) {
-            variables.add(made(agent.connectionString()));
-        }
-    }
-
-    private void setNamespace(MappingNode container) {
-        if (hasNamespace(container)) {
-            return;
-        }
-        if (namespace.fixed().isEmpty()) {
-            // First, because later sources win, and one of the container's own may set the variable.
-            list(container, "envFrom").addFirst(made(namespace.source()));
-        } else {
-            list(container, "env").add(made(namespace.variable()));
-        }
-    }
-
-    private boolean hasNamespace(Node container) {
-        return elements(container, "env").anyMatch(it -> text(it, "name").equals(SynodNamespace.VARIABLE))
-                || elements(container, "envFrom")
-                        .anyMatch(it -> field(it, "configMapRef") instanceof MappingNode map
-                                && text(map, "name").equals(namespace.configMap()));
-    }
-
-    /** The objects in a list, which is not created if it is missing. */
-    private static Stream<MappingNode> elements(Node object, String name) {
-        return object instanceof MappingNode parent && field(parent, name) instanceof SequenceNode list
-                ? list.getValue().stream().filter(MappingNode.class::isInstance).map(MappingNode.class::cast)
-                : Stream.empty();
-    }
-
-    private Node made(String text) {
-        return composed(text).orElseThrow();
-    }
-
-    private static @Nullable Node field(MappingNode object, String name) {
-        for (NodeTuple tuple : object.getValue()) {
-            if (tuple.getKeyNode() instanceof ScalarNode key && key.getValue().equals(name)) {
-                return tuple.getValueNode();
-            }
-        }
-        return null;
-    }
-
-    private static String text(MappingNode object, String name) {
-        return field(object, name) instanceof ScalarNode scalar ? scalar.getValue() : "";
-    }
-
-    /**
-     * A copy of the list in a field, for this object alone: other objects may share the list through an
-     * anchor.
-     */
-    private static List<Node> ownList(MappingNode object, String name) {
-        List<Node> shared = List.copyOf(list(object, name));
-        for (ListIterator<NodeTuple> fields = object.getValue().listIterator(); fields.hasNext();) {
-            NodeTuple field = fields.next();
-            if (field.getKeyNode() instanceof ScalarNode key && key.getValue().equals(name)) {
-                SequenceNode own = new SequenceNode(Tag.SEQ, new ArrayList<>(shared), FlowStyle.BLOCK);
-                own.setBlockComments(field.getValueNode().getBlockComments());
-                own.setInLineComments(field.getValueNode().getInLineComments());
-                own.setEndComments(field.getValueNode().getEndComments());
-                fields.set(new NodeTuple(field.getKeyNode(), own));
-                return own.getValue();
-            }
-        }
-        throw new IllegalStateException("list() has created the field");
-    }
-
-    /** The list in a field, which is created if it does not exist. */
-    private static List<Node> list(MappingNode object, String name) {
-        if (field(object, name) instanceof SequenceNode there) {
-            there.setFlowStyle(FlowStyle.BLOCK);
-            return there.getValue();
-        }
-        List<NodeTuple> fields = object.getValue();
-        fields.removeIf(tuple -> tuple.getKeyNode() instanceof ScalarNode key && key.getValue().equals(name));
-        SequenceNode list = new SequenceNode(Tag.SEQ, new ArrayList<>(), FlowStyle.BLOCK);
-        fields.add(new NodeTuple(new ScalarNode(Tag.STR, name, ScalarStyle.PLAIN), list));
-        object.setFlowStyle(FlowStyle.BLOCK);
-        return list.getValue();
+        return changed;
     }
 }

@@ -4,7 +4,8 @@
  * <p>In: Kubernetes manifests as YAML. Out: the same manifests with a native sidecar, and with SYNOD_ENDPOINT
  * in each container.
  *
- * <p>It may touch the YAML library, but no cluster.
+ * <p>It may use the YAML library and {@code dev.synod.spec.inject}, which describes the agent, but no
+ * cluster.
  */
 @NullMarked
 package dev.synod.cli.inject;

@@ -80,7 +80,8 @@ final class InjectCommandTest {
         Map<?, ?> agent = map(load(run.out()), "spec", "initContainers", 0);
         assertThat(agent.get("name")).isEqualTo("synod");
         assertThat(agent.get("restartPolicy")).isEqualTo("Always");
-        assertThat(agent.toString()).contains("orders-2.orders-peers:7401").contains("/healthz/started");
+        assertThat(agent.toString()).contains("orders-2.orders-peers:7401")
+                .contains("/healthz/ready?or=started");
     }
 
     @Test
@@ -89,7 +90,8 @@ final class InjectCommandTest {
         for (Map<?, ?> container : List.of(map(pod, "spec", "containers", 0),
                 map(pod, "spec", "containers", 1),
                 map(pod, "spec", "initContainers", 1))) {
-            assertThat(container.toString()).contains("SYNOD_ENDPOINT").contains("127.0.0.1:7400");
+            assertThat(container.toString()).contains("name=SYNOD_ENDPOINT, value=127.0.0.1:7400",
+                    "name=SYNOD_HTTP_ENDPOINT, value=127.0.0.1:7404");
         }
     }
 
@@ -131,9 +133,160 @@ final class InjectCommandTest {
         String earlier = POD.replace("name: first", "name: synod");
         Run run = inject(earlier);
         assertThat(run.status()).isZero();
-        assertThat(run.out()).isEqualTo(earlier);
-        assertThat(run.err()).contains("warning: Pod p has an agent, but does not set SYNOD_NAMESPACE");
-        assertThat(inject(inject(POD).out()).err()).isEmpty();
+        assertThat(run.out()).contains("--form=agent").doesNotContain("envFrom");
+        assertThat(run.err())
+                .contains("warning: Pod p: the pod has an agent, but does not set SYNOD_NAMESPACE");
+        String bound = bind(bind(earlier).out()).out();
+        assertThat(bound).as("only for the agent").containsOnlyOnce("envFrom");
+        assertThat(inject(inject(POD).out(), "--image", "i").err()).doesNotContain("warning");
+    }
+
+    private Run bind(String manifest, String... more) throws IOException {
+        Path file = Files.writeString(folder.resolve("m.yaml"), manifest);
+        List<Object> arguments = new ArrayList<>(List.of("inject", "-f", file, "--binding", "team"));
+        arguments.addAll(List.of(more));
+        return Run.of(arguments.toArray());
+    }
+
+    @Test
+    void anExistingAgentBecomesTheOneThatTheOptionsDescribe() throws IOException {
+        String earlier = inject(POD, "--zookeeper", "2181", "--api-port", "7500", "--agent", "reports").out();
+        Run run = inject(earlier, "--image", "registry.example/sidecar:2");
+        assertThat(run.err()).contains("updated the agent of Pod p");
+        assertThat(load(run.out()))
+                .isEqualTo(load(inject(POD, "--image", "registry.example/sidecar:2").out()));
+        assertThat(load(bind(earlier).out())).isEqualTo(load(bind(POD).out()));
+        assertThat(load(inject(earlier, "--synod-namespace", "a").out()))
+                .isEqualTo(load(inject(POD, "--synod-namespace", "a").out()));
+    }
+
+    @Test
+    void anUpdateKeepsAChosenNamespaceUnlessAnotherOneIsGiven() throws IOException {
+        String earlier = inject(POD, "--synod-namespace", "a").out();
+        assertThat(inject(earlier).out()).contains("value: a\n").doesNotContain("envFrom");
+        assertThat(inject(earlier, "--synod-namespace", "b").out()).contains("value: b\n")
+                .doesNotContain("value: a\n");
+    }
+
+    @Test
+    void anUpdateKeepsWhatTheUserAddedToTheAgent() throws IOException {
+        Run run = inject("""
+                kind: Pod
+                spec:
+                  initContainers:
+                  - name: synod
+                    args: [--members, old:1, --token-file, /token/t]
+                    resources: {limits: {cpu: 2}}
+                    volumeMounts: [{name: token, mountPath: /token}]
+                  containers: [{name: app}]
+                """);
+        assertThat(map(load(run.out()), "spec", "initContainers", 0).toString())
+                .contains("--token-file, /token/t", "cpu=2", "mountPath=/token").doesNotContain("old:1");
+    }
+
+    @Test
+    void aBindingProvidesTheClusterAndTheCertificate() throws IOException {
+        Object pod = load(bind(POD).out());
+        assertThat(map(pod, "spec", "initContainers", 0).toString())
+                .contains("configMapRef={name=team-binding}").doesNotContain("--members", "--cluster-name");
+        assertThat(map(pod, "spec", "volumes", 0, "secret").get("secretName")).isEqualTo("team-binding");
+        assertThat(bind(POD, "--voters", "3").err()).contains("--voters cannot be used with --binding");
+        assertThat(bind(POD, "--cluster", "orders").err()).contains("use either");
+        assertThat(Run.of("inject", "-f", "-", "--cluster", "platform/orders").err())
+                .contains("use --binding");
+    }
+
+    private static String annotated(String annotations) {
+        return POD.replace("{name: p}", "{name: p, annotations: {" + annotations + "}}");
+    }
+
+    private static Object resources(Run run) {
+        assertThat(run.status()).as(run.err()).isZero();
+        return map(load(run.out()), "spec", "initContainers", 0, "resources");
+    }
+
+    @Test
+    void annotationsReplaceOptionsAndDefaultsFollowTheGivenResources() throws IOException {
+        assertThat(resources(inject(annotated("synod.dev/agent-cpu-limit: 50m"), "--cpu-limit", "1",
+                "--memory-request", "512Mi")))
+                .isEqualTo(load("{requests: {cpu: 50m, memory: 512Mi}, limits: {cpu: 50m, memory: 512Mi}}"));
+        assertThat(resources(inject(POD, "--cpu-limit", "1")))
+                .isEqualTo(load("{requests: {cpu: 100m, memory: 128Mi}, limits: {cpu: '1', memory: 256Mi}}"));
+        assertThat(inject(POD, "--cpu-limit", "much").err()).contains("--cpu-limit is much; allowed");
+    }
+
+    @Test
+    void anApplicationMayStartWithoutAMember() throws IOException {
+        assertThat(map(load(inject(annotated("synod.dev/wait: none")).out()), "spec", "initContainers", 0,
+                "startupProbe", "httpGet").get("path")).isEqualTo("/healthz/live");
+    }
+
+    @Test
+    void aPodThatCannotHaveAnAgentIsRefusedWithTheReason() throws IOException {
+        Map<String, String> reasons = Map.of(
+                POD + "  hostNetwork: true\n", "a pod with hostNetwork cannot have an agent",
+                POD.replace("name: other", "name: synod"), "rename your container",
+                POD + "  volumes: [{name: synod-tls}]\n", "rename your volume",
+                annotated("synod.dev/wait: leader"), "is 'leader'; allowed: member or none",
+                annotated("synod.dev/agent-cpu: '1'"), "synod.dev/agent-cpu is unknown",
+                annotated("synod.dev/agent-memory-limit: 1GB"), "is '1GB'; allowed: a quantity",
+                annotated("synod.dev/agent-memory-limit: '256'"), "allowed: 64Mi or more",
+                annotated("synod.dev/agent-cpu-limit: '1', synod.dev/agent-cpu-request: '2'"),
+                "above its limit");
+        for (var reason : reasons.entrySet()) {
+            Run run = inject(reason.getKey());
+            assertThat(run.status()).isEqualTo(64);
+            assertThat(run.out()).isEmpty();
+            assertThat(run.err().lines()).singleElement().asString().contains("Pod p: ", reason.getValue());
+        }
+    }
+
+    @Test
+    void theAgentHasItsOwnUserOnlyInAPodThatRunsAsRoot() throws IOException {
+        assertThat(map(load(inject(POD + "  securityContext: {runAsUser: 0}\n").out()), "spec",
+                "initContainers", 0, "securityContext").get("runAsUser")).isEqualTo(65_532);
+        assertThat(inject(POD).out()).doesNotContain("runAsUser");
+    }
+
+    @Test
+    void eachMissingVariableComesBeforeThoseOfTheContainer() throws IOException {
+        Run run = inject("""
+                kind: Pod
+                spec:
+                  containers:
+                  - env: [{name: SYNOD_ENDPOINT, value: mine}, {name: ZK, value: $(SYNOD_ZOOKEEPER)/orders}]
+                """, "--zookeeper", "2181");
+        assertThat(map(load(run.out()), "spec", "containers", 0).get("env")).isEqualTo(load("""
+                - {name: SYNOD_HTTP_ENDPOINT, value: "127.0.0.1:7404"}
+                - {name: SYNOD_ZOOKEEPER, value: "127.0.0.1:2181"}
+                - {name: SYNOD_ENDPOINT, value: mine}
+                - {name: ZK, value: $(SYNOD_ZOOKEEPER)/orders}
+                """));
+    }
+
+    @Test
+    void theLabelOfThePodDoesNotChangeASelectorWithTheSameAnchor() throws IOException {
+        Object deployment = load(inject("""
+                kind: Deployment
+                spec:
+                  selector: {matchLabels: &labels {app: a}}
+                  template: {metadata: {labels: *labels}, spec: {containers: [{name: a}]}}
+                """).out());
+        assertThat(map(deployment, "spec", "selector", "matchLabels")).isEqualTo(Map.of("app", "a"));
+        assertThat(map(deployment, "spec", "template", "metadata", "labels"))
+                .isEqualTo(Map.of("app", "a", "synod.dev/agent-of", "orders"));
+    }
+
+    @Test
+    void anAliasInsideItsAnchorIsInvalid() throws IOException {
+        assertThat(inject("kind: Pod\nspec: &spec {containers: [*spec]}\n").status()).isEqualTo(78);
+    }
+
+    @Test
+    void skippedObjectsAndTheDefaultImageAreNamed() throws IOException {
+        String manifest = "kind: Rollout\nmetadata: {name: web}\n---\n" + POD;
+        assertThat(inject(manifest).err()).contains("not supported workloads: Rollout web", "use --image");
+        assertThat(inject(POD, "--image", "i").err()).isEmpty();
     }
 
     @Test

@@ -1,0 +1,117 @@
+package dev.synod.spec.inject;
+
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The container of the agent. */
+final class AgentContainer {
+    static final String NAME = "synod";
+    static final String VOLUME = "synod-tls";
+
+    private static final String TLS_FOLDER = "/etc/synod/tls";
+    private static final String LIVE = "/healthz/live";
+    /**
+     * Passes when the agent has reached a member. Agents before release 0.3.0 pass /healthz/started at once,
+     * but they ignore this query, and so wait until they are ready.
+     */
+    private static final String REACHED = "/healthz/ready?or=started";
+    /** The user of the image. */
+    private static final int USER = 65_532;
+    /** Flags that the agent has only with some settings. */
+    private static final List<String> OPTIONAL = List.of("--cluster-name", "--members", "--listen-native",
+            "--listen-http", "--listen-probes", "--listen-zookeeper");
+
+    private AgentContainer() {}
+
+    /**
+     * Sets the fields of the agent. The container keeps other fields, flags, variables and mounts, which a
+     * user may have added.
+     *
+     * @param container the existing agent, or an empty object
+     * @param root whether the containers of the pod run as root by default
+     */
+    static void write(Map<String, Object> container, Agent agent, PodAnnotations annotations, boolean root)
+            throws InjectionException {
+        int probes = agent.ports().probes();
+        container.putAll(Fields.of("name", NAME, "image", agent.image(), "restartPolicy", "Always"));
+        container.put("args", arguments(agent, Fields.list(container, "args")));
+        Fields.put(Fields.createdList(container, "env"), Fields.of("name", "SYNOD_MEMBER_NAME",
+                "valueFrom", Fields.of("fieldRef", Fields.of("fieldPath", "metadata.name"))));
+        Fields.put(Fields.createdList(container, "ports"),
+                Fields.of("name", "synod-probes", "containerPort", probes));
+        // There is no readiness probe: a lost quorum must not remove applications from their Services.
+        container.put("startupProbe", Fields.of(
+                "httpGet", Fields.of("path", annotations.waitsForMember() ? REACHED : LIVE, "port", probes),
+                "periodSeconds", 1, "failureThreshold", 3_600));
+        container.put("livenessProbe", Fields.of("httpGet", Fields.of("path", LIVE, "port", probes)));
+        container.putIfAbsent("resources", Fields.of("requests", Fields.of("cpu", "100m", "memory", "128Mi"),
+                "limits", Fields.of("memory", "256Mi")));
+        annotations.resize(Fields.createdObject(container, "resources"), agent.resources());
+        Map<String, Object> security = Fields.createdObject(container, "securityContext");
+        security.putAll(Fields.of("runAsNonRoot", true, "allowPrivilegeEscalation", false,
+                "readOnlyRootFilesystem", true, "capabilities", Fields.of("drop", List.of("ALL")),
+                "seccompProfile", Fields.of("type", "RuntimeDefault")));
+        if (root) { // only then, because OpenShift refuses a user that it did not choose
+            security.putIfAbsent("runAsUser", USER);
+            security.putIfAbsent("runAsGroup", USER);
+        }
+        Fields.put(Fields.createdList(container, "volumeMounts"),
+                Fields.of("name", VOLUME, "mountPath", TLS_FOLDER, "readOnly", true));
+    }
+
+    /** Every release knows these flags, except that release 0.1.0 does not serve ZooKeeper's protocol. */
+    private static List<String> arguments(Agent agent, List<Object> present) {
+        Agent.Ports ports = agent.ports();
+        List<String> own = new ArrayList<>(List.of("--form=agent"));
+        if (agent.source() instanceof Agent.Cluster cluster) {
+            own.addAll(List.of("--cluster-name=" + cluster.name(), "--members=" + cluster.members()));
+        }
+        own.addAll(List.of("--tls-cert=" + TLS_FOLDER + "/tls.crt", "--tls-key=" + TLS_FOLDER + "/tls.key",
+                "--tls-ca=" + TLS_FOLDER + "/ca.crt"));
+        if (ports.api() != Agent.Ports.DEFAULT.api()) {
+            own.add("--listen-native=127.0.0.1:" + ports.api());
+        }
+        if (ports.http() != Agent.Ports.DEFAULT.http()) {
+            own.add("--listen-http=127.0.0.1:" + ports.http());
+        }
+        if (ports.probes() != Agent.Ports.DEFAULT.probes()) {
+            own.add("--listen-probes=0.0.0.0:" + ports.probes());
+        }
+        if (ports.zookeeper() != 0) {
+            own.add("--listen-zookeeper=localhost:" + ports.zookeeper());
+        }
+        own.addAll(agent.arguments());
+        List<String> replaced = new ArrayList<>(OPTIONAL);
+        own.forEach(argument -> replaced.add(flag(argument)));
+        for (Iterator<Object> each = present.iterator(); each.hasNext();) {
+            String argument = String.valueOf(each.next());
+            if (!replaced.contains(flag(argument))) {
+                own.add(argument);
+            } else if (!argument.contains("=") && each.hasNext()) {
+                each.next(); // its value
+            }
+        }
+        return own;
+    }
+
+    private static String flag(String argument) {
+        return argument.split("=", 2)[0];
+    }
+
+    /** The ports in the arguments of an existing agent. */
+    static Agent.Ports ports(Map<String, Object> container) {
+        String line = String.join(" ", Fields.list(container, "args").stream().map(String::valueOf).toList());
+        Agent.Ports usual = Agent.Ports.DEFAULT;
+        return new Agent.Ports(port(line, "native", usual.api()), port(line, "http", usual.http()),
+                port(line, "probes", usual.probes()), port(line, "zookeeper", usual.zookeeper()));
+    }
+
+    private static int port(String line, String name, int otherwise) {
+        Matcher port = Pattern.compile("--listen-" + name + "[= ]\\S*:(\\d{1,5})").matcher(line);
+        return port.find() ? Integer.parseInt(port.group(1)) : otherwise;
+    }
+}

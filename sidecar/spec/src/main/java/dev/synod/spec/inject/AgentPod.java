@@ -1,0 +1,169 @@
+package dev.synod.spec.inject;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** A pod, or the template of the pods of a workload, that can get an agent. */
+public final class AgentPod {
+    /** The label with which a pod asks the webhook for an agent: the name of a binding or of a cluster. */
+    public static final String INJECT = "synod.dev/inject";
+    /** The label of every pod with an agent: the name of its binding or cluster. */
+    public static final String AGENT_OF = "synod.dev/agent-of";
+
+    private static final String NAMESPACE = "SYNOD_NAMESPACE";
+    private static final String NO_NAMESPACE = """
+            the pod has an agent, but does not set SYNOD_NAMESPACE. It keeps its names, which may be in \
+            another Synod namespace than those of the cluster: see docs/operate/ways-to-run.md""";
+
+    private final Map<String, Object> pod;
+
+    private AgentPod(Map<String, Object> pod) {
+        this.pod = pod;
+    }
+
+    /** The pod in an object; empty if the object is not a supported workload. */
+    public static Optional<AgentPod> in(Object object) {
+        Map<String, Object> pod = switch (Fields.text(object, "kind")) {
+            case "Pod" -> Fields.object(object);
+            case "Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "Job" ->
+                    Fields.object(object, "spec", "template");
+            case "CronJob" -> Fields.object(object, "spec", "jobTemplate", "spec", "template");
+            default -> Fields.of();
+        };
+        return pod.get("spec") instanceof Map ? Optional.of(new AgentPod(pod)) : Optional.empty();
+    }
+
+    /** The value of a label of the pod. */
+    public Optional<String> label(String name) {
+        return Optional.ofNullable(Fields.object(pod, "metadata", "labels").get(name)).map(String::valueOf);
+    }
+
+    /** Whether the pod has an agent. */
+    public boolean hasAgent() {
+        return Fields.named(Fields.list(pod.get("spec"), "initContainers"), AgentContainer.NAME) != null;
+    }
+
+    /**
+     * Adds the agent, or updates the existing one. This changes the object that contains the pod; after an
+     * exception, it must not be used.
+     *
+     * @return a warning for the user, if there is one
+     */
+    public Optional<String> inject(Agent agent) throws InjectionException {
+        Map<String, Object> spec = Fields.object(pod, "spec");
+        check(spec);
+        boolean isNew = !hasAgent();
+        List<Object> first = Fields.createdList(spec, "initContainers");
+        Map<String, Object> sidecar = Fields.object(Fields.named(first, AgentContainer.NAME));
+        List<Map<String, Object>> applications =
+                Stream.concat(first.stream(), Fields.list(spec, "containers").stream())
+                        .map(Fields::object)
+                        .filter(it -> !Fields.text(it, "name").equals(AgentContainer.NAME))
+                        .toList();
+        Map<String, String> previous = isNew
+                ? Map.of()
+                : variables(AgentContainer.ports(sidecar), agent.synodNamespace().isEmpty()
+                        ? ""
+                        : Fields.text(Fields.named(Fields.list(sidecar, "env"), NAMESPACE), "value"));
+        List<String> previousSources = Fields.list(sidecar, "envFrom").stream().map(AgentPod::configMap)
+                .filter(name -> name.endsWith(Agent.Cluster.SUFFIX) || name.endsWith(Agent.Binding.SUFFIX))
+                .toList();
+        // A workload that runs without the ConfigMap does not get it. During the rollout, an old and a new
+        // pod would use different Synod namespaces, and both would lead.
+        boolean follows = agent.synodNamespace().isEmpty() && (isNew || applications.stream()
+                .flatMap(it -> Fields.list(it, "envFrom").stream())
+                .anyMatch(it -> previousSources.contains(configMap(it))));
+
+        AgentContainer.write(sidecar, agent, new PodAnnotations(pod),
+                Fields.text(spec.get("securityContext"), "runAsUser").equals("0"));
+        Map<String, String> variables = variables(agent.ports(), agent.synodNamespace());
+        boolean withoutNamespace = false;
+        for (Map<String, Object> container : applications) {
+            setVariables(container, previous, variables);
+            boolean own = Fields.named(Fields.list(container, "env"), NAMESPACE) != null;
+            setSource(container, previousSources, agent, follows && !own);
+            withoutNamespace |= !follows && !own;
+        }
+        // In the container of the agent, synodctl needs only the values that are not its defaults.
+        variables.entrySet().removeAll(variables(Agent.Ports.DEFAULT, "").entrySet());
+        setVariables(sidecar, previous, variables);
+        setSource(sidecar, previousSources, agent, follows || agent.source() instanceof Agent.Binding
+                || (agent.synodNamespace().isEmpty() && !previousSources.isEmpty()));
+        if (isNew) {
+            first.addFirst(sidecar); // before other init containers, which may use the agent
+        }
+        Fields.put(Fields.createdList(spec, "volumes"), Fields.of("name", AgentContainer.VOLUME,
+                "secret", Fields.of("secretName", agent.source().secret())));
+        Fields.createdObject(Fields.createdObject(pod, "metadata"), "labels")
+                .put(AGENT_OF, agent.source().name());
+        return withoutNamespace ? Optional.of(NO_NAMESPACE) : Optional.empty();
+    }
+
+    private void check(Map<String, Object> spec) throws InjectionException {
+        if (Fields.text(spec, "hostNetwork").matches("(?i)true|yes|y|on")) { // as kubectl reads YAML
+            throw new InjectionException("""
+                    a pod with hostNetwork cannot have an agent, because every process of the node could use \
+                    it; remove hostNetwork""");
+        }
+        if (Fields.named(Fields.list(spec, "containers"), AgentContainer.NAME) != null) {
+            throw new InjectionException("the agent needs the container name synod; rename your container");
+        }
+        if (!hasAgent() && Fields.named(Fields.list(spec, "volumes"), AgentContainer.VOLUME) != null) {
+            throw new InjectionException("the agent needs the volume name synod-tls; rename your volume");
+        }
+    }
+
+    private static Map<String, String> variables(Agent.Ports ports, String namespace) {
+        Map<String, String> variables = new LinkedHashMap<>();
+        variables.put("SYNOD_ENDPOINT", "127.0.0.1:" + ports.api());
+        variables.put("SYNOD_HTTP_ENDPOINT", "127.0.0.1:" + ports.http());
+        if (ports.zookeeper() != 0) {
+            variables.put("SYNOD_ZOOKEEPER", "127.0.0.1:" + ports.zookeeper());
+        }
+        if (!namespace.isEmpty()) {
+            variables.put(NAMESPACE, namespace);
+        }
+        return variables;
+    }
+
+    /**
+     * Replaces the variables for the previous agent, and keeps those with other values. They come first,
+     * because Kubernetes expands $(NAME) only for earlier variables.
+     */
+    private static void setVariables(Map<String, Object> container, Map<String, String> previous,
+            Map<String, String> wanted) {
+        List<Object> present = Fields.createdList(container, "env");
+        present.removeIf(it -> Fields.text(it, "value").equals(previous.get(Fields.text(it, "name"))));
+        List<Object> added = new ArrayList<>();
+        wanted.forEach((name, value) -> {
+            if (Fields.named(present, name) == null) {
+                added.add(Fields.of("name", name, "value", value));
+            }
+        });
+        present.addAll(0, added);
+    }
+
+    /**
+     * The ConfigMap comes first, because later sources win, and the container's own may set the variable. It
+     * is not optional: a pod that started without it could lead twice.
+     */
+    private static void setSource(Map<String, Object> container, List<String> previous, Agent agent,
+            boolean wanted) {
+        List<Object> sources = Fields.createdList(container, "envFrom");
+        sources.removeIf(it -> previous.contains(configMap(it)));
+        if (wanted) {
+            sources.addFirst(Fields.of("configMapRef", Fields.of("name", agent.source().configMap())));
+        }
+        if (sources.isEmpty()) {
+            container.remove("envFrom");
+        }
+    }
+
+    private static String configMap(Object source) {
+        return Fields.text(Fields.object(source, "configMapRef"), "name");
+    }
+}

@@ -1,0 +1,97 @@
+package dev.synod.spec.inject;
+
+import dev.synod.spec.schema.Quantities;
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The annotations with which a pod changes its agent. */
+final class PodAnnotations {
+    private static final String WAIT = "synod.dev/wait";
+    private static final String AGENT = "synod.dev/agent-";
+    private static final List<String> QUANTITIES = List.of(AGENT + "cpu-request", AGENT + "cpu-limit",
+            AGENT + "memory-request", AGENT + "memory-limit");
+    private static final BigDecimal MEMORY_MIN = BigDecimal.valueOf(64 << 20);
+
+    private final Map<String, Object> annotations;
+
+    PodAnnotations(Map<String, Object> pod) throws InjectionException {
+        annotations = Fields.object(pod, "metadata", "annotations");
+        for (String name : annotations.keySet()) {
+            if (name.startsWith(AGENT) && !QUANTITIES.contains(name)) {
+                throw new InjectionException("the annotation %s is unknown; allowed: %s"
+                        .formatted(name, String.join(", ", QUANTITIES)));
+            }
+        }
+    }
+
+    /** Whether the application starts only after the agent has reached a member. */
+    boolean waitsForMember() throws InjectionException {
+        String wait = annotations.containsKey(WAIT) ? Fields.text(annotations, WAIT) : "member";
+        if (!wait.equals("member") && !wait.equals("none")) {
+            throw new InjectionException(
+                    "the annotation %s is '%s'; allowed: member or none".formatted(WAIT, wait));
+        }
+        return wait.equals("member");
+    }
+
+    /** Changes the resources of a container to the given ones, and then to those in the annotations. */
+    void resize(Map<String, Object> resources, Agent.Resources given) throws InjectionException {
+        Map<String, String> askedRequests = asked(given.requests(), "request");
+        Map<String, String> askedLimits = asked(given.limits(), "limit");
+        Map<String, Object> requests = Fields.createdObject(resources, "requests");
+        Map<String, Object> limits = Fields.createdObject(resources, "limits");
+        requests.putAll(askedRequests);
+        limits.putAll(askedLimits);
+        for (String resource : List.of("cpu", "memory")) {
+            String request = Fields.text(requests, resource);
+            String limit = Fields.text(limits, resource);
+            if (limit.isEmpty() || amount(request).compareTo(amount(limit)) <= 0) {
+                continue;
+            }
+            // A value that the user did not set follows the other one.
+            if (!askedLimits.containsKey(resource)) {
+                limits.put(resource, request);
+            } else if (!askedRequests.containsKey(resource)) {
+                requests.put(resource, limit);
+            } else {
+                throw new InjectionException("""
+                        the %s request of the agent is %s, which is above its limit of %s; lower the \
+                        request, or raise the limit""".formatted(resource, request, limit));
+            }
+        }
+        if (askedLimits.containsKey("memory")
+                && amount(Fields.text(limits, "memory")).compareTo(MEMORY_MIN) < 0) {
+            throw new InjectionException("the memory limit of the agent is %s; allowed: 64Mi or more"
+                    .formatted(Fields.text(limits, "memory")));
+        }
+    }
+
+    private Map<String, String> asked(Map<String, String> given, String kind) throws InjectionException {
+        for (Map.Entry<String, String> quantity : given.entrySet()) {
+            if (Quantities.amount(quantity.getValue()).isEmpty()) {
+                throw new InjectionException("the %s %s of the agent is '%s'; allowed: a quantity"
+                        .formatted(quantity.getKey(), kind, quantity.getValue()));
+            }
+        }
+        Map<String, String> asked = new TreeMap<>(given);
+        for (String resource : List.of("cpu", "memory")) {
+            String name = AGENT + resource + "-" + kind;
+            if (annotations.containsKey(name)) {
+                String value = Fields.text(annotations, name);
+                if (amount(value).signum() <= 0) {
+                    throw new InjectionException(
+                            "the annotation %s is '%s'; allowed: a quantity above 0, such as %s"
+                                    .formatted(name, value, resource.equals("cpu") ? "500m" : "256Mi"));
+                }
+                asked.put(resource, value);
+            }
+        }
+        return asked;
+    }
+
+    private static BigDecimal amount(String text) {
+        return Quantities.amount(text).orElse(BigDecimal.ZERO);
+    }
+}
