@@ -1,0 +1,60 @@
+"""The errors of the client, and their translation from those of the sidecar."""
+
+from typing import Any
+
+
+class SynodError(Exception):
+    """A call failed. `reason` is a constant such as NO_LEADER. With `maybe_applied`, a write may have taken effect."""
+
+    def __init__(self, message: str, reason: str = "", maybe_applied: bool = False) -> None:
+        super().__init__(message)
+        self.reason = reason
+        self.maybe_applied = maybe_applied
+
+
+class LockTimeout(SynodError, TimeoutError):
+    """The lock or leadership was not granted in time."""
+
+
+class LockLost(SynodError):
+    """The lock or leadership is no longer held. Stop the work that depends on it."""
+
+
+class Unavailable(SynodError, ConnectionError):
+    """The sidecar does not answer, or its cluster has no quorum. A later call may succeed."""
+
+
+class AccessDenied(SynodError, PermissionError):
+    """The token is wrong, or the access rules do not allow the call."""
+
+
+class InvalidArgument(SynodError, ValueError):
+    """A name or another argument is not allowed."""
+
+
+_KINDS: dict[str, type[SynodError]] = {
+    "LOCK_WAIT_TIMEOUT": LockTimeout,
+    "FENCING_TOKEN_STALE": LockLost,
+    "UNAVAILABLE": Unavailable,
+    "DEADLINE_EXCEEDED": Unavailable,
+    "UNAUTHENTICATED": AccessDenied,
+    "PERMISSION_DENIED": AccessDenied,
+    "INVALID_ARGUMENT": InvalidArgument,
+}
+# For these reasons, the advice of the sidecar is about headers, request ids and paths, which users do not see.
+_MESSAGES = {
+    "UNAUTHENTICATED": "The token is missing or wrong. Set SYNOD_TOKEN_FILE or token_file to the sidecar's token file.",
+    "NO_LEADER": "The cluster has no leader. Try again later, and check with `synodctl members` that most voters run.",
+    "NO_SUCH_PATH": "The sidecar is too old for this client. Upgrade it to 0.3.0 or later.",
+}
+
+
+def from_sidecar(error: dict[str, Any]) -> SynodError:
+    reason = error["reason"]
+    message = _MESSAGES.get(reason, error["message"])
+    kind = _KINDS.get(reason) or _KINDS.get(error["code"], SynodError)
+    return kind(message, reason, error.get("metadata", {}).get("maybe_applied") == "true")
+
+
+def closed() -> SynodError:
+    return SynodError("The client is closed. Create a new one.", "CLIENT_CLOSED")

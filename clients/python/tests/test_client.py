@@ -1,0 +1,267 @@
+import asyncio
+import os
+import pickle
+import socket
+import subprocess
+import sys
+import threading
+import time
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+
+from synod_client import Client, LockLost, LockTimeout, SynodError, Value
+
+PATIENCE = 60
+
+
+def until(condition):
+    deadline = time.monotonic() + PATIENCE
+    while not condition():
+        assert time.monotonic() < deadline
+        time.sleep(0.01)
+
+
+def break_lock(synod, name):
+    synod._call("LockService/BreakLock", {"name": name, "reason": "a test"})
+
+
+def queued(synod, name):
+    return len(synod._call("LockService/GetLock", {"name": name})["lock"]["queue"])
+
+
+def run(program):
+    """Runs a program in a new interpreter, because a fork or a monkey patch would change the one of pytest."""
+    subprocess.run([sys.executable, "-c", program], check=True, timeout=PATIENCE)
+
+
+def test_a_lock_excludes_others_until_its_block_ends(synod):
+    with synod.lock("a") as first:
+        first.ensure_held()
+        with pytest.raises(LockTimeout):
+            synod.lock("a", wait=0).acquire()
+        with pytest.raises(TimeoutError):
+            synod.lock("a", wait=0.05).acquire()
+    assert not first.held
+    assert not first.lost.is_set()
+    with synod.lock("a", wait=0) as second:
+        assert second.token > first.token
+
+
+def test_shared_locks_and_semaphores_admit_several_holders(synod):
+    with synod.lock("a", shared=True), synod.lock("a", shared=True), pytest.raises(LockTimeout):
+        synod.lock("a", wait=0).acquire()
+    with synod.lock("b", permits=2), synod.lock("b", permits=2), pytest.raises(LockTimeout):
+        synod.lock("b", permits=2, wait=0).acquire()
+
+
+def test_threads_take_turns(synod):
+    def increment(_):
+        with synod.lock("a") as hold:
+            synod.put("n", synod.get("n").data + b"+", while_held=hold)
+
+    synod.put("n", "")
+    with ThreadPoolExecutor(8) as pool:
+        list(pool.map(increment, range(24)))
+    assert synod.get("n").data == b"+" * 24
+
+
+def test_a_block_that_lost_its_lock_fails_unless_it_has_its_own_error(synod):
+    def lose(error):
+        with synod.lock("a") as hold:
+            break_lock(synod, "a")
+            assert hold.lost.wait(PATIENCE)
+            with pytest.raises(LockLost):
+                synod.put("k", "v", while_held=hold)
+            if error:
+                raise error
+
+    with pytest.raises(LockLost, match="a test") as lost:
+        lose(None)
+    assert lost.value.reason == "BROKEN"
+    with pytest.raises(KeyError):
+        lose(KeyError())
+
+
+def test_a_hold_is_used_once_and_has_no_token_before(synod):
+    hold = synod.lock("a")
+    with pytest.raises(RuntimeError, match="not acquired"):
+        print(hold.token)
+    with hold:
+        with pytest.raises(RuntimeError, match="used before"):
+            hold.acquire()
+        assert hold.held
+
+
+def test_closing_frees_the_locks_and_ends_the_waits(synod):
+    other = Client()
+    hold = other.lock("a").acquire()
+    with ThreadPoolExecutor() as pool:
+        waiting = pool.submit(other.lock("a").acquire)
+        until(lambda: queued(synod, "a"))
+        other.close()
+        assert waiting.exception().reason == "CLIENT_CLOSED"
+    assert hold.lost.is_set()
+    synod.lock("a", wait=PATIENCE).acquire()
+    with pytest.raises(SynodError, match="closed"):
+        other.lock("b").acquire()
+
+
+def test_a_loss_cancels_the_task_and_becomes_lock_lost(synod):
+    async def work():
+        async with synod.lock("a"):
+            break_lock(synod, "a")
+            await asyncio.sleep(PATIENCE)
+            pytest.fail("the task was not cancelled")
+
+    with pytest.raises(LockLost):
+        asyncio.run(work())
+
+
+def test_a_cancelled_task_leaves_the_queue(synod):
+    async def work():
+        async with synod.lock("a"):
+            waiting = asyncio.create_task(synod.lock("a").acquire_async())
+            await asyncio.to_thread(until, lambda: queued(synod, "a"))
+            waiting.cancel()
+            await asyncio.to_thread(until, lambda: not queued(synod, "a"))
+            assert waiting.cancelled()
+
+    asyncio.run(work())
+
+
+def test_a_candidate_follows_the_leader_and_campaigns_again_after_a_loss(synod):
+    assert synod.leader("e") is None
+    with Client(identity="second") as other:
+        with synod.lead("e", "one") as first:
+            candidate = other.candidate("e", "two")
+            assert synod.leader("e")[1:] == (b"one", first.token)
+            assert not candidate.is_leader
+        until(lambda: candidate.is_leader)
+        term = candidate.hold
+        assert synod.leader("e") == ("second", b"two", term.token)
+        other.put("k", "v", while_held=term)
+        session = synod._call("ElectionService/GetLeader", {"name": "e"})["leader"]["claimant"]["sessionId"]
+        synod._call("SessionService/CloseSession", {"sessionId": session, "force": True})
+        until(lambda: candidate.hold not in (None, term))
+        candidate.close()
+        assert synod.leader("e") is None
+
+
+def test_values_have_revisions_and_conditions(synod):
+    assert synod.get("k") is None
+    revision = synod.put("k", b"\xff", if_revision=0)
+    assert synod.get("k") == Value(b"\xff", revision)
+    with pytest.raises(SynodError) as refused:
+        synod.put("k", "v", if_revision=0)
+    assert (refused.value.reason, refused.value.maybe_applied) == ("REVISION_MISMATCH", False)
+    assert synod.delete("k", if_revision=revision)
+    assert not synod.delete("k")
+
+
+def test_a_watch_yields_whole_views_until_the_client_is_closed(synod):
+    large = b"x" * 700_000  # the snapshot needs several pages
+    for key in ("c/1", "c/2", "c/3", "other"):
+        synod.put(key, large)
+    views = synod.watch("c/")
+    assert sorted(next(views)) == ["c/1", "c/2", "c/3"]
+    synod.delete("c/1")
+    revision = synod.put("c/2", "new")
+    view = next(view for view in views if view["c/2"] == (b"new", revision))
+    assert sorted(view) == ["c/2", "c/3"]
+    synod.close()
+    assert list(views) == []
+
+
+@pytest.mark.parametrize(
+    "call",
+    [
+        lambda synod: synod.lock("order:42").acquire(),
+        lambda synod: synod.lock("x" * 100_000),
+        lambda synod: synod.lock(42),
+        lambda synod: synod.lock("b", wait=-1),
+        lambda synod: synod.lock("b", wait=float("nan")),
+        lambda synod: synod.lock("b", permits=1.5),
+        lambda synod: synod.lock("b", permits=2, shared=True).acquire(),
+        lambda synod: synod.lead("e", b"x" * 100_000),
+        lambda synod: synod.get("a b"),
+        lambda synod: Client(namespace="a b").lock("b").acquire(),
+        lambda synod: Client("http://localhost:7404"),
+        lambda synod: Client(ttl=0),
+    ],
+)
+def test_a_bad_argument_is_a_value_error_and_costs_no_other_lock(synod, call):
+    with synod.lock("a"), pytest.raises(SynodError) as refused:
+        call(synod)
+    assert isinstance(refused.value, ValueError)
+
+
+@pytest.mark.parametrize("listens", [False, True])
+@pytest.mark.parametrize("call", [lambda c: c.lock("a").acquire(), lambda c: c.get("k"), lambda c: next(c.watch())])
+def test_no_sidecar_is_a_connection_error_that_says_what_to_do(call, listens):
+    with socket.socket() as silent:
+        silent.bind(("127.0.0.1", 0))
+        if listens:
+            silent.listen()
+        with pytest.raises(ConnectionError, match="synodctl dev") as failed:
+            call(Client(f"127.0.0.1:{silent.getsockname()[1]}", timeout=0.05))
+    assert pickle.loads(pickle.dumps(failed.value)).reason == "SIDECAR_UNAVAILABLE"
+
+
+def test_a_write_without_an_answer_may_have_been_applied():
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        threading.Thread(target=lambda: server.accept()[0].close()).start()
+        with pytest.raises(ConnectionError) as failed:
+            Client(f"127.0.0.1:{server.getsockname()[1]}").put("k", "v")
+    assert failed.value.maybe_applied
+
+
+def test_a_missing_token_file_is_a_permission_error(synod):
+    with pytest.raises(PermissionError, match="SYNOD_TOKEN_FILE"):
+        Client(token_file=os.devnull + "/none").lock("a").acquire()
+
+
+FORK = """
+import os
+from synod_client import Client, LockTimeout
+synod = Client()
+with synod.lock("a") as hold:
+    if os.fork() == 0:
+        assert not hold.held and hold.lost.is_set()
+        hold.release()
+        try:
+            synod.lock("a", wait=0.2).acquire()
+        except LockTimeout:
+            synod.close()
+            os._exit(0)
+        os._exit(1)
+    assert os.wait()[1] == 0
+    synod.put("k", "v", while_held=hold)
+"""
+PATCH = "from gevent import monkey; monkey.patch_all()"
+
+
+@pytest.mark.parametrize("first", ["", PATCH], ids=["threads", "gevent"])
+def test_a_forked_child_holds_nothing_and_leaves_the_lock_of_its_parent_alone(synod, first):
+    run(first + FORK)
+
+
+@pytest.mark.parametrize(("early", "late"), [(PATCH, ""), ("", PATCH)], ids=["patched first", "client first"])
+def test_greenlets_take_turns_and_can_time_out(synod, early, late):
+    run(f"""
+{early}
+from synod_client import Client
+synod = Client()
+{late}
+import gevent
+inside = []
+def work():
+    with synod.lock("a") as hold:
+        inside.append(hold)
+        with gevent.Timeout(0.01, False):
+            synod.lock("a").acquire()
+        assert inside == [hold]
+        inside.clear()
+gevent.joinall([gevent.spawn(work) for _ in range(10)], raise_error=True)
+synod.lock("a").acquire()
+""")
