@@ -1,0 +1,58 @@
+/** A call failed. */
+export class SynodError extends Error {
+  /**
+   * @param {string} message
+   * @param {string} reason
+   * @param {{ maybeApplied?: boolean, unavailable?: boolean, cause?: unknown }} [details]
+   */
+  constructor(message, reason, details = {}) {
+    super(message, details);
+    this.name = new.target.name;
+    /** A constant such as NO_LEADER. */
+    this.reason = reason;
+    /** The same as `reason`, where Node's errors have it. */
+    this.code = reason;
+    /** Whether a write may have taken effect nevertheless. */
+    this.maybeApplied = details.maybeApplied ?? false;
+    /** Whether the sidecar does not answer or has no quorum, so that a later call may succeed. */
+    this.unavailable = details.unavailable ?? false;
+  }
+}
+
+/** The lock or leadership was not granted in time. */
+export class LockTimeout extends SynodError {}
+
+/** The lock or leadership is no longer held. Stop the work that depends on it. */
+export class LockLost extends SynodError {}
+
+/** @type {Record<string, typeof SynodError>} */
+const KINDS = { LOCK_WAIT_TIMEOUT: LockTimeout, FENCING_TOKEN_STALE: LockLost };
+/**
+ * For these reasons, the advice of the sidecar is about headers, request ids and paths, which users do not see.
+ * @type {Record<string, string>}
+ */
+const MESSAGES = {
+  UNAUTHENTICATED: "The token is missing or wrong. Set SYNOD_TOKEN_FILE or tokenFile to the sidecar's token file.",
+  NO_LEADER: "The cluster has no leader. Try again later, and check with `synodctl members` that most voters run.",
+  NO_SUCH_PATH: "The sidecar is too old for this client. Upgrade it to 0.3.0 or later.",
+};
+
+/** @param {{ code: string, reason: string, message: string, metadata?: Record<string, string> }} error */
+export function fromSidecar({ code, reason, message, metadata }) {
+  return new (KINDS[reason] ?? SynodError)(MESSAGES[reason] ?? message, reason, {
+    maybeApplied: metadata?.maybe_applied === "true",
+    unavailable: code === "UNAVAILABLE" || code === "DEADLINE_EXCEEDED",
+  });
+}
+
+export function closed() {
+  return new SynodError("The client is closed. Create a new one.", "CLIENT_CLOSED");
+}
+
+/**
+ * @param {boolean} condition
+ * @param {string} message
+ */
+export function check(condition, message, reason = "ARGUMENT_INVALID") {
+  if (!condition) throw new SynodError(message, reason);
+}

@@ -1,0 +1,3 @@
+export * from "./client.js";
+export { LockLost, LockTimeout, SynodError } from "./errors.js";
+export { Candidate, Hold } from "./hold.js";

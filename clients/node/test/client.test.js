@@ -1,0 +1,208 @@
+import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
+import { randomUUID } from "node:crypto";
+import { once } from "node:events";
+import { createServer } from "node:net";
+import { after, beforeEach, test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
+import { promisify } from "node:util";
+import { Client, LockLost, LockTimeout, SynodError } from "@synod/client";
+import { startSidecar } from "@synod/client/testing";
+
+const PATIENCE_MS = 60_000;
+const sidecar = await startSidecar();
+let namespace, synod;
+
+after(() => sidecar.stop());
+beforeEach(() => {
+  namespace = randomUUID();
+  synod = sidecar.client({ namespace });
+});
+
+async function until(condition) {
+  const deadline = performance.now() + PATIENCE_MS;
+  while (!(await condition())) {
+    assert.ok(performance.now() < deadline, `${condition}`);
+    await sleep(10);
+  }
+}
+
+async function call(method, request) {
+  const body = JSON.stringify({ namespace, ...request });
+  const response = await fetch(`http://${sidecar.httpEndpoint}/v1/${method}`, { method: "POST", body });
+  assert.ok(response.ok);
+  return response.json();
+}
+
+const breakLock = (name) => call("LockService/BreakLock", { name, reason: "a test" });
+const queued = async (name) => (await call("LockService/GetLock", { name })).lock.queue.length;
+
+async function listen(t, onConnection) {
+  const server = createServer(onConnection).listen(0, "127.0.0.1");
+  await once(server, "listening");
+  t.after(() => server.close());
+  return { server, endpoint: `127.0.0.1:${server.address().port}` };
+}
+
+test("a lock excludes others until its work ends", async () => {
+  const first = await synod.withLock("a", {}, async (hold) => {
+    hold.ensureHeld();
+    await assert.rejects(synod.lock("a", { waitMs: 0 }), LockTimeout);
+    await assert.rejects(synod.lock("a", { waitMs: 50 }), LockTimeout);
+    return hold;
+  });
+  assert.throws(() => first.ensureHeld(), LockLost);
+  assert.equal(first.signal.aborted, false);
+  const second = await synod.lock("a", { waitMs: 0 });
+  assert.ok(second.token > first.token);
+  await second[Symbol.asyncDispose]();
+  assert.equal(second.held, false);
+});
+
+test("shared locks and semaphores admit several holders", async () => {
+  await Promise.all([{ shared: true }, { shared: true }].map((options) => synod.lock("a", options)));
+  await assert.rejects(synod.lock("a", { waitMs: 0 }), LockTimeout);
+  await Promise.all([{ permits: 2 }, { permits: 2 }].map((options) => synod.lock("b", options)));
+  await assert.rejects(synod.lock("b", { permits: 2, waitMs: 0 }), LockTimeout);
+});
+
+test("concurrent tasks take turns", async () => {
+  await synod.put("n", "");
+  const increment = async (whileHeld) => synod.put("n", `${(await synod.get("n")).data}+`, { whileHeld });
+  await Promise.all(Array.from({ length: 16 }, () => synod.withLock("a", {}, increment)));
+  assert.equal((await synod.get("n")).data.length, 16);
+});
+
+test("work that lost its lock fails, unless it has its own error", async () => {
+  const lose = (then) =>
+    synod.withLock("a", {}, async (hold) => {
+      await Promise.all([once(hold.signal, "abort"), breakLock("a")]);
+      return then(hold);
+    });
+  const lost = { name: "LockLost", reason: "BROKEN", message: /a test/ };
+  await assert.rejects(lose(String), lost);
+  await assert.rejects(lose(({ signal }) => sleep(PATIENCE_MS, undefined, { signal })), lost);
+  await assert.rejects(lose((whileHeld) => synod.put("k", "v", { whileHeld })), lost);
+  await assert.rejects(lose(() => Promise.reject(new RangeError())), RangeError);
+});
+
+test("an aborted wait leaves the queue", async () => {
+  await synod.lock("a");
+  const controller = new AbortController();
+  const waiting = synod.lock("a", { signal: controller.signal });
+  await until(() => queued("a"));
+  controller.abort();
+  await assert.rejects(waiting, { name: "AbortError" });
+  await until(async () => !(await queued("a")));
+});
+
+test("closing frees the locks and ends the waits", async () => {
+  const other = sidecar.client({ namespace });
+  const hold = await other.lock("a");
+  await Promise.all([assert.rejects(other.lock("a"), { code: "CLIENT_CLOSED" }), other.close()]);
+  assert.ok(hold.signal.aborted);
+  await synod.lock("a", { waitMs: PATIENCE_MS });
+  await assert.rejects(other.get("k"), { code: "CLIENT_CLOSED" });
+});
+
+test("a program ends without close() when it holds nothing", async () => {
+  const program = `import { Client } from "@synod/client";
+    const synod = new Client();
+    for (const name of ["a", "b"]) await synod.withLock(name, {}, () => console.log(name));`;
+  const env = { SYNOD_HTTP_ENDPOINT: sidecar.httpEndpoint, SYNOD_NAMESPACE: namespace };
+  const options = { env, cwd: new URL(".", import.meta.url), timeout: PATIENCE_MS };
+  const { stdout } = await promisify(execFile)(process.execPath, ["--input-type=module", "-e", program], options);
+  assert.equal(stdout, "a\nb\n");
+});
+
+test("a candidate follows the leader and campaigns again after a loss", async () => {
+  assert.equal(await synod.leader("e"), undefined);
+  const first = await synod.lead("e");
+  const errors = [];
+  const other = sidecar.client({ namespace, identity: "second" });
+  const candidate = other.candidate("e", { value: "two", onError: (error) => errors.push(error.name) });
+  assert.equal(candidate.isLeader, false);
+  await first.release();
+  await until(() => candidate.isLeader);
+  const term = candidate.hold;
+  assert.deepEqual(await synod.leader("e"), { identity: "second", value: Buffer.from("two"), token: term.token });
+  await other.put("k", "v", { whileHeld: term });
+  const { sessionId } = (await call("ElectionService/GetLeader", { name: "e" })).leader.claimant;
+  await call("SessionService/CloseSession", { sessionId, force: true });
+  await until(() => candidate.hold?.token > term.token);
+  assert.deepEqual(errors, ["LockLost"]);
+  await candidate.close();
+  assert.equal(await synod.leader("e"), undefined);
+});
+
+test("values have revisions and conditions", async () => {
+  assert.equal(await synod.get("k"), undefined);
+  const revision = await synod.put("k", Uint8Array.of(255), { ifRevision: 0n });
+  assert.deepEqual(await synod.get("k"), { data: Buffer.of(255), revision });
+  await assert.rejects(synod.put("k", "v", { ifRevision: 0n }), { reason: "REVISION_MISMATCH", maybeApplied: false });
+  assert.equal(await synod.delete("k", { ifRevision: revision }), true);
+  assert.equal(await synod.delete("k"), false);
+});
+
+test("a watch yields whole views until the client is closed", async () => {
+  // The snapshot needs several pages.
+  for (const key of ["c/1", "c/2", "c/3", "other"]) await synod.put(key, "x".repeat(700_000));
+  const seen = [];
+  for await (const view of synod.watch("c/")) {
+    seen.push([...view.keys()].join());
+    if (view.has("c/1")) await synod.delete("c/1");
+    else await synod.close();
+  }
+  assert.deepEqual(seen, ["c/1,c/2,c/3", "c/2,c/3"]);
+});
+
+test("a signal ends a watch", async () => {
+  const controller = new AbortController();
+  const views = synod.watch("", { signal: controller.signal });
+  assert.equal((await views.next()).value.size, 0);
+  const next = views.next();
+  controller.abort();
+  assert.equal((await next).done, true);
+});
+
+test("a bad argument is refused and costs no other lock", async () => {
+  const hold = await synod.lock("a");
+  for (const bad of [
+    () => synod.lock("order:42"),
+    () => synod.lock("x".repeat(100_000)),
+    () => synod.lock(42),
+    () => synod.lock("b", { waitMs: NaN }),
+    () => synod.lock("b", { permits: 1.5 }),
+    () => synod.withLock("b", () => {}),
+    () => synod.lead("e", { value: "x".repeat(100_000) }),
+    () => synod.get("a b"),
+    () => sidecar.client({ namespace: "a b" }).lock("b"),
+    () => new Client({ endpoint: "http://localhost:7404" }),
+    () => new Client({ ttlMs: 10 }),
+  ]) {
+    const refused = (error) => error instanceof SynodError && /INVALID|TOO_LARGE/.test(error.code);
+    await assert.rejects(async () => bad(), refused, `${bad}`);
+  }
+  await synod.put("k", "v", { whileHeld: hold });
+});
+
+test("no sidecar is an error that says what to do", async (t) => {
+  const { server, endpoint } = await listen(t, (socket) => socket.resume());
+  const client = new Client({ endpoint, timeoutMs: 50 });
+  const expected = { code: "SIDECAR_UNAVAILABLE", unavailable: true, message: /synodctl dev/ };
+  for (let round = 0; round < 2; round++) {
+    await assert.rejects(client.lock("a"), expected);
+    await assert.rejects(client.get("k"), expected);
+    await assert.rejects(client.watch().next(), expected);
+    server.close(); // it was silent, and now refuses connections
+  }
+});
+
+test("a write without an answer may have been applied", async (t) => {
+  const { endpoint } = await listen(t, (socket) => socket.destroy());
+  await assert.rejects(new Client({ endpoint }).put("k", "v"), { maybeApplied: true });
+});
+
+test("a missing token file is named", async () => {
+  await assert.rejects(sidecar.client({ tokenFile: "/dev/null/none" }).lock("a"), { message: /SYNOD_TOKEN_FILE/ });
+});
