@@ -1,0 +1,214 @@
+"""Real members and an agent, and a proxy that a scenario can cut or delay."""
+
+import asyncio
+import json
+import os
+import secrets
+import signal
+import socket
+import subprocess
+import time
+import urllib.request
+from contextlib import suppress
+from dataclasses import dataclass
+from pathlib import Path
+
+PATIENCE_SECONDS = 60
+CLUSTER = """
+apiVersion: synod.dev/v1alpha1
+kind: CoordinationCluster
+spec:
+  voters: {replicas: 3}
+  access:
+    rules:
+      - {clients: [application, "agent:default"], verbs: ["*"], namespace: "*"}
+"""
+
+
+class Failure(Exception):
+    """A client did not behave as it must."""
+
+
+def require(condition, message):
+    if not condition:
+        raise Failure(message)
+
+
+async def until(what, condition):
+    """Returns the first true result of a coroutine function."""
+    deadline = time.monotonic() + PATIENCE_SECONDS
+    while not (result := await condition()):
+        require(time.monotonic() < deadline, f"waited in vain for {what}")
+        await asyncio.sleep(0.05)
+    return result
+
+
+def micros():
+    return time.monotonic_ns() // 1000
+
+
+def start(command, log, **options):
+    """Starts a process that ends with the namespace of clients/check at the latest."""
+    with open(log, "ab") as output:
+        return subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=output, stderr=output, **options)
+
+
+@dataclass(frozen=True)
+class Sidecar:
+    name: str
+    port: int  # the first of its five ports
+
+    @property
+    def grpc(self):
+        return f"127.0.0.1:{self.port}"
+
+    @property
+    def http(self):
+        return f"127.0.0.1:{self.port + 4}"
+
+
+class Cluster:
+    """`synodctl dev` runs the members and restarts them. The network namespace is new, so its usual ports are free."""
+
+    members = tuple(Sidecar(f"member-{i}", 7400 + 10 * i) for i in range(3))
+    agent = Sidecar("agent", 7500)
+
+    def __init__(self, programs, work, logs):
+        self._programs, self._logs, self._data = programs, logs, work / "cluster"
+        self.token_file = self._data / "access/application"
+        (work / "cluster.yaml").write_text(CLUSTER)
+        command = [programs / "synodctl", "dev", "-f", work / "cluster.yaml", "--keep-data", self._data]
+        self._dev = start(command, logs / "members.log")
+        self._agent = None
+        self._stopped = []
+        self.leader = self.home = self.away = None
+
+    async def heal(self):
+        """Waits until all sidecars serve. `home` and `away` are then the members that do not lead."""
+        self.resume()
+        await until("the token of the cluster", lambda: asyncio.to_thread(self.token_file.exists))
+        if not self._agent:
+            peers = ",".join(f"127.0.0.1:{member.port + 1}" for member in self.members)
+            command = [self._programs / "synod", "--form=agent", "--insecure-peers", f"--members={peers}"]
+            for offset, name in enumerate(("native", "peers", "admin", "probes", "http")):
+                command.append(f"--listen-{name}=127.0.0.1:{self.agent.port + offset}")
+            self._agent = start([*command, f"--token-file={self.token_file}"], self._logs / "agent.log")
+        for sidecar in (*self.members, self.agent):
+            await until(f"{sidecar.name} to serve", lambda sidecar=sidecar: self._serves(sidecar))
+        self.leader = await until("a leader", self._find_leader)
+        self.home, self.away = (member for member in self.members if member != self.leader)
+
+    def kill(self, *sidecars):
+        for sidecar in sidecars:
+            os.kill(self._pid(sidecar), signal.SIGKILL)
+            if sidecar == self.agent:
+                self._agent.wait()
+                self._agent = None
+
+    def pause(self, *sidecars):
+        for sidecar in sidecars:
+            self._stopped.append(self._pid(sidecar))
+            os.kill(self._stopped[-1], signal.SIGSTOP)
+
+    def resume(self):
+        while self._stopped:
+            os.kill(self._stopped.pop(), signal.SIGCONT)
+
+    async def replace_token(self):
+        """Returns when no sidecar accepts the previous token."""
+        new = self.token_file.with_suffix(".new")
+        new.write_text(secrets.token_hex(16))
+        new.replace(self.token_file)
+        await self.heal()
+
+    def environment(self, sidecar, namespace):
+        return {
+            **os.environ,
+            "SYNOD_ENDPOINT": sidecar.grpc,
+            "SYNOD_HTTP_ENDPOINT": sidecar.http,
+            "SYNOD_NAMESPACE": namespace,
+            "SYNOD_TOKEN_FILE": str(self.token_file),
+        }
+
+    async def call(self, method, sidecar=None, **request):
+        """Calls the native API as an administrator."""
+        port = (sidecar or self.away).port + 4
+        return json.loads(await asyncio.to_thread(self._fetch, port, f"v1/{method}", json.dumps(request).encode()))
+
+    def _fetch(self, port, path, body=None):
+        headers = {"Authorization": f"Bearer {self.token_file.read_text().strip()}"}
+        request = urllib.request.Request(f"http://127.0.0.1:{port}/{path}", body, headers)
+        direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+        with direct.open(request, timeout=PATIENCE_SECONDS) as response:
+            return response.read().decode()
+
+    async def _serves(self, sidecar):
+        require(self._dev.poll() is None, f"synodctl dev has ended; see {self._logs}/members.log")
+        with suppress(OSError):
+            return await self.call("ValueService/GetValue", sidecar, key="ready")
+
+    async def _find_leader(self):
+        for member in self.members:
+            with suppress(OSError):
+                metrics = await asyncio.to_thread(self._fetch, member.port + 3, "metrics")
+                if 'synod_member_role{role="leader"} 1' in metrics:
+                    return member
+
+    def _pid(self, sidecar):
+        if sidecar == self.agent:
+            return self._agent.pid
+        for process in Path("/proc").glob("[0-9]*"):
+            with suppress(OSError):
+                if f"--volume\0{self._data / sidecar.name}\0" in (process / "cmdline").read_text():
+                    return int(process.name)
+        raise Failure(f"{sidecar.name} does not run")
+
+
+class Proxy:
+    """Forwards the two ports of a sidecar. `requests` and `answers` flow only while they are set."""
+
+    def __init__(self, sidecar):
+        self.requests, self.answers = asyncio.Event(), asyncio.Event()
+        self._servers, self._writers = [], []
+        # A second socket keeps each port reserved while the proxy refuses connections.
+        self._reserved = {port: socket.socket() for port in (sidecar.port, sidecar.port + 4)}
+        for each in self._reserved.values():
+            each.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEPORT, 1)
+            each.bind(("127.0.0.1", 0))
+        self.grpc, self.http = (f"127.0.0.1:{each.getsockname()[1]}" for each in self._reserved.values())
+
+    def flow(self):
+        self.requests.set()
+        self.answers.set()
+
+    async def open(self):
+        self.flow()
+        for target, each in self._reserved.items():
+
+            async def forward(reader, writer, target=target):
+                self._writers.append(writer)
+                with suppress(OSError):
+                    from_sidecar, to_sidecar = await asyncio.open_connection("127.0.0.1", target)
+                    self._writers.append(to_sidecar)
+                    await asyncio.gather(
+                        _copy(reader, to_sidecar, self.requests), _copy(from_sidecar, writer, self.answers)
+                    )
+                writer.close()
+
+            self._servers.append(await asyncio.start_server(forward, *each.getsockname(), reuse_port=True))
+
+    def cut(self):
+        """Closes all connections at both ends, and refuses new ones."""
+        for each in (*self._servers, *self._writers):
+            each.close()
+        self._servers, self._writers = [], []
+        self.flow()
+
+
+async def _copy(reader, writer, flowing):
+    with suppress(OSError):
+        while (data := await reader.read(65536)) and await flowing.wait() and not writer.is_closing():
+            writer.write(data)
+            await writer.drain()
+    await flowing.wait()
+    writer.close()

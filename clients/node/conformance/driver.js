@@ -1,0 +1,82 @@
+// The driver of the Node client (docs/internals/clients.md).
+import { createInterface } from "node:readline";
+import { Client, LockTimeout, SynodError } from "@synod/client";
+
+const clients = new Map();
+const holds = new Set();
+const releases = new Map();
+const micros = () => Number(process.hrtime.bigint() / 1000n);
+const emit = (id, event, fields) => console.log(JSON.stringify({ id, event, micros: micros(), ...fields }));
+
+async function keep(id, acquire) {
+  const cancel = new AbortController();
+  let hold = undefined;
+  let checks = undefined;
+  releases.set(id, async () => {
+    clearInterval(checks);
+    cancel.abort();
+    await hold?.release();
+  });
+  hold = await acquire(cancel.signal);
+  if (cancel.signal.aborted) return hold.release();
+  holds.add(hold);
+  emit(id, "granted", { token: Number(hold.token) });
+  const lost = () => emit(id, "lost", { reason: hold.signal.reason.reason });
+  if (hold.signal.aborted) lost();
+  hold.signal.addEventListener("abort", lost);
+  checks = setInterval(() => {
+    const before = micros();
+    if (hold.held) return emit(id, "held", { micros: before });
+    emit(id, "unheld");
+    clearInterval(checks);
+  }, 10);
+}
+
+const commands = {
+  connect(id, _, endpoint, namespace, ttlMs, file) {
+    const tokenFile = file === "-" ? undefined : file;
+    clients.set(id, new Client({ endpoint, namespace, ttlMs: Number(ttlMs), tokenFile, identity: id }));
+    emit(id, "done");
+  },
+  async close(id) {
+    await clients.get(id).close();
+    emit(id, "done");
+  },
+  lock: (id, client, name, ms) =>
+    keep(id, (signal) => clients.get(client).lock(name, { signal, waitMs: ms === "-1" ? Infinity : Number(ms) })),
+  lead: (id, client, name) => keep(id, (signal) => clients.get(client).lead(name, { signal })),
+  async release(id) {
+    await releases.get(id)();
+    emit(id, "released");
+  },
+  async put(id, client, key, text) {
+    await clients.get(client).put(key, text);
+    emit(id, "done");
+  },
+  async watch(id, client, prefix) {
+    for await (const view of clients.get(client).watch(prefix)) {
+      emit(id, "view", { values: Object.fromEntries([...view].map(([key, { data }]) => [key, `${data}`])) });
+    }
+  },
+  async cycles(id, client, name, count) {
+    const began = micros();
+    for (let i = 0; i < Number(count); i++) await clients.get(client).withLock(name, {}, () => {});
+    emit(id, "done", { took: micros() - began });
+  },
+  block(id, ms) {
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, Number(ms));
+    emit(id, "done", { held: [...holds].filter((hold) => hold.held).length });
+  },
+};
+
+createInterface(process.stdin)
+  .on("close", () => process.exit())
+  .on("line", async (line) => {
+    const [verb, id, ...words] = line.split(" ");
+    try {
+      await commands[verb](id, ...words);
+    } catch (error) {
+      const kind = error instanceof LockTimeout ? "timeout" : error instanceof SynodError ? "error" : "other";
+      emit(id, "failed", { kind, reason: error.reason ?? "", message: error.message });
+    }
+  });

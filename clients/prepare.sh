@@ -1,0 +1,22 @@
+# shellcheck shell=bash
+# What the scripts "prepare" share (docs/internals/clients.md). Source this file with their argument.
+
+work=${1:?give a folder outside the checkout}
+clients=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
+mkdir -p "$work"/{drivers,jobs,tests}
+
+# program FILE FOLDER COMMAND...: writes an executable that runs the command in the folder.
+program() {
+    printf '#!/usr/bin/env bash\ncd %q && exec %s\n' "$2" "$(printf '%q ' "${@:3}")" >"$work/$1"
+    chmod +x "$work/$1"
+}
+
+# examples PAGE LANGUAGE FOLDER: writes each block of this language in a page of docs/use to a file of its own.
+examples() {
+    mkdir -p "$3"
+    awk -v fence='```'"$2" -v folder="$3" -v suffix="${2/python/py}" '
+        $0 == "```" { file = "" }
+        file { print >file }
+        $0 == fence { file = folder "/example_" ++count "." suffix }
+        END { exit !count }' "$clients/../docs/use/$1"
+}
