@@ -20,7 +20,12 @@ import io.fabric8.kubernetes.api.model.EventBuilder;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.ServiceAccountBuilder;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -110,9 +115,10 @@ final class OperatorOnApiServerTest {
             assertThat(
                     client.policy().v1().podDisruptionBudget().inNamespace(NAMESPACE).withName("first").get())
                     .isNotNull();
-            assertThat(conditions("first")).containsOnlyKeys("Ready", "Available", "Progressing", "Degraded",
-                    "ReconciliationPaused");
-            assertThat(condition("first", "Progressing").message()).contains("voter 0 does not respond");
+            assertThat(conditions("first")).containsKeys("Ready", "Available", "Progressing", "Degraded",
+                    "ReconciliationPaused", "ApplicationReady", "DisruptionAllowed", "Reconciling",
+                    "Stalled");
+            assertThat(condition("first", "Progressing").message()).contains("first-0 does not respond");
             assertThat(condition("first", "Available").status()).isEqualTo(Truth.False);
         });
     }
@@ -134,7 +140,7 @@ final class OperatorOnApiServerTest {
                         + " forbidden: exceeded quota: small, requested: pods=1, limited: pods=1")
                 .build()).create();
         await().atMost(SOON).untilAsserted(() -> assertThat(condition("refused", "Progressing").message())
-                .contains("voter 0: the namespace's quota is used up (exceeded quota: small, "));
+                .contains("refused-0: the namespace's quota is used up (exceeded quota: small, "));
     }
 
     @Test
@@ -166,6 +172,70 @@ final class OperatorOnApiServerTest {
             assertThat(client.network().v1().networkPolicies().inNamespace(NAMESPACE).withName("drift").get())
                     .isNotNull();
         });
+    }
+
+    /** No controller runs here, so the test creates the pod. It never gets a node. */
+    @Test
+    void runningPodsGetLabelsWithoutARestartAndIneffectiveSettingsAreReported() {
+        String spread = "scheduling: {topologySpreadConstraints: [{maxSkew: 1, topologyKey: zone,"
+                + " whenUnsatisfiable: ScheduleAnyway}]}\n";
+        apply("labelled", spread + "pods: {labels: {team: a, old: b}, annotations: {note: c}}");
+        Resource<StatefulSet> set = client.apps().statefulSets().inNamespace(NAMESPACE).withName("labelled");
+        await().atMost(SOON).until(() -> set.get() != null);
+        client.resource(new ServiceAccountBuilder().withNewMetadata().withName("labelled")
+                .withNamespace(NAMESPACE).endMetadata().build()).create();
+        Pod created = client.resource(new PodBuilder()
+                .withNewMetadataLike(set.get().getSpec().getTemplate().getMetadata()).withName("labelled-0")
+                .withNamespace(NAMESPACE).addToLabels("foreign", "d").endMetadata()
+                .withNewSpec().withServiceAccountName("labelled").withSchedulerName("none").addNewContainer()
+                .withName("synod").withImage("none").withImagePullPolicy("Never").endContainer().endSpec()
+                .build()).create();
+
+        apply("labelled", spread + "pods: {labels: {team: e}}");
+        await().atMost(SOON).untilAsserted(() -> {
+            ObjectMeta pod = client.resource(created).get().getMetadata();
+            assertThat(pod.getUid()).isEqualTo(created.getMetadata().getUid());
+            assertThat(pod.getLabels()).containsEntry("team", "e").containsEntry("foreign", "d")
+                    .doesNotContainKey("old");
+            assertThat(pod.getAnnotations()).doesNotContainKey("note");
+        });
+
+        api.kubectlSucceeds("", "-n", NAMESPACE, "rollout", "restart", "statefulset/labelled");
+        await().atMost(SOON).untilAsserted(() -> assertThat(
+                api.kubectlSucceeds("", "-n", NAMESPACE, "events", "--for", "coordinationcluster/labelled"))
+                .contains("RestartIgnored", "annotate coordinationcluster labelled synod.dev/restart=",
+                        "SpreadSelectsNoPod", "spec.scheduling.topologySpreadConstraints[0]"));
+    }
+
+    @Test
+    void whatTheApiServerRefusesInThePodsIsReportedWithTheFieldsOfTheSpec() {
+        apply("misspelt", """
+                scheduling: {tolerations: [{key: a, operator: exists}]}
+                sidecar: {resources: {limits: {memroy: 1Gi, cpu: 0.5}}}
+                pods: {labels: {team: a b}, serviceAccountName: Members}""");
+        apply("misspelt-app", """
+                sidecar: {resources: {limits: {memroy: 1Gi}}}
+                template: {spec: {containers: [{name: app, image: a}], initContainers: [{name: A, image: a}],
+                  tolerations: [{key: a, operator: exists}]}}""");
+        await().atMost(SOON).untilAsserted(() -> {
+            assertThat(condition("misspelt", "Stalled").reason()).isEqualTo("InvalidSpec");
+            assertThat(condition("misspelt", "Stalled").message())
+                    .contains("spec.scheduling.tolerations[0].operator", "spec.pods.labels",
+                            "spec.sidecar.resources.limits[memroy]", "spec.pods.serviceAccountName")
+                    .doesNotContain("spec.template");
+            assertThat(condition("misspelt-app", "Stalled").message()).contains(
+                    "spec.sidecar.resources.limits[memroy]", "spec.template.spec.initContainers[0].name",
+                    "spec.template.spec.tolerations[0].operator");
+        });
+    }
+
+    private static void apply(String name, String spec) {
+        api.kubectlSucceeds("""
+                apiVersion: synod.dev/v1alpha1
+                kind: CoordinationCluster
+                metadata: {name: %s}
+                spec:
+                """.formatted(name) + spec.indent(2), "-n", NAMESPACE, "apply", "-f", "-");
     }
 
     @Test
@@ -389,7 +459,9 @@ final class OperatorOnApiServerTest {
     }
 
     private static Condition condition(String name, String type) {
-        return Objects.requireNonNull(conditions(name).get(type), type);
+        Map<String, Condition> conditions = conditions(name);
+        assertThat(conditions).containsKey(type); // an assertion, for which the tests wait
+        return Objects.requireNonNull(conditions.get(type));
     }
 
     private static Map<String, Condition> conditions(String name) {

@@ -44,11 +44,12 @@ public final class Examples {
         this.stage = stage;
     }
 
-    /** The names of all files. */
+    /** The names of all manifests. */
     public static Set<String> all() {
         try (Stream<Path> files = Files.list(FOLDER)) {
             Set<String> names = new TreeSet<>();
-            files.forEach(file -> names.add(file.getFileName().toString()));
+            files.map(file -> file.getFileName().toString()).filter(name -> name.endsWith(".yaml"))
+                    .forEach(names::add);
             return names;
         } catch (IOException e) {
             throw new UncheckedIOException(e);

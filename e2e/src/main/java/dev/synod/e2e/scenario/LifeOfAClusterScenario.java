@@ -64,6 +64,9 @@ final class LifeOfAClusterScenario extends Scenario {
     @Order(2)
     @Tag(LONG)
     void anIdleOperatorWritesNothing() throws IOException {
+        Waiting.until("the status to show that all pods are ready", Duration.ofMinutes(2),
+                () -> cluster.is("DisruptionAllowed", Truth.True) && cluster.is("Reconciling", Truth.False),
+                cluster::described);
         Map<String, String> before = cluster.versions();
         Metrics then = stage().operator().metrics();
         Waiting.until(IDLE_PASSES + " passes", Duration.ofMinutes(3),

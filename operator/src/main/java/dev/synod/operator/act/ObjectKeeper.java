@@ -2,11 +2,14 @@ package dev.synod.operator.act;
 
 import dev.synod.operator.model.AgentNamespace;
 import dev.synod.operator.model.DesiredObjects;
+import dev.synod.operator.model.PodMetadata;
 import dev.synod.operator.observe.ObservedObjects;
 import dev.synod.operator.plan.PodSet;
+import dev.synod.operator.plan.Slot;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -25,6 +28,7 @@ public final class ObjectKeeper {
     private final Applier applier;
     private final AccessKeeper access;
     private final ClaimOwners claims;
+    private final Patches patches;
 
     /** Creates a keeper that draws tokens from {@code random}. */
     public ObjectKeeper(KubernetesClient client, SecureRandom random) {
@@ -32,6 +36,7 @@ public final class ObjectKeeper {
         this.applier = new Applier(client);
         this.access = new AccessKeeper(client, random);
         this.claims = new ClaimOwners(client);
+        this.patches = new Patches(client);
     }
 
     /** With the retention Retain, makes sure that no claim is deleted with the cluster. */
@@ -86,6 +91,13 @@ public final class ObjectKeeper {
                 Integer replicas = live.getSpec().getReplicas();
                 applier.apply(live, Steps.withTemplate(desired, set, live, replicas == null ? 1 : replicas),
                         true);
+            }
+        }
+        // After the templates, with which the API server has validated the labels and annotations.
+        for (Pod pod : objects.pods()) {
+            Slot slot = desired.names().slotOfPod(pod.getMetadata().getName());
+            if (slot != null && pod.getMetadata().getDeletionTimestamp() == null) {
+                PodMetadata.patch(desired, slot.set(), pod).ifPresent(patch -> patches.metadata(pod, patch));
             }
         }
     }

@@ -1,5 +1,6 @@
 package dev.synod.operator.act;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.synod.operator.model.AppImages;
 import dev.synod.operator.model.Names;
 import dev.synod.operator.observe.ReplacedContainers;
@@ -10,10 +11,12 @@ import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.utils.Serialization;
+import java.net.HttpURLConnection;
 import java.util.List;
 import java.util.Map;
 
@@ -39,6 +42,20 @@ final class Patches {
         patch(client.persistentVolumeClaims().inNamespace(meta.getNamespace()).withName(meta.getName()),
                 PatchType.JSON_MERGE, Map.of("metadata", Map.of("uid", meta.getUid(), "resourceVersion",
                         meta.getResourceVersion(), "ownerReferences", owners)));
+    }
+
+    /** Changes labels and annotations. A pod that no longer exists needs none. */
+    void metadata(Pod pod, ObjectNode changes) {
+        ObjectMeta meta = pod.getMetadata();
+        changes.put("uid", meta.getUid()).put("resourceVersion", meta.getResourceVersion());
+        try {
+            patch(client.pods().inNamespace(meta.getNamespace()).withName(meta.getName()),
+                    PatchType.JSON_MERGE, Map.of("metadata", changes));
+        } catch (KubernetesClientException e) {
+            if (e.getCode() != HttpURLConnection.HTTP_NOT_FOUND) {
+                throw e;
+            }
+        }
     }
 
     /** Changes images, and records which containers of the observed pod are replaced by that. */

@@ -278,7 +278,8 @@ final class PodProblems {
                         PodProblem.NOT_STARTED.text(container.getName() + ", " + detail(reason, message)));
     }
 
-    private static @Nullable ContainerStateTerminated end(ContainerStatus container) {
+    /** The latest end of a container; null if it has never ended. */
+    static @Nullable ContainerStateTerminated end(ContainerStatus container) {
         ContainerStateTerminated now = state(container).getTerminated();
         return now != null || container.getLastState() == null
                 ? now

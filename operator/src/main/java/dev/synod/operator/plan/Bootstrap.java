@@ -66,7 +66,7 @@ final class Bootstrap {
         if (!desired.adopt() || claims.isEmpty()) {
             return new Decision.Blocked(Reason.VolumesFound, """
                     %d volumes of an earlier cluster with this name exist, but there is no record of its \
-                    creation. To continue that cluster, recreate it with spec.storage.existing: Adopt. To \
+                    creation. To continue that cluster, set spec.storage.existing: Adopt. To \
                     start with an empty cluster, delete the volume claims"""
                     .formatted(observed.claims().size()));
         }

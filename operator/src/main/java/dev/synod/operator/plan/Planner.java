@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Claims grow while a member's volume is full, because that member accepts no commands and all other
  *   steps would wait for it.
  *   <li>Members whose volume is lost, damaged or to be replaced: {@link Replacement}.
- *   <li>Voters in places behind free ones, as after a recovery: {@link VoterPacking}.
+ *   <li>Voters whose pods have a higher number than an unused one, as after a recovery: {@link VoterPacking}.
  *   <li>Voters: {@link VoterScaling}. The membership changes before the pods, and new members catch up before
  *   they vote.
  *   <li>Observers: {@link ObserverScaling}.
@@ -110,10 +110,10 @@ public final class Planner {
             return needless;
         }
         MemberHealth health = new MemberHealth(observed, confirmed);
-        Decision room = health.full().isEmpty() ? null : VolumeGrowth.claims(desired, observed);
-        Decision roomier = room == null ? Roll.makeRoom(observed, health) : room;
-        if (roomier != null) {
-            return roomier; // all other steps wait for members with a full volume
+        Decision resize = health.full().isEmpty() ? null : VolumeGrowth.claims(desired, observed);
+        Decision growth = resize == null ? Roll.restartFullMember(observed, health) : resize;
+        if (growth != null) {
+            return growth; // all other steps wait for members with a full volume
         }
         for (Rule rule : RULES) {
             Decision decision = rule.next(desired, observed, health);
@@ -136,7 +136,7 @@ public final class Planner {
                     "new members are starting and catching up: " + starting);
         }
         if (observed.image() != null && !observed.image().equals(desired.image())) {
-            // Not earlier: an image that never ran cannot serve as a fallback.
+            // The image is recorded only now, because an image that never ran cannot serve as a fallback.
             return new Decision.Act(new Action.PinImage(), Reason.PinningImage,
                     "all members run " + desired.image() + ", and keep it if spec.image is removed");
         }
@@ -144,11 +144,11 @@ public final class Planner {
     }
 
     /**
-     * A pod of an old template whose sidecar does not run is useless, and Kubernetes does not replace it by
-     * itself (kubernetes#67250). Only Kubernetes can report that the sidecar does not run: a member that does
-     * not respond to the operator may still respond to others. Kubernetes restarts a container that ended. A
-     * pod whose container ends repeatedly is recreated, unless a pod of the new template does not run either,
-     * because then the old pod may recover sooner.
+     * A pod of an old template whose sidecar does not run serves no requests, and Kubernetes does not replace
+     * it by itself (kubernetes#67250). Only Kubernetes can report that the sidecar does not run: a member
+     * that does not respond to the operator may still respond to others. Kubernetes restarts a container that
+     * ended. A pod whose container ends repeatedly is recreated, unless a pod of the new template does not
+     * run either, because then the old pod may recover sooner.
      */
     private static @Nullable Decision stuckPod(Desired desired, Observed observed) {
         for (Map.Entry<Slot, Pod> entry : observed.pods().entrySet()) {
@@ -166,8 +166,8 @@ public final class Planner {
     }
 
     /**
-     * Whether only the pod keeps a volume that may still be needed for a quorum: Kubernetes deletes a claim
-     * whose deletion a user has requested as soon as its pod ends.
+     * Whether deleting this pod would delete a volume that a quorum may still need. If a user has requested
+     * the deletion of a claim, Kubernetes deletes it as soon as its pod ends.
      */
     private static boolean holdsVolume(Observed observed, Slot slot) {
         Claim claim = observed.claims().get(slot);
@@ -220,8 +220,8 @@ public final class Planner {
     }
 
     /**
-     * Reports that only members without a volume or of another cluster respond, which no NetworkPolicy
-     * causes; null if none responds.
+     * Reports that the members that respond have empty volumes or belong to another cluster; null if no
+     * member responds. They are reachable, so the advice about NetworkPolicies would mislead.
      */
     private static @Nullable Decision lostVolumes(Observed observed, @Nullable Latch latch) {
         String others = String.join(", ", observed.members().entrySet().stream()

@@ -51,6 +51,8 @@ public enum Reason {
     PinningImage,
     /** The members start to use the data formats of a new release. */
     RaisingLevel,
+    /** The level of the data formats that the members already use is recorded, as in a new cluster. */
+    RecordingLevel,
     /** The desired image cannot read the members' volumes. */
     ImageTooOld,
     /** The application's images change. */

@@ -41,9 +41,9 @@ final class Roll implements Rule {
         if (outdated.isEmpty()) {
             return images(desired, observed);
         }
-        String onItsWay = onItsWay(observed);
-        if (onItsWay != null) {
-            return await(onItsWay);
+        String recreating = recreating(observed);
+        if (recreating != null) {
+            return await(recreating);
         }
         Collections.reverse(outdated); // observers before voters, the highest ordinal first
         for (Slot slot : outdated) {
@@ -77,14 +77,14 @@ final class Roll implements Rule {
     }
 
     /**
-     * Restarts a member with a full volume whose file system grows at the start, before all other steps; null
-     * if there is none.
+     * Restarts a member whose volume is full, if its file system grows only when the pod starts; null if
+     * there is no such member. This comes before all other steps.
      */
-    static @Nullable Decision makeRoom(Observed observed, MemberHealth health) {
+    static @Nullable Decision restartFullMember(Observed observed, MemberHealth health) {
         for (Configured member : health.full()) {
             Slot slot = member.slot();
             Claim claim = slot == null ? null : observed.claims().get(slot);
-            if (slot == null || claim == null || !claim.restartToGrow() || onItsWay(observed) != null) {
+            if (slot == null || claim == null || !claim.restartToGrow() || recreating(observed) != null) {
                 continue;
             }
             if (claim.terminating()) {
@@ -141,7 +141,8 @@ final class Roll implements Rule {
         return awaited;
     }
 
-    private static @Nullable String onItsWay(Observed observed) {
+    /** Says which pod is being deleted or created; null if none is. */
+    private static @Nullable String recreating(Observed observed) {
         for (PodSet set : PodSet.values()) {
             Replicas replicas = observed.replicas(set);
             for (int ordinal = 0; replicas != null && ordinal < replicas.count(); ordinal++) {

@@ -43,7 +43,9 @@ public record Upgrade(
         }
         Levels levels = confirmed.levels();
         if (levels.inUse() > noted.inUse()) {
-            return raise(levels.inUse());
+            return new Decision.Act(new Action.RaiseLevel(levels.inUse()), Reason.RecordingLevel,
+                    "the operator records that the members use level %d of the data formats"
+                            .formatted(levels.inUse()));
         }
         if (levels.inUse() > Levels.FIRST.supported() && newImage.isPresent()
                 && levels.firstRelease().stream()

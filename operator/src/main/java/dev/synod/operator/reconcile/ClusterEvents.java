@@ -1,6 +1,8 @@
 package dev.synod.operator.reconcile;
 
 import dev.synod.crd.CoordinationCluster;
+import dev.synod.operator.model.Names;
+import dev.synod.operator.model.PodNames;
 import io.fabric8.kubernetes.api.model.MicroTime;
 import io.fabric8.kubernetes.api.model.ObjectReferenceBuilder;
 import io.fabric8.kubernetes.api.model.events.v1.Event;
@@ -59,7 +61,7 @@ final class ClusterEvents {
     }
 
     private void send(CoordinationCluster cluster, String type, String reason, String action, String note) {
-        String text = shortened(note);
+        String text = shortened(PodNames.in(note, Names.of(cluster)));
         String identity = String.join("\n", cluster.getMetadata().getUid(), type, reason, action, text);
         String name = cluster.getMetadata().getName() + "."
                 + UUID.nameUUIDFromBytes(identity.getBytes(StandardCharsets.UTF_8)).toString().substring(0,

@@ -16,8 +16,12 @@ import dev.synod.operator.model.AgentNamespace;
 import dev.synod.operator.model.DesiredObjects;
 import dev.synod.operator.model.Names;
 import dev.synod.operator.model.OperatorSettings;
+import dev.synod.operator.model.PodNames;
 import dev.synod.operator.observe.DesiredReader;
+import dev.synod.operator.observe.IneffectiveSettings;
 import dev.synod.operator.observe.ObjectReader;
+import dev.synod.operator.observe.ObservedObjects;
+import dev.synod.operator.observe.PodReadiness;
 import dev.synod.operator.observe.SpecCheck;
 import dev.synod.operator.plan.Decision;
 import dev.synod.operator.status.PassResult;
@@ -208,6 +212,7 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
         CoordinationClusterStatus status = status(cluster, result);
         note(names, status);
         report(cluster, result.outcome(), status);
+        warn(cluster, result, status);
         logSilentMembers(cluster, result, status);
         UpdateControl<CoordinationCluster> control = status.equals(cluster.getStatus())
                 ? UpdateControl.noUpdate()
@@ -253,7 +258,7 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
     }
 
     /**
-     * Handles a status that could not be written, and defects. Expected failures of a pass are part of its
+     * Handles a status that could not be written, and bugs. Expected failures of a pass are part of its
      * result.
      */
     @Override
@@ -278,7 +283,7 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
         DesiredObjects desired =
                 DesiredObjects.of(cluster, before(cluster).map(CoordinationClusterStatus::image),
                         tools.settings());
-        CoordinationClusterStatus status = status(cluster, new Pass.Result(desired, Optional.empty(),
+        CoordinationClusterStatus status = status(cluster, new Pass.Result(desired, null, Optional.empty(),
                 new PassResult.Failed(e.getClass().getSimpleName(),
                         "an error in the operator, which tries again: " + e + "; its log has the details"),
                 new TreeMap<>(), null));
@@ -304,11 +309,13 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
     }
 
     private CoordinationClusterStatus status(CoordinationCluster cluster, Pass.Result result) {
+        ObservedObjects objects = result.objects();
+        PodReadiness pods = objects == null ? null : PodReadiness.of(Names.of(cluster), objects);
         Instant now = clock.instant().truncatedTo(ChronoUnit.SECONDS);
         CoordinationClusterStatus status = definition.fitting(
                 new StatusBuilder(result.desiredObjects(), cluster.getMetadata().getGeneration(),
                         before(cluster), DesiredReader.paused(cluster), now)
-                        .build(result.observed(), result.outcome(), result.agentNamespace()),
+                        .build(result.observed(), pods, result.outcome(), result.agentNamespace()),
                 now);
         boolean isRecent = ObjectReader.time(status.checkedAt())
                 .filter(at -> Duration.between(at, now).abs().compareTo(STATUS_AGE_MAX) < 0).isPresent();
@@ -337,10 +344,10 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
         String said = degraded(cluster.getStatus());
         switch (outcome) {
             case PassResult.Failed failed -> {
-                if (!failed.message().equals(said)) {
-                    Names names = Names.of(cluster);
-                    LOG.warn("{}/{}: {}: {}", names.namespace(), names.cluster(), failed.reason(),
-                            failed.message());
+                Names names = Names.of(cluster);
+                String message = PodNames.in(failed.message(), names);
+                if (!message.equals(said)) {
+                    LOG.warn("{}/{}: {}: {}", names.namespace(), names.cluster(), failed.reason(), message);
                 }
                 events.warning(cluster, failed.reason(), "Reconcile", failed.message());
             }
@@ -352,10 +359,6 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
             case PassResult.Decided(Decision.Await await) -> {}
             case PassResult.Decided(Decision.Settled settled) -> {}
         }
-        SpecCheck.warnings(cluster)
-                .forEach(warning -> events.warning(cluster, "TooLittleMemory", "Check", warning));
-        AgentNamespace.warning(cluster.getSpec().sidecar(), status.agentNamespace())
-                .ifPresent(warning -> events.warning(cluster, "NamespacesDiffer", "Check", warning));
         CoordinationClusterStatus old = cluster.getStatus();
         String leader = status.leader();
         if (leader != null
@@ -363,6 +366,19 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
             events.normal(cluster, "LeaderChanged", "Observe",
                     leader + " is the leader in epoch " + status.epoch());
         }
+    }
+
+    /** Sends events about settings that are valid, but may not do what the user expects. */
+    private void warn(CoordinationCluster cluster, Pass.Result result, CoordinationClusterStatus status) {
+        SpecCheck.warnings(cluster)
+                .forEach(warning -> events.warning(cluster, "TooLittleMemory", "Check", warning));
+        AgentNamespace.warning(cluster.getSpec().sidecar(), status.agentNamespace())
+                .ifPresent(warning -> events.warning(cluster, "NamespacesDiffer", "Check", warning));
+        Names names = Names.of(cluster);
+        IneffectiveSettings.spreadWithoutSelector(names, cluster.getSpec())
+                .ifPresent(warning -> events.warning(cluster, "SpreadSelectsNoPod", "Check", warning));
+        Optional.ofNullable(result.objects()).flatMap(it -> IneffectiveSettings.rolloutRestart(names, it))
+                .ifPresent(warning -> events.warning(cluster, "RestartIgnored", "Check", warning));
     }
 
     /**
@@ -374,7 +390,8 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
         if (!result.silent().isEmpty() && !degraded(status).equals(degraded(cluster.getStatus()))) {
             Names names = Names.of(cluster);
             result.silent()
-                    .forEach((slot, why) -> LOG.warn("{}/{}: {}", names.namespace(), names.cluster(), why));
+                    .forEach((slot, why) -> LOG.warn("{}/{}: {}", names.namespace(), names.cluster(),
+                            PodNames.in(why, names)));
         }
     }
 

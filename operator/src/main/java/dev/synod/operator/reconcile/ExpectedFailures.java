@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Translates expected failures for a condition. All others are defects, and are thrown again. */
+/** Translates expected failures for a condition. All others are bugs, and are thrown again. */
 final class ExpectedFailures {
     /** Status code for an object that validation refuses. */
     private static final int UNPROCESSABLE = 422;
@@ -21,8 +21,9 @@ final class ExpectedFailures {
     static Optional<PassResult.Failed> of(RuntimeException thrown) {
         return switch (thrown) {
             case Obstacle it -> failed(it.reason(), it.getMessage());
-            case KubernetesClientException it -> failed(reason(it),
-                    "the API server refused the request or did not respond: " + message(it));
+            case KubernetesClientException it -> failed(reason(it), (it.getCode() > 0
+                    ? "the API server refused the request: "
+                    : "the API server did not respond: ") + message(it));
             case MemberException it -> failed("Member" + camel(it.reason().name()), it.getMessage());
             case IllegalArgumentException it -> failed("InvalidRequest", it.getMessage());
             default -> Optional.empty();

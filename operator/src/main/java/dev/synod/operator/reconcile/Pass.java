@@ -16,6 +16,7 @@ import dev.synod.operator.members.MemberException;
 import dev.synod.operator.model.DesiredObjects;
 import dev.synod.operator.model.Names;
 import dev.synod.operator.model.OperatorSettings;
+import dev.synod.operator.model.PodNames;
 import dev.synod.operator.observe.ObservedObjects;
 import dev.synod.operator.plan.Action;
 import dev.synod.operator.plan.Decision;
@@ -82,14 +83,15 @@ final class Pass {
      * The result of a pass.
      *
      * @param desiredObjects the desired objects for the status
+     * @param objects null if they could not be read, or do not belong to the cluster
      * @param observed empty if the cluster could not be observed
      * @param outcome the decision, or the failure
      * @param silent why members did not respond
      * @param agentNamespace the Synod namespace for agents; null if this pass did not get that far
      */
     record Result(
-            DesiredObjects desiredObjects, Optional<Observed> observed, PassResult outcome,
-            SortedMap<Slot, String> silent, @Nullable String agentNamespace) {}
+            DesiredObjects desiredObjects, @Nullable ObservedObjects objects, Optional<Observed> observed,
+            PassResult outcome, SortedMap<Slot, String> silent, @Nullable String agentNamespace) {}
 
     /**
      * The state of the objects and the members.
@@ -122,8 +124,8 @@ final class Pass {
         PassResult decided = decide(read, kept, seen);
         PassResult outcome = act(decided, read, kept, seen, begun);
         issueCertificates(kept, seen); // last, so that a member that does not respond does not delay the step
-        return new Result(read.desiredObjects(), seen.observed(), withProblems(outcome), seen.silent(),
-                kept.agentNamespace());
+        return new Result(read.desiredObjects(), read.usable() ? read.objects() : null, seen.observed(),
+                withProblems(outcome), seen.silent(), kept.agentNamespace());
     }
 
     private Observation observe(Reading read, Kept kept) {
@@ -157,7 +159,7 @@ final class Pass {
         return first.confirmed() == null && wasAvailable ? tools.members().look(target) : first;
     }
 
-    private static PassResult decide(Reading read, Kept kept, Observation seen) {
+    private PassResult decide(Reading read, Kept kept, Observation seen) {
         Optional<RuntimeException> failure =
                 Stream.of(seen.failure(), read.failure(), kept.failure()).filter(Objects::nonNull)
                         .findFirst();
@@ -171,11 +173,12 @@ final class Pass {
     }
 
     /** The result for an expected failure. Any other one is a bug, and is thrown. */
-    private static PassResult failed(RuntimeException failure) {
+    private PassResult failed(RuntimeException failure) {
         return failure instanceof NotYet
                 ? new PassResult.Decided(
                         new Decision.Await(Reason.Bootstrapping, String.valueOf(failure.getMessage())))
-                : ExpectedFailures.of(failure).orElseThrow(() -> failure);
+                : RefusedFields.of(failure, cluster.getSpec()).or(() -> ExpectedFailures.of(failure))
+                        .orElseThrow(() -> failure);
     }
 
     /** Takes the step, if one was decided. */
@@ -228,11 +231,12 @@ final class Pass {
             }
             tools.steps().take(act.action(), input);
             LOG.info("{}/{}: {} ({}): {}", names.namespace(), names.cluster(),
-                    act.action().getClass().getSimpleName(), act.reason(), act.message());
+                    act.action().getClass().getSimpleName(), act.reason(), PodNames.in(act.message(), names));
             return act;
         } catch (MemberException e) {
             LOG.warn("{}/{}: {} ({}): {}: this step failed: {}", names.namespace(), names.cluster(),
-                    act.action().getClass().getSimpleName(), act.reason(), act.message(), e.getMessage());
+                    act.action().getClass().getSimpleName(), act.reason(), PodNames.in(act.message(), names),
+                    e.getMessage());
             return new Decision.Await(act.reason(), act.message() + " (delayed: " + e.getMessage() + ")");
         } catch (RuntimeException e) {
             if (!ExpectedFailures.isConflict(e)) {

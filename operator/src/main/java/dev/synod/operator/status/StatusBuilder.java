@@ -6,6 +6,9 @@ import dev.synod.crd.CoordinationClusterStatus.Health;
 import dev.synod.crd.CoordinationClusterStatus.Role;
 import dev.synod.crd.CoordinationClusterStatus.Truth;
 import dev.synod.operator.model.DesiredObjects;
+import dev.synod.operator.model.PodNames;
+import dev.synod.operator.observe.ObjectReader;
+import dev.synod.operator.observe.PodReadiness;
 import dev.synod.operator.plan.Confirmed;
 import dev.synod.operator.plan.Decision;
 import dev.synod.operator.plan.Latch;
@@ -16,6 +19,7 @@ import dev.synod.operator.plan.Observed;
 import dev.synod.operator.plan.PodSet;
 import dev.synod.operator.plan.Reason;
 import dev.synod.operator.plan.Slot;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -25,8 +29,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +47,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StatusBuilder {
     private static final int MESSAGE_MAX = 4_096;
+    /** A member that restarts, or an application that waited for the first leader, recovers sooner. */
+    private static final Duration STALLS_AFTER = Duration.ofMinutes(5);
+    /** Failures that only a person can end. Others may pass, such as a refusal by a starting API server. */
+    private static final Set<String> MISTAKES = Set.of("InvalidSpec", "InvalidRequest", "NameTaken");
 
     private final DesiredObjects desired;
     private final @Nullable Long generation;
@@ -68,10 +78,11 @@ public final class StatusBuilder {
      * Builds the complete status.
      *
      * @param observed empty if the cluster could not be observed
+     * @param pods null if the pods could not be read
      * @param agentNamespace the Synod namespace for agents; null to keep the reported one
      */
-    public CoordinationClusterStatus build(Optional<Observed> observed, PassResult outcome,
-            @Nullable String agentNamespace) {
+    public CoordinationClusterStatus build(Optional<Observed> observed, @Nullable PodReadiness pods,
+            PassResult outcome, @Nullable String agentNamespace) {
         List<MemberReport> reports = observed.map(MemberReport::of).orElse(List.of());
         Confirmed confirmed = observed.map(Observed::confirmed).orElse(null);
         Latch latch = observed.map(Observed::latch).orElse(null);
@@ -80,15 +91,27 @@ public final class StatusBuilder {
                 .filter(report -> report.seat() == Seat.VOTER && report.state() == State.HEALTHY).count();
         SortedMap<Slot, String> problems = observed.map(Observed::problems).orElse(new TreeMap<>());
         Fact available = available(observed, reports, confirmed);
-        Fact degraded = degraded(reports, confirmed, outcome, available);
-        Fact ready = ready(available, degraded, outcome, confirmed);
+        Fact ofMembers = degraded(reports, confirmed, outcome, available);
+        Fact ready = unlessTrue(ready(available, ofMembers, outcome, confirmed),
+                fact -> explained(fact, outcome, problems));
+        Fact progressing = explained(progressing(outcome), outcome, problems);
+        Fact application =
+                unlessTrue(PodConditions.application(desired, pods), fact -> explained(fact, problems));
+        boolean applicationFails = available.isTrue() && application.reason().equals(PodConditions.FAILING);
+        Fact degraded = ofMembers.isTrue()
+                ? explained(ofMembers, outcome, problems)
+                : applicationFails ? application.as(Truth.True) : ofMembers;
+        Fact stalled = stalled(outcome, degraded, progressing.isTrue() && !applicationFails);
         List<Condition> conditions = List.of(
-                condition("Ready", ready.truth() == Truth.True ? ready : explained(ready, outcome, problems)),
+                condition("Ready", ready),
                 condition("Available", available),
-                condition("Progressing", explained(progressing(outcome), outcome, problems)),
-                condition("Degraded",
-                        degraded.truth() == Truth.True ? explained(degraded, outcome, problems) : degraded),
-                condition("ReconciliationPaused", paused()));
+                condition("Progressing", progressing),
+                condition("Degraded", degraded),
+                condition("ReconciliationPaused", paused()),
+                condition("ApplicationReady", application),
+                condition("DisruptionAllowed", PodConditions.disruption(desired, pods)),
+                condition("Reconciling", reconciling(ready.isTrue() ? application : ready, stalled)),
+                condition("Stalled", stalled));
         return new CoordinationClusterStatus(
                 generation,
                 latch == null
@@ -115,13 +138,51 @@ public final class StatusBuilder {
                 before.map(CoordinationClusterStatus::checkedAt).orElse(null));
     }
 
-    /** The content of a condition without its time. */
-    private record Fact(Truth truth, String reason, String message) {}
+    private static Fact unlessTrue(Fact fact, UnaryOperator<Fact> change) {
+        return fact.isTrue() ? fact : change.apply(fact);
+    }
+
+    /**
+     * Flux fails a deployment at once if this is True, so a problem that may pass counts only if it lasts.
+     *
+     * @param mayImprove whether a change is in progress that may end the problem
+     */
+    private Fact stalled(PassResult outcome, Fact degraded, boolean mayImprove) {
+        boolean needsPerson = outcome instanceof PassResult.Decided(Decision.Blocked blocked)
+                || outcome instanceof PassResult.Failed failed && MISTAKES.contains(failed.reason());
+        // A new spec may be the correction, so it gets the whole time again.
+        boolean wasStalled = before.stream().flatMap(status -> status.conditions().stream())
+                .anyMatch(it -> it.isTrue("Stalled") && Objects.equals(it.observedGeneration(), generation));
+        boolean lasts = degraded.isTrue() && !mayImprove && isTrueForLong("Degraded")
+                && (wasStalled || isTrueForLong("Reconciling"));
+        return needsPerson || lasts
+                ? degraded
+                : new Fact(Truth.False, "NotStalled", "nothing waits for a person");
+    }
+
+    private boolean isTrueForLong(String type) {
+        return ObjectReader.time(since(type, Truth.True))
+                .filter(since -> !now.isBefore(since.plus(STALLS_AFTER))).isPresent();
+    }
+
+    /**
+     * Flux waits while this is True. It must not be True together with Stalled.
+     *
+     * @param done whether the members and the application are ready, or else why not
+     */
+    private static Fact reconciling(Fact done, Fact stalled) {
+        if (stalled.isTrue()) {
+            return stalled.as(Truth.False);
+        }
+        return done.isTrue()
+                ? new Fact(Truth.False, Reason.AsDesired.name(), "the cluster is as the spec describes")
+                : done.as(done.reason().equals(Reason.Paused.name()) ? Truth.False : Truth.True);
+    }
 
     private static Fact available(Optional<Observed> observed, List<MemberReport> reports,
             @Nullable Confirmed confirmed) {
         if (observed.isEmpty()) {
-            return new Fact(Truth.Unknown, "NotObserved", "the operator could not observe the cluster");
+            return Fact.NOT_OBSERVED;
         }
         if (confirmed != null) {
             return new Fact(Truth.True, "QuorumConfirmed", "a quorum of the voters responds");
@@ -187,10 +248,12 @@ public final class StatusBuilder {
 
     /** Adds the reasons why pods do not work, unless no decision waits for them. */
     private static Fact explained(Fact fact, PassResult outcome, SortedMap<Slot, String> problems) {
-        if (problems.isEmpty() || !(outcome instanceof PassResult.Decided(Decision decision))
-                || decision instanceof Decision.Settled) {
-            return fact;
-        }
+        return outcome instanceof PassResult.Decided(Decision it) && !(it instanceof Decision.Settled)
+                ? explained(fact, problems)
+                : fact;
+    }
+
+    private static Fact explained(Fact fact, SortedMap<Slot, String> problems) {
         Map<String, List<String>> places = new LinkedHashMap<>();
         problems.forEach((slot, problem) -> places.computeIfAbsent(problem, it -> new ArrayList<>())
                 .add(slot.toString()));
@@ -234,7 +297,8 @@ public final class StatusBuilder {
                     new Fact(Truth.True, Reason.AsDesired.name(), "all members are healthy");
             case PassResult.Paused it -> new Fact(Truth.False, Reason.Paused.name(), whilePaused(it));
             // A cluster that was Ready remains Ready, because no member restarts for this.
-            case PassResult.Decided(Decision it) when it.reason() == Reason.RaisingLevel && wasReady() ->
+            case PassResult.Decided(Decision it) when wasReady()
+                    && (it.reason() == Reason.RaisingLevel || it.reason() == Reason.RecordingLevel) ->
                     new Fact(Truth.True, Reason.AsDesired.name(), "all members are healthy");
             case PassResult.Decided(Decision it) -> new Fact(Truth.False, it.reason().name(), it.message());
             case PassResult.Failed it -> new Fact(Truth.False, it.reason(), it.message());
@@ -247,14 +311,18 @@ public final class StatusBuilder {
     }
 
     private Condition condition(String type, Fact fact) {
-        Optional<Condition> old = before.flatMap(status -> status.conditions().stream()
-                .filter(condition -> condition.type().equals(type)).findAny());
-        String since = old.filter(condition -> condition.status() == fact.truth())
-                .map(Condition::lastTransitionTime).orElse(now.truncatedTo(ChronoUnit.SECONDS).toString());
-        String message = fact.message().length() <= MESSAGE_MAX
-                ? fact.message()
-                : fact.message().substring(0, MESSAGE_MAX - 1) + "…";
-        return new Condition(type, fact.truth(), fact.reason(), message, since, generation);
+        String whole = PodNames.in(fact.message(), desired.names());
+        String message = whole.length() <= MESSAGE_MAX ? whole : whole.substring(0, MESSAGE_MAX - 1) + "…";
+        return new Condition(type, fact.truth(), fact.reason(), message, since(type, fact.truth()),
+                generation);
+    }
+
+    /** Since when a condition has had the status that it has now. */
+    private String since(String type, Truth truth) {
+        return before.stream().flatMap(status -> status.conditions().stream())
+                .filter(condition -> condition.type().equals(type) && condition.status() == truth)
+                .map(Condition::lastTransitionTime).findAny()
+                .orElse(now.truncatedTo(ChronoUnit.SECONDS).toString());
     }
 
     private @Nullable Integer epoch(@Nullable Confirmed confirmed) {
@@ -299,7 +367,7 @@ public final class StatusBuilder {
             return new CoordinationClusterStatus.Member(name,
                     report.id() == null ? null : report.id().toString(), role(report.seat(), name),
                     health(report.state()), report.version().isEmpty() ? null : report.version(),
-                    said == null ? null : String.join("; ", said));
+                    said == null ? null : PodNames.in(String.join("; ", said), desired.names()));
         }).toList();
     }
 

@@ -17,6 +17,14 @@ final class NamesTest {
     private static final Names NAMES = new Names("orders", "shop");
 
     @Test
+    void messagesNameMembersByTheirPods() {
+        String id = "voter 12345678-0000-4000-8000-000000000000";
+        assertThat(PodNames.in("the pod of voter 0 waits for observer 11, the volume of voter 2 and " + id,
+                new Names("stock", "shop")))
+                .isEqualTo("the pod stock-0 waits for stock-observers-11, the volume of stock-2 and " + id);
+    }
+
+    @Test
     void everyPlaceIsFoundByItsPodAndByItsAddress() {
         for (int ordinal = 0; ordinal < 64; ordinal++) {
             for (Slot slot : List.of(Slot.voter(ordinal), Slot.observer(ordinal))) {

@@ -100,7 +100,8 @@ final class PodProblemsTest {
                 + " deallocate, preemption: 0/3 nodes are available: 3 No preemption victims found.");
         claim("storageClassName: late", "phase: Pending"); // it waits for the pod, and is not the cause
         assertThat(problem())
-                .startsWith("no node has room for the pod or may run it (0/3 nodes are available: 3"
+                .startsWith("no node has enough resources for the pod and may run it"
+                        + " (0/3 nodes are available: 3"
                         + " Insufficient memory): add nodes");
         assertThat(objects().unexplained(NAMES)).isEmpty();
     }
@@ -113,7 +114,7 @@ final class PodProblemsTest {
         assertThat(problem()).contains("(storage class late)");
         assertThat(objects().unexplained(NAMES)).contains("claim");
         claims.getFirst().getStatus().setPhase("Bound");
-        assertThat(problem()).startsWith("no node has room");
+        assertThat(problem()).startsWith("no node has enough");
     }
 
     @ParameterizedTest

@@ -185,7 +185,7 @@ final class BootstrapTest {
         assertWaits(scene, Reason.Bootstrapping);
     }
 
-    /** For example because there is no room for the third pod. */
+    /** For example because no node has enough resources for the third pod. */
     @Test
     void aRequestForFewerVotersDuringTheCreationIsAnsweredWithWhatToDo() {
         Scene scene = beginning(formatted(V0), formatted(V1));

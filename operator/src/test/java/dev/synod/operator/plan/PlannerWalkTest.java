@@ -181,7 +181,8 @@ final class PlannerWalkTest {
                 Reason.RecoveryRequested, Reason.RecoveryRefused, Reason.RecoveryFailed,
                 Reason.MembersUnreachable,
                 Reason.QuorumLost,
-                Reason.RaisingLevel, Reason.ImageTooOld)); // Upgrade decides about these
+                // Upgrade decides about these.
+                Reason.RaisingLevel, Reason.RecordingLevel, Reason.ImageTooOld));
         assertThat(seen).containsAll(reasons.stream().map(Reason::name).toList());
     }
 }

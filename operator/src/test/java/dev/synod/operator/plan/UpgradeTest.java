@@ -73,7 +73,9 @@ final class UpgradeTest {
 
     @Test
     void aLevelInUseIsRecordedBeforeAnyPodIsChanged() {
-        assertRaises(Planner.next(SCALED, by(UPGRADED, OptionalInt.empty(), Scene.NOON), seen(2, 2)), 2);
+        Decision records = Planner.next(SCALED, by(UPGRADED, OptionalInt.empty(), Scene.NOON), seen(2, 2));
+        assertRaises(records, 2);
+        assertThat(records.reason()).as("nothing was upgraded").isEqualTo(Reason.RecordingLevel);
         assertThat(
                 Planner.next(SCALED, by(UPGRADED.raisedTo(2), OptionalInt.empty(), Scene.NOON), seen(2, 2)))
                 .isEqualTo(SCALES);

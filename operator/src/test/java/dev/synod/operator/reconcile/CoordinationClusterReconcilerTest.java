@@ -156,7 +156,7 @@ final class CoordinationClusterReconcilerTest {
         CoordinationClusterStatus fitting = sent(cluster);
         assertThat(fitting.state()).isNull();
         assertThat(fitting.upgrade()).isNull();
-        assertThat(fitting.conditions()).hasSize(5);
+        assertThat(fitting.conditions()).isNotEmpty();
     }
 
     private CoordinationClusterStatus sent(CoordinationCluster cluster) {

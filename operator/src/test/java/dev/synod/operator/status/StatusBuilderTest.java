@@ -11,6 +11,7 @@ import dev.synod.crd.CoordinationClusterStatus.State;
 import dev.synod.crd.CoordinationClusterStatus.Truth;
 import dev.synod.operator.model.DesiredObjects;
 import dev.synod.operator.model.OperatorSettings;
+import dev.synod.operator.observe.PodReadiness;
 import dev.synod.operator.plan.Action;
 import dev.synod.operator.plan.Confirmed;
 import dev.synod.operator.plan.Confirmed.Configured;
@@ -62,7 +63,7 @@ final class StatusBuilderTest {
                 ObservedMember.Electorate.NONE, full, "0.1.0", "", 4);
     }
 
-    private Observed observed() {
+    Observed observed() {
         List<Configured> configuration = List.of(new Configured(new UUID(1, 0), true, Slot.voter(0)),
                 new Configured(new UUID(1, 1), true, Slot.voter(1)),
                 new Configured(new UUID(1, 2), true, Slot.voter(2)));
@@ -87,7 +88,13 @@ final class StatusBuilderTest {
     }
 
     private CoordinationClusterStatus status(PassResult outcome) {
-        return builder(Optional.empty(), NOON).build(Optional.of(observed()), outcome, null);
+        return status(Optional.empty(), NOON, outcome);
+    }
+
+    private CoordinationClusterStatus status(Optional<CoordinationClusterStatus> before, Instant now,
+            PassResult outcome) {
+        return builder(before, now).build(Optional.of(observed()),
+                new PodReadiness(3, List.of(), List.of(), List.of()), outcome, null);
     }
 
     private static Condition condition(CoordinationClusterStatus status, String type) {
@@ -109,7 +116,7 @@ final class StatusBuilderTest {
                 new Decision.Act(new Action.RaiseLevel(2), Reason.RaisingLevel, "level 2 is used"));
         assertCondition(status(raises), "Ready", Truth.False, "RaisingLevel");
         assertCondition(
-                builder(Optional.of(status(SETTLED)), NOON).build(Optional.of(observed()), raises, null),
+                status(Optional.of(status(SETTLED)), NOON, raises),
                 "Ready", Truth.True, "AsDesired");
     }
 
@@ -137,15 +144,15 @@ final class StatusBuilderTest {
         assertThat(first.state()).isEqualTo(new State("16Mi", "2Mi", "64Mi"));
         state = new Confirmed.StateSize(16 << 20, 4 << 20);
         CoordinationClusterStatus second =
-                builder(Optional.of(first), NOON).build(Optional.of(observed()), SETTLED, null);
+                status(Optional.of(first), NOON, SETTLED);
         assertThat(second).isEqualTo(first);
         state = new Confirmed.StateSize(64 << 20, 11 << 20);
-        assertThat(builder(Optional.of(first), NOON).build(Optional.of(observed()), SETTLED, null).state())
+        assertThat(status(Optional.of(first), NOON, SETTLED).state())
                 .isEqualTo(new State("64Mi", "11Mi", "64Mi"));
         quorum = false;
-        assertThat(builder(Optional.of(first), NOON).build(Optional.of(observed()), WAITS, null).state())
+        assertThat(status(Optional.of(first), NOON, WAITS).state())
                 .as("a value that no member confirms now").isEqualTo(first.state());
-        assertThat(builder(Optional.of(first), NOON).build(Optional.empty(), WAITS, null).state())
+        assertThat(builder(Optional.of(first), NOON).build(Optional.empty(), null, WAITS, null).state())
                 .isEqualTo(first.state());
     }
 
@@ -167,8 +174,7 @@ final class StatusBuilderTest {
         quorum = false;
         members.clear();
         CoordinationClusterStatus unreachable =
-                builder(Optional.of(before), NOON.plusSeconds(60)).build(Optional.of(observed()), WAITS,
-                        null);
+                status(Optional.of(before), NOON.plusSeconds(60), WAITS);
         assertCondition(unreachable, "Available", Truth.Unknown, "MembersUnreachable");
         assertCondition(unreachable, "Ready", Truth.Unknown, "MembersUnreachable");
         assertThat(unreachable.leader()).isNull();
@@ -192,7 +198,7 @@ final class StatusBuilderTest {
     @Test
     void aFailureIsReportedEvenIfNothingWasObserved() {
         CoordinationClusterStatus before = status(SETTLED);
-        CoordinationClusterStatus failed = builder(Optional.of(before), NOON).build(Optional.empty(),
+        CoordinationClusterStatus failed = builder(Optional.of(before), NOON).build(Optional.empty(), null,
                 new PassResult.Failed("KubernetesClientException", "the claims cannot be listed"), null);
         assertCondition(failed, "Ready", Truth.False, "KubernetesClientException");
         assertCondition(failed, "Available", Truth.Unknown, "NotObserved");
@@ -202,11 +208,12 @@ final class StatusBuilderTest {
 
     @Test
     void allConditionsExistAfterTheFirstPass() {
-        CoordinationClusterStatus first = builder(Optional.empty(), NOON).build(Optional.empty(),
+        CoordinationClusterStatus first = builder(Optional.empty(), NOON).build(Optional.empty(), null,
                 new PassResult.Failed("Interrupted", "the operator ends"), null);
         assertThat(first.conditions()).extracting(Condition::type).containsExactly("Ready", "Available",
                 "Progressing",
-                "Degraded", "ReconciliationPaused");
+                "Degraded", "ReconciliationPaused", "ApplicationReady", "DisruptionAllowed", "Reconciling",
+                "Stalled");
     }
 
     @Test
@@ -245,7 +252,7 @@ final class StatusBuilderTest {
         CoordinationClusterStatus status =
                 status(new PassResult.Paused(new Decision.Await(Reason.RollingPods, "voter 2 is outdated")));
         assertCondition(status, "Ready", Truth.False, "Paused");
-        assertThat(condition(status, "Ready").message()).contains("voter 2 is outdated");
+        assertThat(condition(status, "Ready").message()).contains("orders-2 is outdated");
     }
 
     @Test
@@ -265,8 +272,7 @@ final class StatusBuilderTest {
     void passesWithTheSameObservationsWriteTheSameStatus() {
         CoordinationClusterStatus before = status(SETTLED);
         assertThat(
-                builder(Optional.of(before), NOON.plusSeconds(3_600)).build(Optional.of(observed()), SETTLED,
-                        null))
+                status(Optional.of(before), NOON.plusSeconds(3_600), SETTLED))
                 .isEqualTo(before);
     }
 
@@ -275,8 +281,7 @@ final class StatusBuilderTest {
         CoordinationClusterStatus before = status(SETTLED);
         members.remove(Slot.voter(2));
         CoordinationClusterStatus after =
-                builder(Optional.of(before), NOON.plusSeconds(60)).build(Optional.of(observed()), SETTLED,
-                        null);
+                status(Optional.of(before), NOON.plusSeconds(60), SETTLED);
         assertThat(condition(after, "Degraded").lastTransitionTime()).isEqualTo("2026-11-23T12:01:00Z");
         assertThat(condition(after, "Available").lastTransitionTime()).isEqualTo("2026-11-23T12:00:00Z");
     }
@@ -286,7 +291,7 @@ final class StatusBuilderTest {
         members.put(Slot.voter(2), member(new UUID(9, 9), false));
         CoordinationClusterStatus status = status(SETTLED);
         assertCondition(status, "Degraded", Truth.True, "MemberDown");
-        assertThat(condition(status, "Degraded").message()).contains("voter 2 is unreachable");
+        assertThat(condition(status, "Degraded").message()).contains("orders-2 is unreachable");
         // They are a map by name, and the API server refuses two entries with one name.
         assertThat(status.members()).extracting(CoordinationClusterStatus.Member::name)
                 .doesNotHaveDuplicates();
@@ -301,7 +306,7 @@ final class StatusBuilderTest {
         members.put(Slot.voter(2), member(new UUID(1, 2), true));
         CoordinationClusterStatus status = status(WAITS);
         assertCondition(status, "Degraded", Truth.True, "DiskFull");
-        assertThat(condition(status, "Degraded").message()).contains("voter 2", "raise spec.storage.size");
+        assertThat(condition(status, "Degraded").message()).contains("orders-2", "raise spec.storage.size");
     }
 
     @Test
@@ -312,7 +317,7 @@ final class StatusBuilderTest {
         CoordinationClusterStatus status = status(WAITS);
         for (String type : List.of("Progressing", "Ready", "Degraded")) {
             assertThat(condition(status, type).message())
-                    .endsWith("; voter 0, voter 2: no image; voter 1: no node");
+                    .endsWith("; orders-0, orders-2: no image; orders-1: no node");
         }
         assertThat(status.members()).extracting(CoordinationClusterStatus.Member::message)
                 .containsExactly("no image", "no node", "no image");
