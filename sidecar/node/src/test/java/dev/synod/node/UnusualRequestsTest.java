@@ -14,6 +14,7 @@ import dev.synod.coordination.v1.CallServiceGrpc;
 import dev.synod.coordination.v1.ElectionServiceGrpc;
 import dev.synod.coordination.v1.ExchangeCallsRequest;
 import dev.synod.coordination.v1.GetValueRequest;
+import dev.synod.coordination.v1.HoldServiceGrpc;
 import dev.synod.coordination.v1.LockServiceGrpc;
 import dev.synod.coordination.v1.PutValueRequest;
 import dev.synod.coordination.v1.SessionServiceGrpc;
@@ -63,7 +64,8 @@ final class UnusualRequestsTest {
     private static final int AT_ONCE = 32;
     private static final List<ServiceDescriptor> SERVICES = List.of(SessionServiceGrpc.getServiceDescriptor(),
             LockServiceGrpc.getServiceDescriptor(), ElectionServiceGrpc.getServiceDescriptor(),
-            ValueServiceGrpc.getServiceDescriptor(), AccessServiceGrpc.getServiceDescriptor());
+            ValueServiceGrpc.getServiceDescriptor(), AccessServiceGrpc.getServiceDescriptor(),
+            HoldServiceGrpc.getServiceDescriptor());
     private static final Marshaller<byte[]> BYTES = new Marshaller<>() {
         @Override
         public InputStream stream(byte[] message) {

@@ -66,6 +66,7 @@ public final class WholeMember implements AutoCloseable {
         } else {
             Map<Setting, String> ofAgent = new HashMap<>(own);
             ofAgent.put(Setting.NATIVE_SOCKET, socket.toString());
+            ofAgent.remove(Setting.ACCESS_FILE); // only members check rights
             AgentNode agent = agent(ofAgent);
             await().atMost(Cluster.PATIENCE).until(() -> voters > 1 || agent.connected());
             sidecar = agent;

@@ -9,6 +9,7 @@ import dev.synod.coordination.v1.LockServiceGrpc;
 import dev.synod.coordination.v1.SessionServiceGrpc;
 import dev.synod.coordination.v1.ValueServiceGrpc;
 import dev.synod.node.agent.LinkFailure.Reason;
+import dev.synod.node.hold.HoldService;
 import dev.synod.node.rpc.ApiSettings;
 import dev.synod.node.rpc.Backlog;
 import dev.synod.node.rpc.CommonApi;
@@ -67,6 +68,7 @@ public final class Agent implements ServedApi, AutoCloseable {
         all.add(forwarding.service(ElectionServiceGrpc.getServiceDescriptor()));
         all.add(forwarding.service(ValueServiceGrpc.getServiceDescriptor()));
         all.add(forwarding.service(AccessServiceGrpc.getServiceDescriptor()));
+        all.add(HoldService.of(all, common, settings, eventLoop));
         this.services = Methods.declared(all);
         eventLoop.execute(upstream::begin);
     }

@@ -61,6 +61,11 @@ public final class ConnectionLimit {
                 taken.add(this);
             }
         }
+
+        /** Frees the place of a connection that another limit counts from now on. */
+        public void leave() {
+            taken.remove(this);
+        }
     }
 
     /**

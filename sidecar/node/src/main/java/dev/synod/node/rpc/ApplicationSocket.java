@@ -17,6 +17,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPromise;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioDomainSocketChannel;
 import io.netty.util.AsciiString;
@@ -30,15 +31,15 @@ import org.jspecify.annotations.Nullable;
  * What the operating system knows about the connection of an application: the socket at the other end, its
  * user, and which side closed the connection.
  */
-final class ApplicationSocket extends ChannelDuplexHandler {
+public final class ApplicationSocket extends ChannelDuplexHandler {
     private static final Attributes.Key<ApplicationSocket> ATTRIBUTE = Attributes.Key.create("synod-socket");
     private static final ChannelOption<UnixDomainPrincipal> CREDENTIALS =
             NioChannelOption.of(ExtendedSocketOptions.SO_PEERCRED);
 
     private final Channel channel;
     private boolean closedHere;
-    /** The operating system resets a connection whose process ends with unread data. */
-    private boolean wasReset;
+    /** The input has ended, or was reset because the process ended with unread data. */
+    private boolean closedThere;
 
     private ApplicationSocket(Channel channel) {
         this.channel = channel;
@@ -47,6 +48,13 @@ final class ApplicationSocket extends ChannelDuplexHandler {
     /** Adds the socket to the attributes of all connections of a server without TLS. */
     static void on(NettyServerBuilder server) {
         server.protocolNegotiator(new Negotiator());
+    }
+
+    /** Observes a connection that gRPC does not serve, and returns its attributes. */
+    public static Attributes on(Channel channel) {
+        var socket = new ApplicationSocket(channel);
+        channel.pipeline().addFirst(socket);
+        return Attributes.newBuilder().set(ATTRIBUTE, socket).build();
     }
 
     /** The socket of a connection; null for members, agents and calls within this process. */
@@ -67,7 +75,7 @@ final class ApplicationSocket extends ChannelDuplexHandler {
     }
 
     boolean isClosedByOtherEnd() {
-        return wasReset || !channel.isActive() && !closedHere;
+        return closedThere || !channel.isActive() && !closedHere;
     }
 
     @Override
@@ -77,8 +85,14 @@ final class ApplicationSocket extends ChannelDuplexHandler {
     }
 
     @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        closedThere |= event instanceof ChannelInputShutdownEvent && !closedHere;
+        context.fireUserEventTriggered(event);
+    }
+
+    @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        wasReset |= cause instanceof IOException && !closedHere;
+        closedThere |= cause instanceof IOException && !closedHere;
         context.fireExceptionCaught(cause);
     }
 
@@ -114,10 +128,9 @@ final class ApplicationSocket extends ChannelDuplexHandler {
         @Override
         public void userEventTriggered(ChannelHandlerContext context, Object event) {
             if (event instanceof ProtocolNegotiationEvent begun) {
-                var socket = new ApplicationSocket(context.channel());
                 Attributes known = InternalProtocolNegotiationEvent.getAttributes(begun).toBuilder()
-                        .set(ATTRIBUTE, socket).build();
-                context.pipeline().addFirst(socket).replace(this, null, next);
+                        .setAll(on(context.channel())).build();
+                context.pipeline().replace(this, null, next);
                 context.fireUserEventTriggered(
                         InternalProtocolNegotiationEvent.withAttributes(begun, known));
             } else {

@@ -30,13 +30,17 @@ final class CallerCheck implements ServerInterceptor {
         if (HealthGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())) {
             return gate.enter(call, headers, next, connection, Caller.UNKNOWN);
         }
-        Caller caller;
+        LocalClient local = LocalClient.of(call.getAttributes());
+        Caller caller = local == null ? null : local.caller();
         try {
-            caller = callers.of(trust, headers, connection.peer());
+            caller = caller != null ? caller : callers.of(trust, headers, connection.peer());
         } catch (StatusRuntimeException refusal) {
             audit.refused(Caller.UNKNOWN.shownName(), call.getMethodDescriptor().getFullMethodName(), "",
                     refusal.getStatus().getCode().name());
             return Gate.refuse(call, refusal);
+        }
+        if (local != null) {
+            local.identified(caller);
         }
         return gate.enter(call, headers, next, connection, caller);
     }

@@ -75,7 +75,7 @@ public final class Connection {
     private Connection(CallLimits limits, Caller peer, Attributes attributes,
             @Nullable ApplicationSocket socket) {
         boolean isShared = Viewer.isShared(attributes);
-        this.isOfAgent = attributes.get(OF_AGENT) != null;
+        this.isOfAgent = isOfAgent(attributes);
         this.limits = limits;
         this.peer = peer;
         this.socket = socket;
@@ -112,6 +112,10 @@ public final class Connection {
     static Connection of(Attributes attributes, CallLimits limits) {
         Connection connection = attributes.get(ATTRIBUTE);
         return connection == null ? new Connection(limits, Caller.UNKNOWN) : connection;
+    }
+
+    static boolean isOfAgent(Attributes attributes) {
+        return attributes.get(OF_AGENT) != null;
     }
 
     /** The client, as far as the connection itself proves it. */

@@ -299,7 +299,7 @@ public final class Errors {
     }
 
     /** The connection has reached one of its limits. */
-    static StatusRuntimeException connectionLimit(String what, int bound) {
+    public static StatusRuntimeException connectionLimit(String what, int bound) {
         String text =
                 "this connection has %s open %s, which is the maximum; close some, or open another connection"
                         .formatted(bound, what);

@@ -39,6 +39,8 @@ import dev.synod.coordination.v1.GetLeaderRequest;
 import dev.synod.coordination.v1.GetLockRequest;
 import dev.synod.coordination.v1.GetSessionRequest;
 import dev.synod.coordination.v1.GetValueRequest;
+import dev.synod.coordination.v1.HoldRequest;
+import dev.synod.coordination.v1.HoldServiceGrpc;
 import dev.synod.coordination.v1.ListCandidatesRequest;
 import dev.synod.coordination.v1.ListElectionsRequest;
 import dev.synod.coordination.v1.ListLocksRequest;
@@ -228,6 +230,10 @@ public final class Methods {
             method(CallServiceGrpc.getExchangeCallsMethod(), ExchangeCallsRequest.class,
                     CALLS, NEVER,
                     "a known name; each call in the stream needs the rights of its method",
+                    (request, needs) -> {}),
+            method(HoldServiceGrpc.getHoldMethod(), HoldRequest.class,
+                    CALLS, NEVER,
+                    "a known name; each hold in the stream needs `hold` for its lock or election",
                     (request, needs) -> {}));
 
     /** They show nothing of the state, so they need no rights. */

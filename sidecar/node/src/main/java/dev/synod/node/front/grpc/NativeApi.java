@@ -1,6 +1,7 @@
 package dev.synod.node.front.grpc;
 
 import dev.synod.node.core.Coordinator;
+import dev.synod.node.hold.HoldService;
 import dev.synod.node.rpc.ApiSettings;
 import dev.synod.node.rpc.Backlog;
 import dev.synod.node.rpc.CommonApi;
@@ -45,6 +46,7 @@ public final class NativeApi implements ServedApi {
         all.add(new ElectionService(coordinator, calls, backlog).bindService());
         all.add(new ValueService(coordinator, calls, backlog).bindService());
         all.add(new AccessService(settings.access(), calls).bindService());
+        all.add(HoldService.of(all, common, settings, eventLoop));
         this.services = Methods.declared(all);
     }
 

@@ -4,6 +4,7 @@ import dev.synod.node.core.ByteBudget;
 import dev.synod.node.http.ConnectionLimit;
 import dev.synod.node.http.ConnectionLimit.WhenAllAreServed;
 import dev.synod.node.http.PacedAnswer;
+import dev.synod.node.rpc.LocalClient;
 import dev.synod.node.rpc.ServedApi;
 import dev.synod.node.rpc.Viewer;
 import dev.synod.node.socket.EndOfInput;
@@ -41,6 +42,7 @@ public final class HttpApi {
     private final long patienceMillis;
     private final Routes routes;
     private final Routes probes;
+    private final StreamConnection.Api streams;
     private final ConnectionLimit connectionLimit =
             new ConnectionLimit(CONNECTIONS_MAX, CONNECTIONS_MAX, WhenAllAreServed.REFUSE);
 
@@ -54,6 +56,8 @@ public final class HttpApi {
         Attributes attributes = api.transportFilter().transportReady(Viewer.OF_MANY);
         this.routes = new Routes(api, new Services(api, ServedApi.Trust.TOKEN, attributes));
         this.probes = new Routes(api, new Services(api, ServedApi.Trust.PROBE, attributes));
+        this.streams = new StreamConnection.Api(new LocalClient.Factory(api.services(), api.common()),
+                api.transportFilter());
     }
 
     /**
@@ -94,7 +98,7 @@ public final class HttpApi {
             return;
         }
         PacedAnswer.prepare(channel);
-        HttpConnection connection = new HttpConnection(routes, bodies, patienceMillis, place, channel);
+        var connection = new HttpConnection(routes, streams, bodies, patienceMillis, place, channel);
         channel.pipeline().addLast(
                 new EndOfInput(),
                 new IdleStateHandler(0, 0, IDLE_SECONDS),

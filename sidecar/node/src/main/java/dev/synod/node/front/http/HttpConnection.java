@@ -43,6 +43,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     private record Large(int bytes, Runnable readOn) {}
 
     private final Routes routes;
+    private final StreamConnection.Api streams;
     private final ConnectionLimit.Place place;
     private final BodyMemory share;
     private final ArrayDeque<FullHttpRequest> waiting = new ArrayDeque<>();
@@ -52,10 +53,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     private @Nullable PacedAnswer sending;
     private boolean running;
 
-    HttpConnection(Routes routes, ByteBudget bodies, long patienceMillis, ConnectionLimit.Place place,
-            Channel channel) {
+    HttpConnection(Routes routes, StreamConnection.Api streams, ByteBudget bodies, long patienceMillis,
+            ConnectionLimit.Place place, Channel channel) {
         super(false);
         this.routes = routes;
+        this.streams = streams;
         this.place = place;
         this.share = new BodyMemory(bodies, channel.eventLoop(), patienceMillis, () -> {
             LOG.warn(
@@ -63,7 +65,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
                             closing the connection of {} to the HTTP API: its client has been inactive \
                             for {} ms and has {}, while other clients wait for the memory that it uses""",
                     channel.remoteAddress(), patienceMillis,
-                    sending == null ? "not sent its whole request" : "not read its answer");
+                    sending == null && answering == null
+                            ? "not sent its whole request"
+                            : "not read its answer");
             channel.close();
         });
     }
@@ -126,7 +130,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         share.clientIsNext(false);
         Asked asked;
         try {
-            asked = new Asked(answer(request), HttpUtil.isKeepAlive(request));
+            asked = new Asked(answer(context, request), HttpUtil.isKeepAlive(request));
         } finally {
             request.release();
         }
@@ -172,7 +176,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         }
     }
 
-    private CompletableFuture<HttpReply> answer(FullHttpRequest request) {
+    private CompletableFuture<HttpReply> answer(ChannelHandlerContext context, FullHttpRequest request) {
         if (request.decoderResult().isFailure()) {
             return Routes.now(HttpErrors.of(400, Status.Code.INVALID_ARGUMENT, "MALFORMED",
                     "this is not an HTTP/1.1 request: " + request.decoderResult().cause().getMessage()));
@@ -190,7 +194,27 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             return Routes.now(HttpErrors.of(400, Status.Code.INVALID_ARGUMENT, "MALFORMED",
                     "the path or query has an invalid encoding: " + e.getMessage()));
         }
+        Route route = Route.of(asked);
+        if (asked.method().equals("GET") && waiting.isEmpty() && large == null) {
+            if (route == Route.WATCH) {
+                return handOver(context, new WatchConnection(streams, context.channel(), asked, share));
+            }
+            if (route == Route.HOLD
+                    && request.headers().contains(HttpHeaderNames.UPGRADE, HoldConnection.PROTOCOL, true)) {
+                return handOver(context, new HoldConnection(streams, context.channel(), asked));
+            }
+        }
         return routes.answer(asked);
+    }
+
+    /** Gives the connection to a stream. The result never completes, so no further request is served. */
+    private CompletableFuture<HttpReply> handOver(ChannelHandlerContext context, StreamConnection stream) {
+        place.leave();
+        share.set(0);
+        context.pipeline().replace(this, null, stream);
+        context.pipeline().remove(Bodies.class);
+        stream.begin();
+        return new CompletableFuture<>();
     }
 
     /**
@@ -247,12 +271,16 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         }
     }
 
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        closeAfter(context, cause);
+    }
+
     /**
      * A client that disconnects in the middle of a request, or does not send HTTP, must not end the sidecar.
      * A bug in the sidecar must.
      */
-    @Override
-    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+    static void closeAfter(ChannelHandlerContext context, Throwable cause) {
         context.close();
         if (!(cause instanceof IOException || cause instanceof CodecException
                 || cause instanceof ChannelException)) {

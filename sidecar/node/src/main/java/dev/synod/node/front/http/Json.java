@@ -1,5 +1,8 @@
 package dev.synod.node.front.http;
 
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import com.google.protobuf.util.JsonFormat;
 import dev.synod.paxos.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -11,6 +14,16 @@ final class Json {
     private static final int SPACE_AROUND = 1 << 10;
 
     private final StringBuilder text = new StringBuilder("{");
+
+    /** A message in the JSON mapping of protobuf, on one line. */
+    static String of(Message message) {
+        try {
+            return JsonFormat.printer().alwaysPrintFieldsWithNoPresence().omittingInsignificantWhitespace()
+                    .print(message);
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("a message cannot be converted to JSON", e);
+        }
+    }
 
     Json put(String key, @Nullable String value) {
         if (value == null) {

@@ -1,6 +1,7 @@
 package dev.synod.node.front.http;
 
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The routes of the HTTP API, by the second part of the path. A test checks that each one identifies the
@@ -15,10 +16,19 @@ enum Route {
     VALUES,
     /** {@code /v1/status}. */
     STATUS,
+    /** {@code /v1/hold}, a stream. */
+    HOLD,
+    /** {@code /v1/watch/{prefix}}, a stream. */
+    WATCH,
     /** {@code /v1/{Service}/{Method}}: all unary methods. */
     METHOD;
 
-    static Route of(String part) {
+    /** Null if the path has no route. */
+    static @Nullable Route of(HttpCall request) {
+        if (request.path().size() < 2 || !request.path().getFirst().equals("v1")) {
+            return null;
+        }
+        String part = request.path().get(1);
         for (Route route : values()) {
             if (route != METHOD && route.name().toLowerCase(Locale.ROOT).equals(part)) {
                 return route;

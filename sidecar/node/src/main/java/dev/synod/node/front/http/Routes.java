@@ -66,14 +66,19 @@ final class Routes {
     /** Answers a request. The result completes on the event loop; cancelling it cancels the call. */
     CompletableFuture<HttpReply> answer(HttpCall request) {
         int parts = request.path().size();
-        if (parts < 2 || !request.path().getFirst().equals("v1")) {
+        Route route = Route.of(request);
+        if (route == null) {
             return now(nowhere());
         }
-        return switch (Route.of(request.path().get(1))) {
+        return switch (route) {
             case ELECTIONS -> elections(request);
             case LOCKS -> locks(request);
             case VALUES -> values(request);
             case STATUS -> parts == 2 ? status(request) : now(nowhere());
+            case HOLD -> noStream(request, """
+                    /v1/hold is a stream: send the headers "Connection: Upgrade" and "Upgrade: synod-hold", \
+                    and wait for the response""");
+            case WATCH -> noStream(request, "/v1/watch is a stream: send no further request behind it");
             case METHOD -> parts == 3 ? method(request) : now(nowhere());
         };
     }
@@ -85,12 +90,18 @@ final class Routes {
     static HttpReply nowhere() {
         return HttpErrors.of(404, Status.Code.NOT_FOUND, "NO_SUCH_PATH", """
                 not found; use /v1/elections/{name}, /v1/elections/{name}/is-leader, /v1/locks/{name}, \
-                /v1/locks/{name}/check-token, /v1/values/{key}, /v1/status or /v1/{Service}/{Method}""");
+                /v1/locks/{name}/check-token, /v1/values/{key}, /v1/watch/{prefix}, /v1/hold, /v1/status or \
+                /v1/{Service}/{Method}""");
     }
 
     private static CompletableFuture<HttpReply> notAllowed(HttpCall request, String allowed) {
         return now(HttpErrors.of(405, Status.Code.UNIMPLEMENTED, "METHOD_NOT_ALLOWED",
                 request.method() + " is not allowed here; " + allowed + " is"));
+    }
+
+    /** {@link HttpConnection} serves valid requests for streams itself. */
+    private static CompletableFuture<HttpReply> noStream(HttpCall request, String text) {
+        return request.method().equals("GET") ? badRequest(text) : notAllowed(request, "GET");
     }
 
     private static CompletableFuture<HttpReply> badRequest(String text) {
@@ -365,12 +376,6 @@ final class Routes {
     }
 
     private static Bytes json(Message message) {
-        try {
-            String json = JsonFormat.printer().alwaysPrintFieldsWithNoPresence()
-                    .omittingInsignificantWhitespace().print(message);
-            return Bytes.of((json + "\n").getBytes(StandardCharsets.UTF_8));
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("a message cannot be converted to JSON", e);
-        }
+        return Bytes.of((Json.of(message) + "\n").getBytes(StandardCharsets.UTF_8));
     }
 }

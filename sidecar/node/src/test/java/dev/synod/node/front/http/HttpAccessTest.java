@@ -33,6 +33,8 @@ class HttpAccessTest {
             Route.ELECTIONS, List.of("GET /v1/elections/x 403", "GET /v1/elections/x/is-leader 403"),
             Route.LOCKS, List.of("GET /v1/locks/x 403", "POST /v1/locks/x/check-token?token=1 403"),
             Route.VALUES, List.of("GET /v1/values/x 403", "PUT /v1/values/x 403", "DELETE /v1/values/x 403"),
+            Route.WATCH, List.of("GET /v1/watch/x 403"),
+            Route.HOLD, List.of(), // needs an upgrade; HoldTest checks its tokens and rights
             Route.STATUS, List.of("GET /v1/status 200"));
 
     private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();

@@ -1,0 +1,193 @@
+package dev.synod.node.hold;
+
+import dev.synod.coordination.v1.AttachSessionRequest;
+import dev.synod.coordination.v1.AttachSessionResponse;
+import dev.synod.coordination.v1.CloseSessionRequest;
+import dev.synod.coordination.v1.CreateSessionRequest;
+import dev.synod.coordination.v1.CreateSessionResponse;
+import dev.synod.coordination.v1.HoldRequest;
+import dev.synod.coordination.v1.HoldResponse;
+import dev.synod.coordination.v1.Request;
+import dev.synod.coordination.v1.SessionServiceGrpc;
+import dev.synod.coordination.v1.SessionState;
+import dev.synod.member.Answer;
+import dev.synod.member.Failure;
+import dev.synod.node.rpc.Errors;
+import dev.synod.node.rpc.LocalClient;
+import dev.synod.node.rpc.LocalStream;
+import io.grpc.StatusRuntimeException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The session of a {@link HoldStream}. Each ping becomes a heartbeat of {@code AttachSession} on the
+ * connection of the client, and only the reply becomes a pong. So the session has the guarantee of any other
+ * session, and ends by the same rules.
+ */
+final class HoldSession implements LocalStream.Receiver<AttachSessionResponse> {
+    /**
+     * The cluster remembers this many replies. A request that is overtaken by more is refused and repeated.
+     */
+    private static final int REPLIES_MAX = 64;
+
+    private final HoldStream stream;
+    private final LocalClient client;
+    private final HoldRequest.Open open;
+    private final long patienceNanos;
+    private final LocalStream<AttachSessionRequest, AttachSessionResponse> attachment;
+    /** The call that creates or closes the session. */
+    private @Nullable LocalStream<?, ?> command;
+    private HoldRequest.@Nullable Ping waitingPing;
+    private long id;
+    private long lastRequest;
+    private long abandonedRequest;
+    private boolean isOpen;
+    private boolean isClosing;
+    private boolean isGuaranteed = true;
+    private long unguaranteedSinceNanos;
+
+    HoldSession(HoldStream stream, LocalClient client, HoldRequest.Open open, long patienceNanos) {
+        this.stream = stream;
+        this.client = client;
+        this.open = open;
+        this.patienceNanos = patienceNanos;
+        this.attachment = client.stream(SessionServiceGrpc.getAttachSessionMethod(), this);
+    }
+
+    void begin() {
+        var request = CreateSessionRequest.newBuilder().setNamespace(namespace()).setIdentity(identity());
+        if (open.hasTtl()) {
+            request.setTtl(open.getTtl());
+        }
+        var call = client.unary(SessionServiceGrpc.getCreateSessionMethod(), this::attach, stream::fail);
+        command = call;
+        call.start(request.build());
+    }
+
+    private void attach(CreateSessionResponse created) {
+        id = created.getSessionId();
+        AttachSessionRequest.Builder request = AttachSessionRequest.newBuilder();
+        request.getAttachBuilder().setSessionId(id).setSecret(created.getSecret());
+        attachment.start();
+        attachment.send(request.build());
+    }
+
+    /** The key of the session, which the client never sees. */
+    long id() {
+        return id;
+    }
+
+    String namespace() {
+        return open.getNamespace();
+    }
+
+    String identity() {
+        return open.getIdentity();
+    }
+
+    /** Whether the session accepts pings and holds. */
+    boolean isOpen() {
+        return isOpen && !isClosing;
+    }
+
+    /** The id for the next command. Once that command is applied, no abandoned one can take effect. */
+    Request nextRequest() {
+        lastRequest++;
+        return Request.newBuilder().setRequestId(lastRequest)
+                .setAckedBelow(Math.max(abandonedRequest + 1, lastRequest - REPLIES_MAX)).build();
+    }
+
+    /** Notes a command whose outcome is unknown. */
+    void abandon(long request) {
+        abandonedRequest = Math.max(abandonedRequest, request);
+    }
+
+    void ping(HoldRequest.Ping ping) {
+        waitingPing = ping;
+        requested();
+    }
+
+    @Override
+    public void requested() {
+        HoldRequest.Ping ping = waitingPing;
+        if (ping == null || !attachment.wantsRequest()) {
+            return;
+        }
+        waitingPing = null;
+        AttachSessionRequest.Builder request = AttachSessionRequest.newBuilder();
+        request.getHeartbeatBuilder().setSequence(ping.getSequence()).setSocket(open.getSocket());
+        attachment.send(request.build());
+    }
+
+    @Override
+    public void message(AttachSessionResponse message) {
+        if (isClosing) {
+            return;
+        }
+        switch (message.getMessageCase()) {
+            case ATTACHED -> attached(message.getAttached());
+            case HEARTBEAT_REPLY -> pong(message.getHeartbeatReply());
+            case CLAIM_LOST -> stream.lost(message.getClaimLost());
+            case DRAINING -> stream.fail(Errors.draining());
+            // The client counts its guarantee itself, and the last state is followed by the end of the call.
+            case STATE_CHANGE, MESSAGE_NOT_SET -> {}
+        }
+    }
+
+    private void attached(AttachSessionResponse.Attached attached) {
+        if (isOpen) {
+            stream.reattached();
+            return;
+        }
+        isOpen = true;
+        HoldResponse.Builder response = HoldResponse.newBuilder();
+        response.getOpenedBuilder().setSessionNumber(attached.getSessionNumber()).setTtl(attached.getTtl());
+        stream.send(response);
+        stream.readOn();
+    }
+
+    private void pong(AttachSessionResponse.HeartbeatReply reply) {
+        if (isGuaranteed) {
+            unguaranteedSinceNanos = System.nanoTime();
+        }
+        isGuaranteed = reply.getState() == SessionState.SESSION_STATE_ACTIVE
+                || reply.getState() == SessionState.SESSION_STATE_SUSPENDED;
+        if (!isGuaranteed && System.nanoTime() - unguaranteedSinceNanos > patienceNanos) {
+            // Without this, a client that waits for a lock would never learn that there is no quorum.
+            stream.fail(Errors.failed(new Answer.Failed(Failure.NO_LEADER, false, null, 0)));
+            return;
+        }
+        HoldResponse.Builder response = HoldResponse.newBuilder();
+        response.getPongBuilder().setSequence(reply.getSequence())
+                .setGuaranteedFor(reply.getGuaranteedFor()); // 0 in all other states
+        stream.send(response);
+    }
+
+    @Override
+    public void closed(@Nullable StatusRuntimeException error) {
+        if (!isClosing) {
+            stream.fail(error == null || Hold.reason(error).equals("SESSION_NOT_ATTACHED")
+                    ? Errors.sessionEnded()
+                    : error);
+        }
+    }
+
+    /** Closes the session, and then the stream. */
+    void close() {
+        isClosing = true;
+        var call = client.unary(SessionServiceGrpc.getCloseSessionMethod(), closed -> stream.complete(),
+                error -> stream.complete());
+        command = call;
+        call.start(CloseSessionRequest.newBuilder().setSessionId(id).build());
+    }
+
+    /** The stream has ended. Only a client that has asked to close the session gives up its guarantee. */
+    void end() {
+        if (command != null) {
+            command.cancel();
+        }
+        if (isClosing) {
+            attachment.halfClose();
+        }
+        attachment.cancel();
+    }
+}

@@ -1,0 +1,306 @@
+package dev.synod.node.hold;
+
+import com.google.protobuf.Duration;
+import dev.synod.coordination.v1.AttachSessionResponse;
+import dev.synod.coordination.v1.ClaimKind;
+import dev.synod.coordination.v1.ErrorReason;
+import dev.synod.coordination.v1.HoldRequest;
+import dev.synod.coordination.v1.HoldResponse;
+import dev.synod.node.rpc.Errors;
+import dev.synod.node.rpc.LocalClient;
+import dev.synod.state.Limits;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One stream of {@code Hold}. It reads no message while its client does not read the answers, so at most two
+ * answers for each hold wait in the memory.
+ */
+final class HoldStream extends ServerCall.Listener<HoldRequest> {
+    /** Each hold keeps its request in the memory. */
+    private static final int REQUEST_BYTES_MAX = 8_192;
+    private static final int VALUE_BYTES_MAX = 4_096;
+    /** Leaves space for a suffix in the name of a candidate. */
+    private static final int IDENTITY_LENGTH_MAX = 200;
+
+    private final HoldService service;
+    private final ServerCall<HoldRequest, HoldResponse> call;
+    private final Metadata headers;
+    /** The holds that have not ended for the client. */
+    private final Map<Long, Hold> byId = new HashMap<>();
+    /** The holds of which something may be left in the cluster. */
+    private final Map<Owner, Hold> byOwner = new HashMap<>();
+    private @Nullable HoldSession session;
+    private long owners;
+    private boolean reading;
+    private boolean halfClosed;
+    private boolean over;
+
+    /**
+     * An owner within the session.
+     *
+     * @param election the election of a candidate; null for the owner of a lock
+     */
+    record Owner(@Nullable String election, String id) {}
+
+    HoldStream(HoldService service, ServerCall<HoldRequest, HoldResponse> call, Metadata headers) {
+        this.service = service;
+        this.call = call;
+        this.headers = headers;
+        call.sendHeaders(new Metadata());
+        reading = true;
+        call.request(1);
+    }
+
+    HoldService service() {
+        return service;
+    }
+
+    HoldSession session() {
+        return Objects.requireNonNull(session, "open is the first message");
+    }
+
+    // From the client.
+
+    /** Continues with the next message of the client, if it can be handled now. */
+    void readOn() {
+        if (over || session == null || !session.isOpen()) {
+            return;
+        }
+        if (halfClosed) {
+            close();
+        } else if (!reading && call.isReady()) {
+            reading = true;
+            call.request(1);
+        }
+    }
+
+    @Override
+    public void onMessage(HoldRequest request) {
+        reading = false;
+        if (over) {
+            return;
+        }
+        if (request.hasOpen() != (session == null)) {
+            fail(Errors.malformed("set open in the first message of Hold, and in no other"));
+            return;
+        }
+        switch (request.getMessageCase()) {
+            case OPEN -> open(request.getOpen());
+            case PING -> session().ping(request.getPing());
+            case HOLD -> hold(request.getHold());
+            case DROP -> drop(request.getDrop().getId());
+            case CLOSE -> close();
+            case MESSAGE_NOT_SET ->
+                    fail(Errors.malformed("a message of Hold is empty; set ping, hold, drop or close"));
+        }
+        readOn();
+    }
+
+    private void open(HoldRequest.Open open) {
+        if (open.getSerializedSize() > REQUEST_BYTES_MAX) {
+            fail(tooLarge("open", open.getSerializedSize()));
+            return;
+        }
+        session = new HoldSession(this, client(""), open, service.patienceNanos());
+        session.begin();
+    }
+
+    private LocalClient client(String token) {
+        return service.clients().client(call.getAttributes(), headers,
+                token.isEmpty() ? null : "Bearer " + token);
+    }
+
+    private void hold(HoldRequest.Hold request) {
+        long id = request.getId();
+        if (id <= 0 || byId.containsKey(id)) {
+            fail(Errors.malformed(
+                    "the id of a hold is %s; use a number above 0 that no other hold has".formatted(id)));
+            return;
+        }
+        StatusRuntimeException refusal = refusal(request);
+        if (refusal != null) {
+            ended(id, refusal.getStatus(), Hold.reason(refusal));
+            return;
+        }
+        LocalClient client = client(request.getBearerToken());
+        Hold hold = request.hasLock()
+                ? new LockHold(this, client, request, new Owner(null, "hold-" + ++owners))
+                : new ElectionHold(this, client, request, candidate(request.getElection()));
+        byId.put(id, hold);
+        byOwner.put(hold.owner, hold);
+        hold.claim();
+    }
+
+    /**
+     * Administrators transfer a leadership by the name of the candidate, so it is the identity if possible.
+     */
+    private Owner candidate(String election) {
+        String identity = session().identity().replaceAll("[^A-Za-z0-9._/-]", "-");
+        String name = identity.isEmpty()
+                ? "candidate"
+                : identity.substring(0, Math.min(identity.length(), IDENTITY_LENGTH_MAX));
+        var owner = new Owner(election, name);
+        while (byOwner.containsKey(owner)) {
+            owner = new Owner(election, name + "-" + ++owners);
+        }
+        return owner;
+    }
+
+    /** The services check the names. */
+    private @Nullable StatusRuntimeException refusal(HoldRequest.Hold request) {
+        int holdsMax = service.settings().limits().waitsMax();
+        if (byOwner.size() >= holdsMax) {
+            return Errors.connectionLimit("holds", holdsMax);
+        }
+        if (request.getValue().size() > VALUE_BYTES_MAX) {
+            return invalid(ErrorReason.ERROR_REASON_VALUE_TOO_LARGE, "value",
+                    "has %s bytes; allowed: at most %s".formatted(request.getValue().size(),
+                            VALUE_BYTES_MAX));
+        }
+        if (request.getSerializedSize() > REQUEST_BYTES_MAX) {
+            return tooLarge("hold", request.getSerializedSize());
+        }
+        Duration wait = request.getWait();
+        if (wait.getSeconds() < 0 || wait.getNanos() < 0) {
+            return invalid("wait", "is negative; use 0 to try once, or leave it out to wait without a limit");
+        }
+        if (request.getPermits() < 0 || request.getPermits() > Limits.HOLDERS_MAX) {
+            return invalid("permits",
+                    "is %s; allowed: 1 to %s".formatted(request.getPermits(), Limits.HOLDERS_MAX));
+        }
+        boolean hasPermits = request.getPermits() > 0;
+        return switch (request.getTargetCase()) {
+            case LOCK -> request.getShared() && hasPermits || !request.getValue().isEmpty()
+                    ? invalid("lock", "can have shared or permits, but not both, and no value")
+                    : null;
+            case ELECTION -> request.getShared() || hasPermits
+                    ? invalid("election", "has one leader; remove shared and permits")
+                    : null;
+            case TARGET_NOT_SET -> invalid("hold", "has no name; set lock or election");
+        };
+    }
+
+    private static StatusRuntimeException tooLarge(String field, int bytes) {
+        return invalid(ErrorReason.ERROR_REASON_REQUEST_TOO_LARGE, field,
+                "has %s bytes; allowed: at most %s".formatted(bytes, REQUEST_BYTES_MAX));
+    }
+
+    private static StatusRuntimeException invalid(String field, String text) {
+        return invalid(ErrorReason.ERROR_REASON_ARGUMENT_INVALID, field, text);
+    }
+
+    private static StatusRuntimeException invalid(ErrorReason reason, String field, String text) {
+        return Errors.invalid(reason, List.of(Errors.violation(field, field + " " + text)));
+    }
+
+    private void drop(long id) {
+        Hold hold = byId.get(id);
+        if (hold != null) {
+            hold.drop();
+        }
+    }
+
+    private void close() {
+        stopHolds();
+        session().close();
+    }
+
+    @Override
+    public void onHalfClose() {
+        halfClosed = true;
+        if (session == null) {
+            complete();
+        }
+        readOn();
+    }
+
+    @Override
+    public void onReady() {
+        readOn();
+    }
+
+    @Override
+    public void onCancel() {
+        end();
+    }
+
+    @Override
+    public void onComplete() {
+        end();
+    }
+
+    // From the session and the holds.
+
+    void lost(AttachSessionResponse.ClaimLost notice) {
+        if (notice.getKind() == ClaimKind.CLAIM_KIND_LOCK) {
+            Hold hold = byOwner.get(new Owner(null, notice.getOwnerId()));
+            if (hold != null) {
+                hold.lose(notice.getCause(), notice.getReason());
+            }
+        }
+    }
+
+    void reattached() {
+        List.copyOf(byId.values()).forEach(Hold::reattached);
+    }
+
+    void send(HoldResponse.Builder response) {
+        if (!over) {
+            call.sendMessage(response.build());
+        }
+    }
+
+    /** Sends the last message about a hold. */
+    void ended(long id, Status status, String reason) {
+        byId.remove(id);
+        HoldResponse.Builder response = HoldResponse.newBuilder();
+        response.getEndedBuilder().setId(id).setReason(reason).setCode(status.getCode().name())
+                .setMessage(Objects.requireNonNullElse(status.getDescription(), ""));
+        send(response);
+    }
+
+    /** Nothing of a hold is left in the cluster. */
+    void forget(Hold hold) {
+        byOwner.remove(hold.owner);
+    }
+
+    void fail(StatusRuntimeException why) {
+        finish(why.getStatus(), Objects.requireNonNullElseGet(why.getTrailers(), Metadata::new));
+    }
+
+    void complete() {
+        finish(Status.OK, new Metadata());
+    }
+
+    private void finish(Status status, Metadata trailers) {
+        if (!over) {
+            end();
+            call.close(status, trailers);
+        }
+    }
+
+    /** Releases nothing: the client may live and rely on its guarantee. The end of the session does that. */
+    private void end() {
+        if (!over) {
+            over = true;
+            stopHolds();
+            if (session != null) {
+                session.end();
+            }
+        }
+    }
+
+    private void stopHolds() {
+        List.copyOf(byOwner.values()).forEach(Hold::stop);
+        byOwner.clear();
+        byId.clear();
+    }
+}

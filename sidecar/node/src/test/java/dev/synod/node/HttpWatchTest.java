@@ -1,0 +1,94 @@
+package dev.synod.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import com.google.protobuf.ByteString;
+import dev.synod.coordination.v1.DeleteRangeRequest;
+import dev.synod.coordination.v1.KeyRange;
+import dev.synod.coordination.v1.PutValueRequest;
+import dev.synod.coordination.v1.ValueServiceGrpc;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** {@code GET /v1/watch/{prefix}}. */
+@Tag("whole")
+@Timeout(180)
+final class HttpWatchTest {
+    @TempDir Path folder;
+
+    private static HttpURLConnection get(WholeMember sidecar, String path) throws IOException {
+        return (HttpURLConnection) URI.create("http://127.0.0.1:" + sidecar.ports().ofHttp() + path).toURL()
+                .openConnection();
+    }
+
+    private static long put(WholeMember sidecar, String key, int bytes) {
+        return ValueServiceGrpc.newBlockingStub(sidecar.channel).putValue(PutValueRequest.newBuilder()
+                .setNamespace("n").setKey(key).setValue(ByteString.copyFrom(new byte[bytes])).build())
+                .getRevision();
+    }
+
+    private static JsonObject next(BufferedReader in) throws IOException {
+        JsonObject line = JsonParser.parseString(in.readLine()).getAsJsonObject();
+        return line.has("bookmark") ? next(in) : line;
+    }
+
+    private static List<JsonElement> events(JsonObject line) {
+        return line.getAsJsonObject("changes").getAsJsonArray("events").asList();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void sendsTheSnapshotInPagesAndThenEachChange(Form form) throws Exception {
+        try (var sidecar = new WholeMember(form, folder, Map.of())) {
+            put(sidecar, "other", 1);
+            long revision = 0;
+            for (int i = 0; i < 4; i++) {
+                revision = put(sidecar, "a/" + i, 600_000);
+            }
+            HttpURLConnection watch = get(sidecar, "/v1/watch/a/?namespace=n");
+            var in = new BufferedReader(
+                    new InputStreamReader(watch.getInputStream(), StandardCharsets.UTF_8));
+            long change = put(sidecar, "a/new", 1);
+
+            List<String> keys = new ArrayList<>();
+            int pages = 0;
+            for (boolean more = true; more; pages++) {
+                JsonObject line = next(in);
+                assertThat(line.get("revision").getAsLong()).isEqualTo(revision);
+                line.getAsJsonObject("snapshot").getAsJsonArray("values")
+                        .forEach(value -> keys.add(value.getAsJsonObject().get("key").getAsString()));
+                more = line.getAsJsonObject("snapshot").get("more").getAsBoolean();
+            }
+            assertThat(pages).isGreaterThan(1);
+            assertThat(keys).containsExactly("a/0", "a/1", "a/2", "a/3");
+            JsonObject changed = next(in);
+            assertThat(changed.get("revision").getAsLong()).isEqualTo(change);
+            assertThat(events(changed).toString()).contains("\"key\":\"a/new\",\"value\":\"AA==\"");
+
+            ValueServiceGrpc.newBlockingStub(sidecar.channel).deleteRange(DeleteRangeRequest.newBuilder()
+                    .setNamespace("n").setRange(KeyRange.newBuilder().setPrefix("")).build());
+            assertThat(events(next(in))).hasSize(5)
+                    .allMatch(event -> event.getAsJsonObject().has("deletion"));
+
+            assertThat(get(sidecar, "/v1/watch/a:b").getResponseCode()).isEqualTo(400);
+            assertThat(get(sidecar, "/v1/hold").getResponseCode()).isEqualTo(400);
+            watch.disconnect();
+        }
+    }
+}
