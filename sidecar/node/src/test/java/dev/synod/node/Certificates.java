@@ -91,6 +91,15 @@ public final class Certificates {
         issue(files, List.of(), "", roles);
     }
 
+    /** Writes the files of the certificate of agents in another Kubernetes namespace. */
+    CertificateFiles issueToNamespace(String namespace, String name) throws Exception {
+        CertificateFiles files = new CertificateFiles(folder.resolve(namespace + ".pem"),
+                folder.resolve(namespace + ".key"), folder.resolve("ca.pem"));
+        issue(files, List.of(),
+                ",uri:%s:%s,uri:urn:synod:client:%s".formatted(PeerRole.AGENT.uri(), namespace, name));
+        return files;
+    }
+
     /** Writes the files of a certificate that expires after this number of seconds. */
     public CertificateFiles issueFor(int seconds, PeerRole... roles) throws Exception {
         String alias = "short-" + issued++;

@@ -1,0 +1,183 @@
+package dev.synod.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.util.Durations;
+import dev.synod.coordination.v1.AcquireLockRequest;
+import dev.synod.coordination.v1.AttachSessionRequest;
+import dev.synod.coordination.v1.AttachSessionResponse;
+import dev.synod.coordination.v1.CreateSessionRequest;
+import dev.synod.coordination.v1.CreateSessionResponse;
+import dev.synod.coordination.v1.LockServiceGrpc;
+import dev.synod.coordination.v1.SessionServiceGrpc;
+import dev.synod.node.front.grpc.AttachedSession;
+import dev.synod.node.front.grpc.Received;
+import dev.synod.node.settings.Setting;
+import dev.synod.node.tls.CertificateFiles;
+import dev.synod.node.tls.PeerRole;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** Members accept the agents of other Kubernetes namespaces only while these are listed. */
+@Tag("whole")
+@Timeout(180)
+@Execution(ExecutionMode.CONCURRENT)
+final class AllowedAgentsTest {
+    private static final String READY = "^200";
+    private static final String REFUSED = "^503 .*does not list the namespace billing with the name bills";
+
+    @TempDir Path folder;
+
+    private final HttpClient http = HttpClient.newHttpClient();
+    private final List<AutoCloseable> started = new ArrayList<>();
+
+    @AfterEach
+    void stop() throws Exception {
+        http.close();
+        for (AutoCloseable next : started.reversed()) {
+            next.close();
+        }
+    }
+
+    private Node member(Certificates authority) throws Exception {
+        var cluster = new Cluster(folder, 1, authority.issue(PeerRole.MEMBER));
+        started.add(cluster);
+        return cluster.nodes.get(cluster.awaitLeader());
+    }
+
+    private AgentNode agent(Node member, CertificateFiles files) throws Exception {
+        AgentNode agent = AgentNode.start(
+                LoopbackMember.secured(Cluster.settings(Path.of("unused"), "agent"), files)
+                        .with(Setting.FORM, "agent")
+                        .with(Setting.MEMBERS, "127.0.0.1:" + member.ports().ofPeers()),
+                (code, message, cause) -> fail(message));
+        started.add(agent);
+        return agent;
+    }
+
+    private ManagedChannel channel(AgentNode agent) {
+        ManagedChannel channel =
+                NettyChannelBuilder.forAddress("127.0.0.1", agent.ports().ofNative()).usePlaintext().build();
+        started.add(channel::shutdownNow);
+        return channel;
+    }
+
+    private void awaitReadiness(AgentNode agent, String pattern) {
+        var request = HttpRequest
+                .newBuilder(URI.create("http://127.0.0.1:" + agent.ports().ofProbes() + "/healthz/ready"))
+                .build();
+        await().atMost(Cluster.PATIENCE).untilAsserted(() -> {
+            var response = http.send(request, BodyHandlers.ofString());
+            assertThat(response.statusCode() + " " + response.body()).containsPattern(pattern);
+        });
+    }
+
+    private void allow(String lines) throws Exception {
+        Files.move(Files.writeString(folder.resolve("next"), lines), folder.resolve("allowed-agents"),
+                StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private static boolean acquires(ManagedChannel channel, AttachedSession session) {
+        return LockServiceGrpc.newBlockingStub(channel).withDeadlineAfter(30, TimeUnit.SECONDS)
+                .acquireLock(AcquireLockRequest.newBuilder().setSessionId(session.id()).setName("nightly")
+                        .setOwnerId("worker").build())
+                .getAcquired();
+    }
+
+    @Test
+    void anAgentIsRefusedUntilItsNamespaceIsListedWithItsName() throws Exception {
+        var authority = new Certificates(folder);
+        allow("billing other\nother bills\n");
+        AgentNode agent = agent(member(authority), authority.issueToNamespace("billing", "bills"));
+        awaitReadiness(agent, REFUSED);
+
+        allow("billing bills\n");
+
+        awaitReadiness(agent, READY);
+    }
+
+    @Test
+    void aRemovedAgentIsCutOffAndItsLockPassesOnOnlyAfterItsGuarantee() throws Exception {
+        var authority = new Certificates(folder);
+        allow("billing bills\n");
+        Node member = member(authority);
+        AgentNode removed = agent(member, authority.issueToNamespace("billing", "bills"));
+        AgentNode staying = agent(member, authority.issue(PeerRole.AGENT));
+        awaitReadiness(removed, READY);
+        awaitReadiness(staying, READY);
+        ManagedChannel ofWaiter = channel(staying);
+        AttachedSession waiter = WholeMember.session(ofWaiter);
+        ManagedChannel ofHolder = channel(removed);
+        Holder holder = new Holder(ofHolder);
+        assertThat(acquires(ofHolder, holder.session)).isTrue();
+
+        Files.delete(folder.resolve("allowed-agents"));
+
+        await().atMost(Cluster.PATIENCE).pollInterval(Duration.ofMillis(50)).until(() -> {
+            holder.renew();
+            waiter.heartbeat(holder.sentNanos.size());
+            return acquires(ofWaiter, waiter);
+        });
+        assertThat(System.nanoTime() - holder.guaranteedUntilNanos).as("time since the guarantee ended")
+                .isPositive();
+        assertThat(holder.guaranteedUntilNanos - holder.sentNanos.getFirst()).isPositive();
+        awaitReadiness(removed, REFUSED);
+    }
+
+    /** A session that would end at once if the member treated the cut as the end of its client. */
+    private static final class Holder {
+        private final AttachedSession session;
+        private final List<Long> sentNanos = new ArrayList<>();
+        private long guaranteedUntilNanos = System.nanoTime();
+
+        Holder(ManagedChannel channel) {
+            CreateSessionResponse created = SessionServiceGrpc.newBlockingStub(channel)
+                    .createSession(CreateSessionRequest.newBuilder().setTtl(Durations.fromSeconds(5))
+                            .setIdentity("holder").setOnDisconnectGrace(Durations.ZERO).build());
+            var received = new Received<AttachSessionResponse>();
+            session = new AttachedSession(created.getSessionId(), created,
+                    SessionServiceGrpc.newStub(channel).attachSession(received), received);
+            session.requests().onNext(AttachSessionRequest.newBuilder()
+                    .setAttach(AttachSessionRequest.Attach.newBuilder().setSessionId(session.id())
+                            .setSecret(created.getSecret()).setOnDisconnectGrace(Durations.ZERO))
+                    .build());
+            received.next();
+        }
+
+        /** Counts each guarantee from the heartbeat that it answers, as clients do. */
+        void renew() {
+            while (session.received().arrived() instanceof AttachSessionResponse response) {
+                if (response.hasHeartbeatReply()) {
+                    AttachSessionResponse.HeartbeatReply reply = response.getHeartbeatReply();
+                    long nanos = Durations.toNanos(reply.getGuaranteedFor());
+                    long until = sentNanos.get((int) reply.getSequence() - 1) + nanos;
+                    if (nanos > 0 && until - guaranteedUntilNanos > 0) {
+                        guaranteedUntilNanos = until;
+                    }
+                }
+            }
+            sentNanos.add(System.nanoTime());
+            session.heartbeat(sentNanos.size());
+        }
+    }
+}
