@@ -89,6 +89,9 @@ rules:
   - apiGroups: [synod.dev]
     resources: [coordinationclusters, coordinationclusters/status, coordinationclusters/scale]
     verbs: [get, list, watch]
+  - apiGroups: [synod.dev]
+    resources: [coordinationbindings, coordinationbindings/status]
+    verbs: [get, list, watch]
 ---
 # A user who may create a CoordinationCluster can run pods in its namespace. The roles edit and admin allow that already.
 apiVersion: rbac.authorization.k8s.io/v1
@@ -106,7 +109,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
 rules:
   - apiGroups: [synod.dev]
-    resources: [coordinationclusters]
+    resources: [coordinationclusters, coordinationbindings]
     verbs: [create, update, patch, delete, deletecollection]
   - apiGroups: [synod.dev]
     resources: [coordinationclusters/scale]
@@ -132,6 +135,12 @@ rules:
     verbs: [get, patch]
   - apiGroups: [synod.dev]
     resources: [coordinationclusters/finalizers]
+    verbs: [update]
+  - apiGroups: [synod.dev]
+    resources: [coordinationbindings]
+    verbs: [get, list]
+  - apiGroups: [synod.dev]
+    resources: [coordinationbindings/status]
     verbs: [update]
   - apiGroups: [apps]
     resources: [statefulsets]

@@ -13,6 +13,9 @@ rules:
   - apiGroups: [synod.dev]
     resources: [coordinationclusters, coordinationclusters/status, coordinationclusters/scale]
     verbs: [get, list, watch]
+  - apiGroups: [synod.dev]
+    resources: [coordinationbindings, coordinationbindings/status]
+    verbs: [get, list, watch]
 ---
 # A user who may create a CoordinationCluster can run pods in its namespace. The roles edit and admin allow that already.
 apiVersion: rbac.authorization.k8s.io/v1
@@ -25,7 +28,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
 rules:
   - apiGroups: [synod.dev]
-    resources: [coordinationclusters]
+    resources: [coordinationclusters, coordinationbindings]
     verbs: [create, update, patch, delete, deletecollection]
   - apiGroups: [synod.dev]
     resources: [coordinationclusters/scale]

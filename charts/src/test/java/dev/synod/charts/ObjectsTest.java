@@ -6,19 +6,23 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks which objects the chart creates by default, and which only if requested. */
 @WithHelm
 final class ObjectsTest {
     private static final int NAME_MAX = 63;
 
-    @Test
-    void theDefinitionIsThatOfCrdsAndRemainsWhenTheChartIsRemoved() {
-        var made = Chart.rendered().the(CustomResourceDefinition.class);
+    @ParameterizedTest
+    @ValueSource(strings = {"coordinationclusters.synod.dev", "coordinationbindings.synod.dev"})
+    void aDefinitionIsThatOfCrdsAndRemainsWhenTheChartIsRemoved(String name) {
+        var made = Chart.rendered().all(CustomResourceDefinition.class).stream()
+                .filter(each -> each.getMetadata().getName().equals(name)).findAny().orElseThrow();
         assertThat(made.getMetadata().getAnnotations()).containsEntry("helm.sh/resource-policy", "keep")
                 .containsEntry("argocd.argoproj.io/sync-options", "Prune=false");
         var wanted = (CustomResourceDefinition) Rendered
-                .of(Chart.text("crds/coordinationclusters.synod.dev-v1.yml")).objects().getFirst();
+                .of(Chart.text("crds/" + name + "-v1.yml")).objects().getFirst();
         assertThat(made.getSpec()).isEqualTo(wanted.getSpec());
         assertThat(made.getMetadata().getName()).isEqualTo(wanted.getMetadata().getName());
     }

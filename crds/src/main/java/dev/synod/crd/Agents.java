@@ -25,7 +25,7 @@ public record Agents(
     public static final Agents DEFAULT = new Agents(null);
 
     /** The form of the names of namespaces, agents and clusters. */
-    static final String LABEL = "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$";
+    static final String LABEL = "^([a-z0-9][-a-z0-9]*)?[a-z0-9]$";
 
     public Agents(@Nullable List<Allowed> allow) {
         this.allow = allow == null ? List.of() : List.copyOf(allow);

@@ -3,11 +3,17 @@ package dev.synod.crd;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import io.fabric8.generator.annotation.Default;
 import io.fabric8.generator.annotation.Pattern;
 import io.fabric8.generator.annotation.Required;
 import io.fabric8.generator.annotation.Size;
 import io.fabric8.generator.annotation.ValidationRule;
+import java.io.IOException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -109,11 +115,30 @@ public record CoordinationBindingSpec(
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Resources(
-            @JsonPropertyDescription("Resource requests.") @Size(max = 16) Map<String, String> requests,
-            @JsonPropertyDescription("Resource limits.") @Size(max = 16) Map<String, String> limits) {
+            @JsonPropertyDescription("Resource requests.") @JsonDeserialize(
+                    contentUsing = AsText.class) @Size(max = 16) Map<String, String> requests,
+            @JsonPropertyDescription("Resource limits.") @JsonDeserialize(
+                    contentUsing = AsText.class) @Size(max = 16) Map<String, String> limits) {
         public Resources(@Nullable Map<String, String> requests, @Nullable Map<String, String> limits) {
             this.requests = requests == null ? Map.of() : Map.copyOf(requests);
             this.limits = limits == null ? Map.of() : Map.copyOf(limits);
+        }
+    }
+
+    /**
+     * Reads any value. A definition accepts both 0.5 and 500m only in a field without a type, and a list or
+     * an object there must not make all bindings unreadable.
+     */
+    static final class AsText extends JsonDeserializer<String> {
+        @Override
+        public String deserialize(JsonParser parser, DeserializationContext context) throws IOException {
+            JsonNode value = context.readTree(parser);
+            return value.isValueNode() ? value.asText() : value.toString();
+        }
+
+        @Override
+        public String getNullValue(DeserializationContext context) {
+            return "null";
         }
     }
 }

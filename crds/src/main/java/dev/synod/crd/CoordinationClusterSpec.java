@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param access access rules for clients; without a default for the same reason
  * @param bootstrap how a new cluster starts; without a default for the same reason
  * @param pods settings for all pods; without a default for the same reason
+ * @param agents agents in other namespaces; without a default for the same reason
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @ValidationRule(
@@ -43,6 +44,13 @@ import org.jspecify.annotations.Nullable;
                 spec.access.rules must be empty while spec.template has a volume that begins with synod-, \
                 which is reserved for the volumes of tokens: choose another name for the volume""",
         messageExpression = "'given: such a volume'")
+@ValidationRule(
+        value = "!has(self.agents) || size(self.agents.allow) == 0 || self.tls.provider != 'Secret'",
+        fieldPath = ".agents.allow", reason = "FieldValueInvalid",
+        message = """
+                spec.agents.allow must be empty while you provide the certificates, because the operator \
+                then cannot issue those of bindings""",
+        messageExpression = "'given: spec.tls.provider Secret'")
 public record CoordinationClusterSpec(
         @JsonPropertyDescription("""
                 The members that vote. A majority of them must be available.""") @Default("{}") Voters voters,
@@ -81,11 +89,14 @@ public record CoordinationClusterSpec(
                 runs.""") Bootstrap bootstrap,
         @JsonPropertyDescription("""
                 Labels, annotations, ServiceAccount and pull Secrets for the pods of all members, with or \
-                without an application. Values set here replace those in template.""") Pods pods) {
+                without an application. Values set here replace those in template.""") Pods pods,
+        @JsonPropertyDescription("""
+                Agents in other namespaces. If not set, only pods in the namespace of the cluster can use \
+                it.""") Agents agents) {
     /** The defaults for an empty spec. */
     public static final CoordinationClusterSpec DEFAULT =
             new CoordinationClusterSpec(null, null, null, null, null, null, null, null, null, null, null,
-                    null, null);
+                    null, null, null);
 
     /** Replaces null, which Jackson passes for missing fields, by the defaults. */
     @SuppressWarnings("NullAway") // Jackson passes null
@@ -94,7 +105,7 @@ public record CoordinationClusterSpec(
             @Nullable Storage storage, @Nullable PodTemplate template, @Nullable Sidecar sidecar,
             @Nullable Tls tls, @Nullable Tuning tuning, @Nullable Scheduling scheduling,
             @Nullable Upgrade upgrade, @Nullable Access access, @Nullable Bootstrap bootstrap,
-            @Nullable Pods pods) {
+            @Nullable Pods pods, @Nullable Agents agents) {
         this.voters = voters == null ? new Voters(null) : voters;
         this.observers = observers == null ? new Observers(null) : observers;
         this.image = image;
@@ -108,5 +119,6 @@ public record CoordinationClusterSpec(
         this.access = access == null ? Access.DEFAULT : access;
         this.bootstrap = bootstrap == null ? Bootstrap.DEFAULT : bootstrap;
         this.pods = pods == null ? Pods.DEFAULT : pods;
+        this.agents = agents == null ? Agents.DEFAULT : agents;
     }
 }

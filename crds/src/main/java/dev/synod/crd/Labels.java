@@ -17,6 +17,8 @@ public final class Labels {
     public static final String OWNER = "synod.dev/owner-uid";
     /** On pods that create backups, with the cluster's name: they may connect to its administration port. */
     public static final String BACKUP = "synod.dev/backup";
+    /** Name of the binding to which a Secret or ConfigMap belongs. */
+    public static final String BINDING = "synod.dev/binding";
 
     private Labels() {}
 }

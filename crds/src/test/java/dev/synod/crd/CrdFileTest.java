@@ -37,6 +37,14 @@ final class CrdFileTest {
         assertGenerated("charts/synod/files/coordinationclusters.synod.dev-v1.yml", GeneratedCrd.yaml());
     }
 
+    @Test
+    void theCrdOfBindingsItsCopyAndItsPageMatchTheTypes() throws Exception {
+        String yaml = GeneratedCrd.yaml(GeneratedBindingCrd.crd());
+        assertGenerated("crds/" + GeneratedBindingCrd.NAME, yaml);
+        assertGenerated("charts/synod/files/" + GeneratedBindingCrd.NAME, yaml);
+        assertGenerated("docs/operate/binding-crd.md", ReferencePage.ofBindings());
+    }
+
     /** {@code synodctl dev} checks a file without an API server. */
     @Test
     void theRulesOfTheLocalModeMatchTheTypes() throws Exception {

@@ -84,7 +84,8 @@ final class CrdSchemaTest {
                         "spec.access", "spec.access.rules[].clients", "spec.access.rules[].verbs",
                         "spec.tls.issuerRef", "spec.tls.issuerRef.name", "spec.bootstrap",
                         "spec.bootstrap.firstRevision", "spec.sidecar.agentNamespace",
-                        "spec.sidecar.logLevel", "spec.sidecar.logFormat");
+                        "spec.sidecar.logLevel", "spec.sidecar.logFormat",
+                        "spec.agents", "spec.agents.allow[].namespace", "spec.agents.allow[].name");
             }
         });
     }

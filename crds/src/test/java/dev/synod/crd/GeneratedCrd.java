@@ -68,8 +68,14 @@ final class GeneratedCrd {
     private GeneratedCrd() {}
 
     static CustomResourceDefinition crd() {
+        CustomResourceDefinition crd = generated(CoordinationCluster.class);
+        complete(crd);
+        return crd;
+    }
+
+    static CustomResourceDefinition generated(Class<? extends HasMetadata> type) {
         AtomicReference<CustomResourceDefinition> made = new AtomicReference<>();
-        new CRDGenerator().customResourceClasses(CoordinationCluster.class).forCRDVersions("v1")
+        new CRDGenerator().customResourceClasses(List.of(type)).forCRDVersions("v1")
                 .withPostProcessor(new CRDPostProcessor() {
                     @Override
                     public HasMetadata process(HasMetadata crd, String crdSpecVersion) {
@@ -78,12 +84,17 @@ final class GeneratedCrd {
                     }
                 }).withOutput(new Discarded()).generate();
         CustomResourceDefinition crd = Objects.requireNonNull(made.get());
-        complete(crd);
+        crd.getMetadata().setLabels(Map.of("app.kubernetes.io/managed-by", "Helm"));
+        crd.getMetadata().setAnnotations(RELEASE);
         return crd;
     }
 
     static String yaml() {
-        return HEAD + Serialization.asYaml(crd()).replaceFirst("^---\n", "");
+        return yaml(crd());
+    }
+
+    static String yaml(CustomResourceDefinition crd) {
+        return HEAD + Serialization.asYaml(crd).replaceFirst("^---\n", "");
     }
 
     /** The schema of the spec with its rules, for {@code synodctl dev}. */
@@ -124,8 +135,6 @@ final class GeneratedCrd {
             "helm.sh/resource-policy", "keep"));
 
     private static void complete(CustomResourceDefinition crd) {
-        crd.getMetadata().setLabels(Map.of("app.kubernetes.io/managed-by", "Helm"));
-        crd.getMetadata().setAnnotations(RELEASE);
         JSONSchemaProps root = schema(crd);
         root.setDescription(
                 "A coordination service: one Paxos group of members on persistent volumes, used by"
@@ -159,6 +168,7 @@ final class GeneratedCrd {
 
         JSONSchemaProps rule = property(property(spec, "access"), "rules").getItems().getSchema();
         TEXTS_OF_ACCESS.forEach((list, text) -> property(rule, list).getItems().setSchema(text.schema()));
+        asMap(property(property(spec, "agents"), "allow"), "namespace");
         SchemaFields.of(root).values().forEach(GeneratedCrd::completeRules);
         orderColumns(crd);
     }
@@ -183,7 +193,7 @@ final class GeneratedCrd {
      * Adds the invalid value to each message, because the API server reports only its type. If the expression
      * fails, the API server uses the message without the value.
      */
-    private static void completeRules(JSONSchemaProps schema) {
+    static void completeRules(JSONSchemaProps schema) {
         if (schema.getItems() != null) {
             completeRules(schema.getItems().getSchema());
         }
@@ -204,11 +214,11 @@ final class GeneratedCrd {
         }
     }
 
-    private static JSONSchemaProps property(JSONSchemaProps schema, String name) {
+    static JSONSchemaProps property(JSONSchemaProps schema, String name) {
         return Objects.requireNonNull(schema.getProperties().get(name), name);
     }
 
-    private static void asMap(JSONSchemaProps list, String key) {
+    static void asMap(JSONSchemaProps list, String key) {
         list.setXKubernetesListType("map");
         list.setXKubernetesListMapKeys(List.of(key));
     }

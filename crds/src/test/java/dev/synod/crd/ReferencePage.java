@@ -1,6 +1,7 @@
 package dev.synod.crd;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.JSONSchemaProps;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.ValidationRule;
 import java.util.ArrayList;
@@ -20,6 +21,17 @@ final class ReferencePage {
         `CoordinationCluster` (`synod.dev/v1alpha1`, short name `cc`). For a minimal one, see
         [deploy/examples/minimal.yaml](../../deploy/examples/minimal.yaml). The
         [local mode](../use/local-mode.md) reads the same file.
+
+        <!-- Written from the types in crds/src/main/java by
+             %s -->
+        """.formatted(GeneratedCrd.REGENERATE);
+
+    private static final String HEAD_OF_BINDINGS = """
+        # CoordinationBinding, field by field
+
+        This page lists all fields, validation rules and status fields of a `CoordinationBinding`
+        (`synod.dev/v1alpha1`, short name `cb`). It lets the pods of its namespace use a
+        [CoordinationCluster](crd.md) of another namespace.
 
         <!-- Written from the types in crds/src/main/java by
              %s -->
@@ -52,8 +64,16 @@ final class ReferencePage {
     private ReferencePage() {}
 
     static String text() {
-        Map<String, JSONSchemaProps> fields = SchemaFields.of(GeneratedCrd.schema(GeneratedCrd.crd()));
-        StringBuilder page = new StringBuilder(HEAD);
+        return page(GeneratedCrd.crd(), HEAD, ANNOTATIONS);
+    }
+
+    static String ofBindings() {
+        return page(GeneratedBindingCrd.crd(), HEAD_OF_BINDINGS, "");
+    }
+
+    private static String page(CustomResourceDefinition crd, String head, String annotations) {
+        Map<String, JSONSchemaProps> fields = SchemaFields.of(GeneratedCrd.schema(crd));
+        StringBuilder page = new StringBuilder(head);
         table(page, "spec", fields);
         page.append(
                 "\n## What is refused\n\nThe API server refuses invalid objects with these messages, followed"
@@ -66,7 +86,7 @@ final class ReferencePage {
                         .append(rule.getMessage()).append(" |\n");
             }
         });
-        page.append(ANNOTATIONS);
+        page.append(annotations);
         table(page, "status", fields);
         return page.toString();
     }

@@ -62,7 +62,7 @@ public final class RuleCases {
     /** Examples for the validation rules. */
     public static Stream<Case> all() {
         return Stream.of(members(), names(), templates(), volumes(), fixedAtCreation(), ports(), timeouts(),
-                resources(), stateSizes(), upgrades(), firstRevisions(), access(), pods())
+                resources(), stateSizes(), upgrades(), firstRevisions(), access(), pods(), agents())
                 .flatMap(cases -> cases);
     }
 
@@ -338,6 +338,21 @@ public final class RuleCases {
                                         + template.formatted("synod-data") + "}",
                                 "spec.access.rules", "synod-", "another name")))
                 .flatMap(cases -> cases);
+    }
+
+    private static Stream<Case> agents() {
+        String allow = "agents: {allow: [{namespace: %s}]}";
+        String tooLong = "n".repeat(41);
+        return Stream.of(
+                allowed("agents are named after their namespace", allow.formatted("billing")),
+                allowed("agents may have another name", allow.formatted(tooLong + ", name: billing")),
+                refused("a long namespace is no name", allow.formatted(tooLong), "spec.agents.allow[].name",
+                        tooLong, "40 characters"),
+                refused("no namespace becomes agent:default by accident", allow.formatted("default"),
+                        "spec.agents.allow[].name", "default", "agent:default"),
+                refused("bindings need certificates from the operator",
+                        "{tls: {provider: Secret}, " + allow.formatted("billing") + "}", "spec.agents.allow",
+                        "Secret", "must be empty"));
     }
 
     private static Stream<Case> resources() {

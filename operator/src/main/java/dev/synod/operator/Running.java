@@ -5,6 +5,7 @@ import dev.synod.operator.health.OperatorLease;
 import dev.synod.operator.health.PassThreads;
 import dev.synod.operator.health.ProbeServer;
 import dev.synod.operator.members.MemberAdmin;
+import dev.synod.operator.reconcile.Bindings;
 import dev.synod.operator.reconcile.CoordinationClusterReconciler;
 import dev.synod.operator.reconcile.TolerantReading;
 import io.fabric8.kubernetes.client.Config;
@@ -65,6 +66,7 @@ final class Running {
     private final PrometheusMeterRegistry registry;
     private final @Nullable OperatorLease lease;
     private final CoordinationClusterReconciler reconciler;
+    private final Bindings bindings;
     private final Phase phase;
 
     /**
@@ -78,7 +80,7 @@ final class Running {
 
     private Running(KubernetesClient client, MemberAdmin members, Operator operator, ProbeServer probes,
             PrometheusMeterRegistry registry, @Nullable OperatorLease lease,
-            CoordinationClusterReconciler reconciler, Phase phase) {
+            CoordinationClusterReconciler reconciler, Bindings bindings, Phase phase) {
         this.client = client;
         this.members = members;
         this.operator = operator;
@@ -86,6 +88,7 @@ final class Running {
         this.registry = registry;
         this.lease = lease;
         this.reconciler = reconciler;
+        this.bindings = bindings;
         this.phase = phase;
     }
 
@@ -139,7 +142,10 @@ final class Running {
         if (lease != null) {
             lease.start();
         }
-        return new Running(client, members, operator, probes, registry, lease, reconciler, phase);
+        Bindings bindings = new Bindings(client, config.settings(), config.watched(),
+                reconciler::secretsChecked, InstantSource.system());
+        bindings.start(lease == null ? () -> true : lease::holds);
+        return new Running(client, members, operator, probes, registry, lease, reconciler, bindings, phase);
     }
 
     private static PrometheusMeterRegistry registry() {
@@ -222,6 +228,7 @@ final class Running {
     void stop() {
         LOG.info("the operator is stopping");
         phase.stopping = true;
+        bindings.close();
         operator.stop();
         if (lease != null) {
             if (reconciler.isIdle()) { // another operator may become active from now on

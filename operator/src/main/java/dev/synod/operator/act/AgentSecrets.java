@@ -1,6 +1,7 @@
 package dev.synod.operator.act;
 
 import dev.synod.operator.model.AccessObjects;
+import dev.synod.operator.model.AgentCertificate;
 import dev.synod.operator.model.CertificateSecrets;
 import dev.synod.operator.model.DesiredObjects;
 import dev.synod.operator.model.Names;
@@ -20,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates and renews the Secrets of agents that have a name in the access rules, each with a certificate for
- * that name.
+ * Creates and renews the Secrets of agents that have a name in the access rules or in
+ * {@code spec.agents.allow}, each with a certificate for that name.
  */
 final class AgentSecrets {
     private static final Logger LOG = LoggerFactory.getLogger(AgentSecrets.class);
@@ -50,58 +51,61 @@ final class AgentSecrets {
      */
     Kept keep(DesiredObjects desired, Certificates certificates, StoredCertificates held, Instant now) {
         Names names = desired.names();
-        List<String> asked = AccessObjects.agents(desired.spec());
         Map<String, Secret> stored = new TreeMap<>();
         Map<String, Credentials> before = new TreeMap<>();
         Map<String, Subject> subjects = new TreeMap<>();
         Obstacle obstacle = null;
-        for (String agent : named(names, asked)) {
-            Secret secret =
-                    client.secrets().inNamespace(names.namespace()).withName(names.client(agent)).get();
+        for (AgentCertificate agent : all(desired)) {
+            Secret secret = client.secrets().inNamespace(names.namespace()).withName(agent.secret()).get();
             if (secret != null) {
                 try {
                     Ownership.check(desired, secret);
                 } catch (Obstacle taken) {
-                    obstacle = asked.contains(agent) ? refused(agent, names.client(agent), taken) : obstacle;
+                    obstacle = agent.isAsked() ? refused(agent, taken) : obstacle;
                     continue;
                 }
-                stored.put(agent, secret);
+                stored.put(agent.secret(), secret);
                 Credentials read = CertificateSecrets.credentials(secret);
                 if (read != null) {
-                    before.put(agent, read);
+                    before.put(agent.secret(), read);
                 }
             }
-            if (secret != null || asked.contains(agent)) {
-                subjects.put(agent, Subject.client("agent " + agent, agent));
+            if (secret != null || agent.isAsked()) {
+                subjects.put(agent.secret(), agent.subject());
             }
         }
         Instant last = Instant.MIN;
         for (var wanted : certificates.agents(held, before, subjects, now).entrySet()) {
-            String agent = wanted.getKey();
-            if (!wanted.getValue().equals(before.get(agent))) {
-                SecretKeeper.write(client, stored.get(agent), CertificateSecrets.secret(desired,
-                        names.client(agent), wanted.getValue()));
-                LOG.info("{}/{}: the certificate of agent:{} is written", names.namespace(), names.cluster(),
-                        agent);
+            String name = wanted.getKey();
+            if (!wanted.getValue().equals(before.get(name))) {
+                SecretKeeper.write(client, stored.get(name),
+                        CertificateSecrets.secret(desired, name, wanted.getValue()));
+                LOG.info("{}/{}: Secret {} is written", names.namespace(), names.cluster(), name);
             }
             last = wanted.getValue().written().isAfter(last) ? wanted.getValue().written() : last;
         }
         return new Kept(last, obstacle);
     }
 
-    static Obstacle refused(String agent, String secret, Obstacle why) {
+    static Obstacle refused(AgentCertificate agent, Obstacle why) {
         return why.reason().equals(Ownership.NAME_TAKEN)
                 ? new Obstacle(why.reason(), """
-                        Secret %s does not belong to this cluster, and agent:%s in spec.access.rules needs \
-                        that name: delete the Secret, or give the agent another name"""
-                        .formatted(secret, agent))
+                        Secret %s does not belong to this cluster, and %s needs that name: delete the \
+                        Secret, or give the agent another name"""
+                        .formatted(agent.secret(), agent.client()))
                 : why;
     }
 
-    /** The names in the current rules and in earlier ones. */
-    List<String> named(Names names, List<String> asked) {
+    /** The certificates of the names in the current rules and in earlier ones, and of allowed namespaces. */
+    List<AgentCertificate> all(DesiredObjects desired) {
+        Names names = desired.names();
+        List<String> asked = AccessObjects.agents(desired.spec());
         List<String> since = AccessObjects.agentsSince(
                 client.configMaps().inNamespace(names.namespace()).withName(names.access()).get());
-        return Stream.concat(asked.stream(), since.stream()).distinct().toList();
+        return Stream.concat(
+                Stream.concat(asked.stream(), since.stream()).distinct()
+                        .map(agent -> AgentCertificate.ofRules(names, agent, asked.contains(agent))),
+                desired.spec().agents().allow().stream().map(entry -> AgentCertificate.of(names, entry)))
+                .toList();
     }
 }

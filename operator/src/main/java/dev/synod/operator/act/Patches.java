@@ -73,6 +73,12 @@ final class Patches {
                                 "name", container.getName(), "image", container.getImage())).toList())));
     }
 
+    void annotation(Pod pod, String name, String value) {
+        ObjectMeta meta = pod.getMetadata();
+        patch(client.pods().inNamespace(meta.getNamespace()).withName(meta.getName()), PatchType.JSON_MERGE,
+                Map.of("metadata", Map.of("uid", meta.getUid(), "annotations", Map.of(name, value))));
+    }
+
     private static void patch(Resource<?> object, PatchType type, Map<String, Object> change) {
         object.patch(new PatchContext.Builder().withPatchType(type).withFieldManager(Applier.FIELD_MANAGER)
                 .build(), Serialization.asJson(change));

@@ -1,7 +1,7 @@
 package dev.synod.operator.act;
 
 import dev.synod.crd.IssuerRef;
-import dev.synod.operator.model.AccessObjects;
+import dev.synod.operator.model.AgentCertificate;
 import dev.synod.operator.model.CertificateSecrets;
 import dev.synod.operator.model.ClusterSecrets;
 import dev.synod.operator.model.DesiredObjects;
@@ -152,18 +152,17 @@ final class RequestedSecrets {
             read(desired, name, stored);
             subjects.put(name, subject);
         });
-        List<String> asked = AccessObjects.agents(desired.spec());
         Obstacle ofAgents = null;
-        for (String agent : agents.named(names, asked)) {
-            String name = names.client(agent);
+        for (AgentCertificate agent : agents.all(desired)) {
+            String name = agent.secret();
             try {
                 read(desired, name, stored);
             } catch (Obstacle taken) {
-                ofAgents = asked.contains(agent) ? AgentSecrets.refused(agent, name, taken) : ofAgents;
+                ofAgents = agent.isAsked() ? AgentSecrets.refused(agent, taken) : ofAgents;
                 continue;
             }
-            if (stored.containsKey(name) || asked.contains(agent)) {
-                subjects.put(name, Subject.client("agent " + agent, agent));
+            if (stored.containsKey(name) || agent.isAsked()) {
+                subjects.put(name, agent.subject());
             }
         }
         problems.report(names, SecretKeeper.AGENTS, ofAgents);

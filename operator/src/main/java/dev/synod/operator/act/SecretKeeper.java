@@ -1,5 +1,7 @@
 package dev.synod.operator.act;
 
+import dev.synod.crd.Agents;
+import dev.synod.crd.Tls;
 import dev.synod.operator.model.AccessObjects;
 import dev.synod.operator.model.CertificateSecrets;
 import dev.synod.operator.model.ClusterSecrets;
@@ -76,8 +78,8 @@ public final class SecretKeeper {
      * the time until which it is used.
      */
     private record Kept(
-            String owner, String request, List<String> agents, Keys keys,
-            @Nullable Authorities authorities, Instant until) {}
+            String owner, String request, List<String> agents, Agents allowed, Keys keys,
+            @Nullable Authorities authorities, Instant checked, Instant until) {}
 
     /** The time of the next check, and the authorities, if the operator has them. */
     private record Looked(Instant next, @Nullable Authorities authorities) {}
@@ -97,12 +99,16 @@ public final class SecretKeeper {
         Kept before = kept.get(names);
         List<String> named = AccessObjects.agents(desired.spec());
         if (before != null && before.agents().equals(named)
+                && before.allowed().equals(desired.spec().agents())
                 && before.owner().equals(desired.owner().getUid())
                 && before.request().equals(request) && now.isBefore(before.until())) {
             return before.keys();
         }
         kept.remove(names);
         keepToken(desired);
+        if (desired.spec().tls().provider() != Tls.Provider.Secret) {
+            new AllowedAgentsKeeper(client).keep(desired);
+        }
         Looked looked = switch (desired.spec().tls().provider()) {
             case Auto -> keepCertificates(desired, request, prober);
             case CertManager -> requestCertificates(desired, request, prober);
@@ -113,8 +119,8 @@ public final class SecretKeeper {
             throw missing(names.operatorTls());
         }
         Instant until = now.plus(LOOK_AGAIN);
-        kept.put(names, new Kept(desired.owner().getUid(), request, named, keys, looked.authorities(),
-                until.isBefore(looked.next()) ? until : looked.next()));
+        kept.put(names, new Kept(desired.owner().getUid(), request, named, desired.spec().agents(), keys,
+                looked.authorities(), now, until.isBefore(looked.next()) ? until : looked.next()));
         return keys;
     }
 
@@ -139,6 +145,12 @@ public final class SecretKeeper {
     public @Nullable Authorities authorities(Names names) {
         Kept found = kept.get(names);
         return found == null ? null : found.authorities();
+    }
+
+    /** When {@link #keep} last read and perhaps changed the Secrets; {@link Instant#MIN} if that failed. */
+    public Instant checked(Names names) {
+        Kept found = kept.get(names);
+        return found == null ? Instant.MIN : found.checked();
     }
 
     /** Reads a Secret without writing anything; null if it does not exist. */

@@ -1,5 +1,6 @@
 package dev.synod.operator.model;
 
+import dev.synod.crd.Agents;
 import dev.synod.operator.tls.Authorities;
 import dev.synod.operator.tls.Authorities.Stage;
 import dev.synod.operator.tls.Credentials;
@@ -17,6 +18,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Stores the certificates of a cluster in Secrets. */
@@ -31,6 +33,9 @@ public final class CertificateSecrets {
     static final String HURRIED = "synod.dev/rotation-hurried";
     private static final String PREVIOUS = "previous.crt";
     private static final String PREVIOUS_KEY = "previous.key";
+
+    /** The file from which members read {@code spec.agents.allow}. */
+    private static final String ALLOWED_AGENTS = "allowed-agents";
 
     private CertificateSecrets() {}
 
@@ -128,8 +133,19 @@ public final class CertificateSecrets {
 
     /** The Secret with this name. */
     public static Secret secret(DesiredObjects desired, String name, Credentials credentials) {
-        return annotated(ClusterSecrets.tls(desired, name, credentials.own(), credentials.trusted()),
+        Secret secret = annotated(ClusterSecrets.tls(desired, name, credentials.own(), credentials.trusted()),
                 Map.of(WRITTEN, credentials.written().toString()));
+        return name.equals(desired.names().memberTls())
+                ? withAllowedAgents(secret, desired.spec().agents())
+                : secret;
+    }
+
+    /** The Secret of the members with a line for each allowed namespace. */
+    public static Secret withAllowedAgents(Secret ofMembers, Agents agents) {
+        SecretBuilder secret = new SecretBuilder(ofMembers).removeFromData(ALLOWED_AGENTS);
+        String lines = agents.allow().stream().map(entry -> entry.namespace() + " " + entry.agent() + "\n")
+                .sorted().collect(Collectors.joining());
+        return (lines.isEmpty() ? secret : secret.addToData(ALLOWED_AGENTS, encoded(lines))).build();
     }
 
     private static Secret annotated(Secret secret, Map<String, String> annotations) {

@@ -1,10 +1,12 @@
 package dev.synod.operator.model;
 
+import dev.synod.crd.Agents;
 import dev.synod.crd.Labels;
 import dev.synod.crd.PodTemplate;
 import io.fabric8.kubernetes.api.model.ContainerPort;
 import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.LabelSelectorBuilder;
+import io.fabric8.kubernetes.api.model.LabelSelectorRequirement;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyBuilder;
@@ -21,25 +23,26 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Restricts connections to members' pods. Port for peers: all pods of the namespace, because agents may be
- * anywhere in it. Administration port: the operator, and pods of the namespace with the label for backups of
- * this cluster. Metrics and probes: everybody. Ports of the application stay open, because a policy for a pod
- * closes all ports that it does not mention. Members also check roles with TLS.
+ * Restricts connections to members' pods. Port for peers: all pods of the namespace and of those in
+ * {@code spec.agents.allow}, because agents may be anywhere in them. Administration port: the operator, and
+ * pods of the namespace with the label for backups of this cluster. Metrics and probes: everybody. Ports of
+ * the application stay open, because a policy for a pod closes all ports that it does not mention. Members
+ * also check roles with TLS.
  */
 final class MemberNetworkPolicy {
     private static final int PORT_MAX = 65_535;
+    private static final String NAMESPACE = "kubernetes.io/metadata.name";
 
     private MemberNetworkPolicy() {}
 
     static NetworkPolicy of(DesiredObjects desired) {
         var ports = desired.spec().sidecar().ports();
         List<NetworkPolicyIngressRule> rules = new ArrayList<>();
-        rules.add(new NetworkPolicyIngressRuleBuilder().withPorts(tcp(ports.peers(), ports.peers()))
-                .addNewFrom().withPodSelector(new LabelSelectorBuilder().build()).endFrom().build());
+        rules.add(ofPeers(desired));
         rules.add(new NetworkPolicyIngressRuleBuilder().withPorts(tcp(ports.admin(), ports.admin()))
                 .addNewFrom()
                 .withNamespaceSelector(new LabelSelectorBuilder().withMatchLabels(
-                        Map.of("kubernetes.io/metadata.name", desired.settings().namespace())).build())
+                        Map.of(NAMESPACE, desired.settings().namespace())).build())
                 .withPodSelector(new LabelSelectorBuilder().withMatchLabels(desired.settings().podLabels())
                         .build())
                 .endFrom()
@@ -63,6 +66,21 @@ final class MemberNetworkPolicy {
                 .withIngress(rules)
                 .endSpec()
                 .build();
+    }
+
+    private static NetworkPolicyIngressRule ofPeers(DesiredObjects desired) {
+        int port = desired.spec().sidecar().ports().peers();
+        NetworkPolicyIngressRuleBuilder rule = new NetworkPolicyIngressRuleBuilder()
+                .withPorts(tcp(port, port))
+                .addNewFrom().withPodSelector(new LabelSelectorBuilder().build()).endFrom();
+        List<String> allowed =
+                desired.spec().agents().allow().stream().map(Agents.Allowed::namespace).sorted().toList();
+        if (!allowed.isEmpty()) {
+            rule.addNewFrom().withNamespaceSelector(new LabelSelectorBuilder()
+                    .withMatchExpressions(new LabelSelectorRequirement(NAMESPACE, "In", allowed)).build())
+                    .endFrom();
+        }
+        return rule.build();
     }
 
     /**

@@ -76,6 +76,14 @@ public record Names(String cluster, String namespace) {
         return client() + "-" + agent;
     }
 
+    /**
+     * The Secret with the certificate of agents in another namespace. No other name has a dot, so no other
+     * Secret of any cluster has this name.
+     */
+    public String clientIn(String other) {
+        return client() + "." + other;
+    }
+
     /** The Secret with the token that containers in a member's pod present. */
     public String token() {
         return cluster + "-token";
@@ -114,6 +122,11 @@ public record Names(String cluster, String namespace) {
     /** The address at which peers reach the member in a place. It stays the same for every member there. */
     public String address(Slot slot, int port) {
         return pod(slot) + "." + peers() + "." + namespace + ".svc:" + port;
+    }
+
+    /** The address of all members, for agents in any namespace. */
+    public String members(int port) {
+        return peers() + "." + namespace + ".svc:" + port;
     }
 
     /** The place of a pod; null if the pod does not belong to this cluster. */

@@ -185,6 +185,11 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
         }
     }
 
+    /** When the certificates of a cluster were last checked. Any thread may call this. */
+    public Instant secretsChecked(Names names) {
+        return tools.secrets().checked(names);
+    }
+
     /** Whether no pass is running. */
     public boolean isIdle() {
         return underWay.get() == 0;

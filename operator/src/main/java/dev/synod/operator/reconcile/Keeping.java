@@ -100,10 +100,12 @@ final class Keeping {
 
     /**
      * Certificates also expire while the cluster is paused or its spec is invalid. So the operator still
-     * renews those of an existing cluster, if it is certain that it manages them.
+     * renews those of an existing cluster, if it is certain that it manages them, and which agents are
+     * allowed.
      */
     private boolean mustLast(ObservedObjects objects) {
         return objects.record().isPresent() && TolerantReading.isRead(cluster, "spec.tls")
+                && TolerantReading.isRead(cluster, "spec.agents")
                 && desired.spec().tls().provider() != Tls.Provider.Secret;
     }
 

@@ -94,7 +94,7 @@ public final class CertificateAuthority {
      * @return PEM
      */
     String issue(Subject subject, PublicKey key, Instant now) {
-        if (subject.roles().isEmpty()) {
+        if (!subject.hasRole()) {
             throw new IllegalArgumentException("""
                     a certificate for %s needs at least one of the roles member, agent and operator"""
                     .formatted(subject.text()));

@@ -156,7 +156,7 @@ public record KeyMaterial(String certificate, String key) {
     }
 
     /** Whether the certificate has exactly these names and roles. */
-    boolean shows(Subject subject) {
+    public boolean shows(Subject subject) {
         return names().equals(subject.names());
     }
 

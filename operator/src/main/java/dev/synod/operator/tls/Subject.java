@@ -10,7 +10,7 @@ import java.util.stream.Stream;
  * The subject of a certificate.
  *
  * @param text a readable description of the holder
- * @param roles what the holder may do, at least one
+ * @param roles what the holder may do; none if it is among the URIs
  * @param dnsNames host names of the holder; none if it is only a client
  * @param uris additional names of the holder
  */
@@ -51,6 +51,20 @@ public record Subject(String text, Set<CertificateRole> roles, List<String> dnsN
     /** Returns the subject for the client {@code agent:NAME}. */
     public static Subject client(String text, String name) {
         return new Subject(text, Set.of(CertificateRole.AGENT), List.of(), List.of(CLIENT + name));
+    }
+
+    /**
+     * Returns the subject for the client {@code agent:NAME} in another namespace. Members accept its role
+     * only while the cluster allows the namespace.
+     */
+    public static Subject clientIn(String namespace, String name) {
+        return new Subject("agent " + name, Set.of(), List.of(),
+                List.of(CertificateRole.AGENT.uri() + ":" + namespace, CLIENT + name));
+    }
+
+    /** Whether it has any role. */
+    boolean hasRole() {
+        return !roles.isEmpty() || uris.stream().anyMatch(uri -> uri.startsWith(CertificateRole.AGENT.uri()));
     }
 
     /**

@@ -171,8 +171,8 @@ final class SpecCheckTest {
 
     @Test
     void theTypesAndTheDefinitionHaveTheSameDefaults() {
-        Map<String, Object> nothingSet =
-                Map.of("upgrade", Map.of(), "access", Map.of(), "bootstrap", Map.of(), "pods", Map.of());
+        Map<String, Object> nothingSet = Map.of("upgrade", Map.of(), "access", Map.of(), "bootstrap",
+                Map.of(), "pods", Map.of(), "agents", Map.of());
         assertThat(SpecCheck.object("orders", nothingSet))
                 .isEqualTo(SpecCheck.object("orders", CoordinationClusterSpec.DEFAULT));
     }

@@ -90,6 +90,42 @@ spec:
                     maxItems: 64
                     type: "array"
                 type: "object"
+              agents:
+                properties:
+                  allow:
+                    default: []
+                    items:
+                      properties:
+                        name:
+                          maxLength: 40
+                          minLength: 1
+                          pattern: "^([a-z0-9][-a-z0-9]*)?[a-z0-9]$"
+                          type: "string"
+                        namespace:
+                          maxLength: 63
+                          minLength: 1
+                          pattern: "^([a-z0-9][-a-z0-9]*)?[a-z0-9]$"
+                          type: "string"
+                      required:
+                      - "namespace"
+                      type: "object"
+                      x-kubernetes-validations:
+                      - message: "spec.agents.allow[].name must be set for a namespace\
+                          \ of more than 40 characters, and for the namespace default,\
+                          \ whose agents would get the rights of agent:default"
+                        messageExpression: "\"spec.agents.allow[].name must be set\
+                          \ for a namespace of more than 40 characters, and for the\
+                          \ namespace default, whose agents would get the rights of\
+                          \ agent:default (\" + 'given: ' + self.namespace + \")\""
+                        reason: "FieldValueRequired"
+                        rule: "has(self.name) || size(self.namespace) <= 40 && self.namespace\
+                          \ != 'default'"
+                    maxItems: 256
+                    type: "array"
+                    x-kubernetes-list-map-keys:
+                    - "namespace"
+                    x-kubernetes-list-type: "map"
+                type: "object"
               bootstrap:
                 properties:
                   firstRevision:
@@ -962,6 +998,15 @@ spec:
               rule: "!has(self.access) || size(self.access.rules) == 0 || !has(self.template)\
                 \ || !has(self.template.spec.volumes) || self.template.spec.volumes.all(v,\
                 \ !v.name.startsWith('synod-'))"
+            - fieldPath: ".agents.allow"
+              message: "spec.agents.allow must be empty while you provide the certificates,\
+                \ because the operator then cannot issue those of bindings"
+              messageExpression: "\"spec.agents.allow must be empty while you provide\
+                \ the certificates, because the operator then cannot issue those of\
+                \ bindings (\" + 'given: spec.tls.provider Secret' + \")\""
+              reason: "FieldValueInvalid"
+              rule: "!has(self.agents) || size(self.agents.allow) == 0 || self.tls.provider\
+                \ != 'Secret'"
         type: "object"
         x-kubernetes-validations:
         - message: "metadata.name must be 1 to 40 of a-z, 0-9 and '-', begin with\

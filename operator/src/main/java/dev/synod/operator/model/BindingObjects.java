@@ -1,0 +1,57 @@
+package dev.synod.operator.model;
+
+import dev.synod.crd.CoordinationBinding;
+import dev.synod.crd.CoordinationBindingStatus;
+import dev.synod.crd.Labels;
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.SecretBuilder;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Builds the objects beside a binding. Pods read everything from them, so running agents need neither the
+ * operator nor the API server.
+ */
+public final class BindingObjects {
+    private BindingObjects() {}
+
+    /**
+     * The certificate of the agents.
+     *
+     * @param issued the Secret with it in the namespace of the cluster
+     */
+    public static Secret secret(CoordinationBinding binding, Secret issued) {
+        Map<String, String> data = new TreeMap<>(issued.getData());
+        data.keySet()
+                .retainAll(Set.of(ClusterSecrets.CERTIFICATE, ClusterSecrets.KEY, ClusterSecrets.AUTHORITY));
+        return new SecretBuilder().withMetadata(meta(binding)).withType(issued.getType()).withData(data)
+                .build();
+    }
+
+    /** The environment variables of the agents and their applications. */
+    public static ConfigMap settings(CoordinationBinding binding, CoordinationBindingStatus.Agent agent) {
+        return new ConfigMapBuilder().withMetadata(meta(binding)).withData(Map.of(
+                "SYNOD_CLUSTER_NAME", binding.getSpec().cluster().name(),
+                "SYNOD_MEMBERS", agent.members(),
+                "SYNOD_NAMESPACE", agent.synodNamespace())).build();
+    }
+
+    private static ObjectMeta meta(CoordinationBinding binding) {
+        ObjectMeta owner = binding.getMetadata();
+        return new ObjectMetaBuilder().withName(CoordinationBinding.objectName(owner.getName()))
+                .withNamespace(owner.getNamespace())
+                .addToLabels(Labels.BINDING, owner.getName())
+                .addToLabels("app.kubernetes.io/name", "synod")
+                .addToLabels("app.kubernetes.io/managed-by", "synod-operator")
+                .withOwnerReferences(new OwnerReferenceBuilder().withApiVersion(binding.getApiVersion())
+                        .withKind(binding.getKind()).withName(owner.getName()).withUid(owner.getUid())
+                        .withController(true).build())
+                .build();
+    }
+}

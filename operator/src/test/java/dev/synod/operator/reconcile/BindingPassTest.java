@@ -1,0 +1,202 @@
+package dev.synod.operator.reconcile;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import dev.synod.crd.CoordinationBinding;
+import dev.synod.crd.CoordinationBindingStatus;
+import dev.synod.crd.CoordinationCluster;
+import dev.synod.crd.CoordinationClusterStatus;
+import dev.synod.operator.act.BindingKeeper;
+import dev.synod.operator.act.CertificateProblems;
+import dev.synod.operator.act.CertificateRequests;
+import dev.synod.operator.act.ScriptedApi;
+import dev.synod.operator.act.SecretKeeper;
+import dev.synod.operator.model.ClusterSecrets;
+import dev.synod.operator.model.Clusters;
+import dev.synod.operator.model.DesiredObjects;
+import dev.synod.operator.model.OperatorSettings;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.SecretBuilder;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.utils.Serialization;
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** What a binding in the namespace billing gets from the cluster shop/orders. */
+final class BindingPassTest {
+    private static final OperatorSettings SETTINGS = Clusters.desired("voters: {}").settings();
+    private static final String OF_BINDING = "/api/v1/namespaces/billing/secrets/locks-binding";
+
+    private final ScriptedApi api = new ScriptedApi();
+    private final CoordinationBinding binding = Serialization.unmarshal("""
+            metadata: {name: locks, namespace: billing, uid: binding-1, generation: 1}
+            spec: {cluster: {namespace: shop, name: orders}}""", CoordinationBinding.class);
+    private Instant now = Instant.parse("2026-11-23T12:00:00Z");
+
+    @AfterEach
+    void stop() {
+        api.close();
+    }
+
+    private static CoordinationCluster cluster(String allow, String version) {
+        return Serialization.unmarshal("""
+                metadata: {name: orders, namespace: shop, uid: cluster-1}
+                spec: {agents: {allow: [%s]}}
+                status:
+                  image: synod/sidecar:1
+                  agentNamespace: shared
+                  members: [{name: orders-0, role: Voter, health: Healthy, version: %s}]"""
+                .formatted(allow, version), CoordinationCluster.class);
+    }
+
+    /** The cluster, after its own pass has written its Secrets. */
+    private CoordinationCluster kept(String allow) {
+        CoordinationCluster cluster = cluster(allow, "0.3.0");
+        CertificateProblems problems = new CertificateProblems(() -> now);
+        new SecretKeeper(api.client, new CertificateRequests(api.client, problems, () -> now), problems,
+                () -> now, new SecureRandom())
+                .keep(DesiredObjects.of(cluster, Optional.empty(), SETTINGS), "",
+                        (shown, trusted) -> List.of());
+        return cluster;
+    }
+
+    private CoordinationBindingStatus pass(@Nullable CoordinationCluster cluster) {
+        return new BindingPass(binding, now).run(cluster, new BindingKeeper(api.client), SETTINGS);
+    }
+
+    private Secret secret(String namespace, String name) {
+        return api.client.secrets().inNamespace(namespace).withName(name).get();
+    }
+
+    private Instant endOfCertificate() {
+        return ClusterSecrets.material(secret("billing", "locks-binding")).parsed().getNotAfter().toInstant();
+    }
+
+    private String listOfMembers() {
+        String encoded = secret("shop", "orders-member-tls").getData().getOrDefault("allowed-agents", "");
+        return new String(Base64.getDecoder().decode(encoded), StandardCharsets.US_ASCII);
+    }
+
+    @Test
+    void anAllowedNamespaceGetsACertificateWithOnlyItsOwnRoleAndName() throws Exception {
+        CoordinationBindingStatus status = pass(kept("{namespace: billing, name: bills}"));
+
+        assertThat(status.agent()).isEqualTo(new CoordinationBindingStatus.Agent("bills", "synod/sidecar:1",
+                "orders-peers.shop.svc:7401", "shared",
+                new CoordinationBindingStatus.Ports(7400, 7404, 7403, null)));
+        assertThat(ClusterSecrets.material(secret("billing", "locks-binding")).parsed()
+                .getSubjectAlternativeNames()).extracting(name -> String.valueOf(name.get(1)))
+                .containsExactly("urn:synod:role:agent:billing", "urn:synod:client:bills");
+        assertThat(listOfMembers()).isEqualTo("billing bills\n");
+    }
+
+    @Test
+    void aClusterThatDoesNotAllowTheNamespaceLooksLikeNoCluster() {
+        CoordinationCluster cluster = kept("{namespace: other, name: billing}");
+        api.requests.clear();
+
+        assertThat(pass(cluster)).isEqualTo(pass(null))
+                .satisfies(status -> assertThat(status.agent()).isNull());
+        assertThat(api.requests).isEmpty();
+    }
+
+    @Test
+    void aRenewalReachesTheBindingAndKeepsTheListOfTheMembers() {
+        pass(kept("{namespace: billing}"));
+        Instant end = endOfCertificate();
+        now = now.plus(Duration.ofDays(70));
+
+        pass(kept("{namespace: billing}"));
+
+        assertThat(endOfCertificate()).isAfter(end);
+        assertThat(listOfMembers()).isEqualTo("billing billing\n");
+    }
+
+    @Test
+    void aSecondPassWritesNothingAndKeepsTheStatus() {
+        binding.setStatus(pass(kept("{namespace: billing}")));
+        api.requests.clear();
+        now = now.plusSeconds(60);
+
+        assertThat(pass(kept("{namespace: billing}"))).isEqualTo(binding.getStatus());
+        assertThat(api.requests).isEmpty();
+    }
+
+    @Test
+    void aRemovalReachesTheMembersWithoutANewCertificate() {
+        pass(kept("{namespace: billing}"));
+        String pod = "/api/v1/namespaces/shop/pods/orders-0";
+        api.has(pod, new PodBuilder().withNewMetadata().withName("orders-0").withNamespace("shop")
+                .withUid("pod-1").endMetadata().build());
+        var certificate = ClusterSecrets.material(secret("shop", "orders-member-tls"));
+
+        assertThat(pass(kept("")).agent()).isNull();
+
+        assertThat(listOfMembers()).isEmpty();
+        assertThat(ClusterSecrets.material(secret("shop", "orders-member-tls"))).isEqualTo(certificate);
+        assertThat(api.requests).as("a change of the pod, after which its kubelet reads the Secret")
+                .anyMatch(request -> request.method().equals("PATCH") && request.path().equals(pod));
+    }
+
+    @Test
+    void noOtherKeyLeavesTheNamespaceOfTheCluster() {
+        CoordinationCluster cluster = kept("{namespace: billing}");
+        api.has("/api/v1/namespaces/shop/secrets/orders-client.billing",
+                new SecretBuilder(secret("shop", "orders-client.billing"))
+                        .withData(secret("shop", "orders-operator-tls").getData()).build());
+
+        assertThat(pass(cluster).problem()).contains("has not prepared the cluster shop/orders");
+        assertThat(secret("billing", "locks-binding")).isNull();
+    }
+
+    @Test
+    void aSecretOfSomebodyElseIsNotChanged() {
+        api.has(OF_BINDING, new SecretBuilder().withNewMetadata().withName("locks-binding").endMetadata()
+                .addToData("password", "eA==").build());
+
+        assertThat(pass(kept("{namespace: billing}")).problem())
+                .startsWith("Secret locks-binding belongs to something else");
+        assertThat(secret("billing", "locks-binding").getData()).containsOnlyKeys("password");
+    }
+
+    @Test
+    void agentsGetANewImageOnlyWhenTheClusterIsReadyWithIt() {
+        CoordinationCluster cluster = kept("{namespace: billing}");
+        binding.setStatus(pass(cluster));
+
+        Map.of("False", "synod/sidecar:1", "True", "synod/sidecar:2").forEach((ready, image) -> {
+            cluster.setStatus(Serialization.unmarshal("""
+                    image: synod/sidecar:2
+                    agentNamespace: shared
+                    conditions: [{type: Ready, status: "%s"}]""".formatted(ready),
+                    CoordinationClusterStatus.class));
+            assertThat(pass(cluster).agent()).extracting(CoordinationBindingStatus.Agent::image)
+                    .isEqualTo(image);
+        });
+    }
+
+    @Test
+    void membersOfAnEarlierReleaseAreReported() {
+        assertThat(pass(cluster("{namespace: billing}", "0.2.0")).problem())
+                .contains("version 0.2.0", "spec.image");
+    }
+
+    @Test
+    void aFailureOfTheApiServerChangesNoStatus() {
+        CoordinationCluster cluster = kept("{namespace: billing}");
+        api.isAway(true);
+
+        assertThatExceptionOfType(KubernetesClientException.class).isThrownBy(() -> pass(cluster));
+    }
+}
