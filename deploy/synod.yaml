@@ -33,6 +33,10 @@ spec:
     - ports:
         - port: probes
           protocol: TCP
+    # Open to all, for the same reason.
+    - ports:
+        - port: webhook
+          protocol: TCP
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -171,6 +175,23 @@ rules:
     verbs: [get, list, create, patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: synod-inject-synod-system
+  labels:
+    app.kubernetes.io/name: synod
+    app.kubernetes.io/instance: synod
+    app.kubernetes.io/component: operator
+    app.kubernetes.io/version: "0.3.0-SNAPSHOT"
+    app.kubernetes.io/part-of: synod
+    app.kubernetes.io/managed-by: kubectl
+rules:
+  - apiGroups: [admissionregistration.k8s.io]
+    resources: [mutatingwebhookconfigurations]
+    resourceNames: [synod-inject-synod-system]
+    verbs: [get, update]
+---
+apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
   name: synod-operator
@@ -185,6 +206,26 @@ roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
   name: synod-operator
+subjects:
+  - kind: ServiceAccount
+    name: synod-operator
+    namespace: synod-system
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: synod-inject-synod-system
+  labels:
+    app.kubernetes.io/name: synod
+    app.kubernetes.io/instance: synod
+    app.kubernetes.io/component: operator
+    app.kubernetes.io/version: "0.3.0-SNAPSHOT"
+    app.kubernetes.io/part-of: synod
+    app.kubernetes.io/managed-by: kubectl
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: synod-inject-synod-system
 subjects:
   - kind: ServiceAccount
     name: synod-operator
@@ -259,6 +300,30 @@ spec:
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
 ---
+apiVersion: v1
+kind: Service
+metadata:
+  name: synod-operator-webhook
+  namespace: synod-system
+  labels:
+    app.kubernetes.io/name: synod
+    app.kubernetes.io/instance: synod
+    app.kubernetes.io/component: operator
+    app.kubernetes.io/version: "0.3.0-SNAPSHOT"
+    app.kubernetes.io/part-of: synod
+    app.kubernetes.io/managed-by: kubectl
+spec:
+  type: ClusterIP
+  ports:
+    - name: https
+      port: 443
+      targetPort: webhook
+      protocol: TCP
+  selector:
+    app.kubernetes.io/name: synod
+    app.kubernetes.io/instance: synod
+    app.kubernetes.io/component: operator
+---
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -323,9 +388,13 @@ spec:
               value: 0.0.0.0:8080
             - name: SYNOD_OPERATOR_LOG_LEVEL
               value: info
+            - name: SYNOD_WEBHOOK_CONFIGURATION
+              value: synod-inject-synod-system
           ports:
             - name: probes
               containerPort: 8080
+            - name: webhook
+              containerPort: 9443
           startupProbe:
             httpGet:
               path: /healthz/live
@@ -376,3 +445,65 @@ spec:
               app.kubernetes.io/name: synod
               app.kubernetes.io/instance: synod
               app.kubernetes.io/component: operator
+---
+# The operator writes caBundle.
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingWebhookConfiguration
+metadata:
+  name: synod-inject-synod-system
+  labels:
+    app.kubernetes.io/name: synod
+    app.kubernetes.io/instance: synod
+    app.kubernetes.io/component: operator
+    app.kubernetes.io/version: "0.3.0-SNAPSHOT"
+    app.kubernetes.io/part-of: synod
+    app.kubernetes.io/managed-by: kubectl
+webhooks:
+  # Adds the agent. A pod with the label must not start without it, and no other pod depends on the operator.
+  - name: inject.synod.dev
+    failurePolicy: Fail
+    timeoutSeconds: 10
+    rules:
+      - {operations: [CREATE], apiGroups: [""], apiVersions: [v1], resources: [pods], scope: Namespaced}
+    objectSelector:
+      matchExpressions:
+        - {key: synod.dev/inject, operator: Exists}
+        - {key: synod.dev/set, operator: DoesNotExist} # the pods of members
+    namespaceSelector:
+      matchExpressions:
+        - key: kubernetes.io/metadata.name
+          operator: NotIn
+          values: [kube-system]
+    clientConfig:
+      service:
+        namespace: synod-system
+        name: synod-operator-webhook
+    admissionReviewVersions: [v1]
+    sideEffects: None
+  # Only warns if the pods of a workload would be refused.
+  - name: workloads.inject.synod.dev
+    failurePolicy: Ignore
+    timeoutSeconds: 3
+    rules:
+      - operations: [CREATE, UPDATE]
+        apiGroups: [apps]
+        apiVersions: [v1]
+        resources: [deployments, statefulsets, daemonsets]
+        scope: Namespaced
+      - {operations: [CREATE, UPDATE], apiGroups: [batch], apiVersions: [v1], resources: [jobs, cronjobs], scope: Namespaced}
+    matchConditions:
+      - name: labelled
+        expression: >-
+          [object, object.kind == 'CronJob' ? object.spec.jobTemplate.spec.template : object.spec.template].exists(it,
+          has(it.metadata) && has(it.metadata.labels) && 'synod.dev/inject' in it.metadata.labels)
+    namespaceSelector:
+      matchExpressions:
+        - key: kubernetes.io/metadata.name
+          operator: NotIn
+          values: [kube-system]
+    clientConfig:
+      service:
+        namespace: synod-system
+        name: synod-operator-webhook
+    admissionReviewVersions: [v1]
+    sideEffects: None

@@ -62,6 +62,10 @@ rbac:
   # -- Add permissions for CoordinationClusters to the roles view, edit and admin of Kubernetes.
   aggregate: true
 
+webhook:
+  # -- Install the webhook that gives an agent to pods with the label synod.dev/inject: true, false or auto. With auto, it is installed if watch.namespaces is empty and rbac.create is true.
+  enabled: auto
+
 certManager:
   # -- Let the operator request certificates from cert-manager, for clusters with spec.tls.provider: CertManager.
   enabled: false
@@ -79,9 +83,9 @@ podDisruptionBudget:
   enabled: true
 
 networkPolicy:
-  # -- Allow connections to the operator's pods only on the port for probes and metrics.
+  # -- Allow connections to the operator's pods only on the port for probes and metrics, and on that of the webhook.
   enabled: true
-  # -- Sources that may connect to that port, as in a NetworkPolicy. If empty, all. Probes of the kubelet always work.
+  # -- Sources that may connect to the port for probes and metrics, as in a NetworkPolicy. If empty, all. Probes of the kubelet always work.
   from: []
 
 podMonitor:
@@ -90,6 +94,9 @@ podMonitor:
     enabled: false
   members:
     # -- Create a PodMonitor for all members in the watched namespaces.
+    enabled: false
+  agents:
+    # -- Create a PodMonitor for all agents in the watched namespaces.
     enabled: false
   # -- Interval between two scrapes.
   interval: 30s

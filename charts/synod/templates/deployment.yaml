@@ -71,9 +71,17 @@ spec:
             - name: SYNOD_OPERATOR_FIXED_USER
               value: "false"
             {{- end }}
+            {{- if include "synod.webhook.enabled" . }}
+            - name: SYNOD_WEBHOOK_CONFIGURATION
+              value: {{ include "synod.webhook" . }}
+            {{- end }}
           ports:
             - name: probes
               containerPort: 8080
+            {{- if include "synod.webhook.enabled" . }}
+            - name: webhook
+              containerPort: 9443
+            {{- end }}
           startupProbe:
             httpGet:
               path: /healthz/live

@@ -20,4 +20,10 @@ spec:
       from:
         {{- toYaml . | nindent 8 }}
       {{- end }}
+    {{- if include "synod.webhook.enabled" . }}
+    # Open to all, for the same reason.
+    - ports:
+        - port: webhook
+          protocol: TCP
+    {{- end }}
 {{- end }}

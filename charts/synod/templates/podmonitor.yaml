@@ -16,12 +16,14 @@ spec:
       path: /metrics
       interval: {{ .Values.podMonitor.interval }}
 {{- end }}
-{{- if .Values.podMonitor.members.enabled }}
+{{- range $kind, $labels := dict "members" (list "synod.dev/cluster" "synod.dev/set") "agents" (list "synod.dev/agent-of") }}
+{{- if (get $.Values.podMonitor $kind | default dict).enabled }}
+{{- with $ }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
-  name: {{ include "synod.fullname" . }}-members
+  name: {{ include "synod.fullname" . }}-{{ $kind }}
   namespace: {{ .Release.Namespace }}
   labels:
     {{- include "synod.labelsWith" (list . (.Values.podMonitor.labels | default dict)) | nindent 4 }}
@@ -35,12 +37,14 @@ spec:
     {{- end }}
   selector:
     matchExpressions:
-      - key: synod.dev/cluster
+      - key: {{ first $labels }}
         operator: Exists
-  # Adds the names of the cluster and of the pod to the metrics.
-  podTargetLabels: [synod.dev/cluster, synod.dev/set]
+  # Adds these labels of the pod to the metrics.
+  podTargetLabels: {{ toJson $labels }}
   podMetricsEndpoints:
     - port: synod-probes
       path: /metrics
       interval: {{ .Values.podMonitor.interval }}
+{{- end }}
+{{- end }}
 {{- end }}

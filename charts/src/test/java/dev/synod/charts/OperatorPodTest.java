@@ -83,7 +83,8 @@ final class OperatorPodTest {
                 "synod.dev/cluster", "synod");
         List<Map<String, String>> selectors = List.of(
                 rendered.the(Deployment.class).getSpec().getSelector().getMatchLabels(),
-                rendered.the(Service.class).getSpec().getSelector(),
+                rendered.all(Service.class).getFirst().getSpec().getSelector(),
+                rendered.all(Service.class).getLast().getSpec().getSelector(),
                 rendered.the(PodDisruptionBudget.class).getSpec().getSelector().getMatchLabels(),
                 rendered.the(NetworkPolicy.class).getSpec().getPodSelector().getMatchLabels());
         Map<String, String> operator =
@@ -136,8 +137,9 @@ final class OperatorPodTest {
     @Test
     void variablesOfServicesAreNotTreatedAsSettings() {
         Rendered rendered = Chart.rendered();
-        assertThat(rendered.the(Service.class).getMetadata().getName().toUpperCase(Locale.ROOT).replace('-',
-                '_'))
+        assertThat(rendered.all(Service.class).getFirst().getMetadata().getName().toUpperCase(Locale.ROOT)
+                .replace('-',
+                        '_'))
                 .startsWith("SYNOD_OPERATOR_");
         assertThat(rendered.pod().getEnableServiceLinks()).isFalse();
     }
@@ -175,8 +177,8 @@ final class OperatorPodTest {
     }
 
     @Test
-    void onlyThePortForProbesAndMetricsIsReached() {
-        Rendered rendered = Chart.rendered();
+    void withoutTheWebhookOnlyThePortForProbesAndMetricsIsReached() {
+        Rendered rendered = Chart.rendered("--set", "webhook.enabled=false");
         var policy = rendered.the(NetworkPolicy.class).getSpec();
         assertThat(policy.getPolicyTypes()).containsExactly("Ingress");
         assertThat(policy.getIngress()).singleElement().satisfies(rule -> assertThat(rule.getPorts())

@@ -9,7 +9,6 @@ import io.fabric8.kubernetes.api.model.rbac.PolicyRule;
 import io.fabric8.kubernetes.api.model.rbac.Role;
 import io.fabric8.kubernetes.api.model.rbac.RoleBinding;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -111,7 +110,7 @@ final class RightsTest {
 
     @Test
     void allNamespacesGetTheSameRightsByOneClusterRole() {
-        Rendered everywhere = Chart.rendered();
+        Rendered everywhere = Chart.rendered("--set", "webhook.enabled=false");
         assertThat(ofTheOperator(everywhere)).singleElement().satisfies(role -> assertThat(role.getRules())
                 .isEqualTo(listed().all(Role.class).stream().filter(each -> namespace(each).equals("shop"))
                         .findFirst().orElseThrow().getRules()));
@@ -183,17 +182,17 @@ final class RightsTest {
     @Test
     void thePageOnRightsHasEachRule() {
         Rendered rendered = listedWithAll();
-        Stream<String> rows = rendered.all(Role.class).stream()
-                .filter(role -> Set.of("shop", "synod-system").contains(namespace(role)))
-                .flatMap(role -> role.getRules().stream())
+        List<PolicyRule> granted = Stream.concat(
+                rendered.all(Role.class).stream().flatMap(role -> role.getRules().stream()),
+                ofTheOperator(Chart.rendered()).stream().flatMap(role -> role.getRules().stream())).distinct()
+                .toList();
+        Stream<String> rows = granted.stream()
                 .map(rule -> "| `" + String.join("`, `", rule.getResources()) + "` | "
                         + String.join(", ", rule.getVerbs()) + " |");
         String page = Chart.text("docs/operate/rbac.md");
         assertThat(rows).isNotEmpty().allSatisfy(row -> assertThat(page).contains("\n" + row));
         assertThat(page.lines().filter(line -> line.startsWith("| `")).count())
                 .as("rows of rights in docs/operate/rbac.md that the chart does not grant")
-                .isEqualTo(
-                        rendered.all(Role.class).stream().flatMap(role -> role.getRules().stream()).distinct()
-                                .count());
+                .isEqualTo(granted.size());
     }
 }

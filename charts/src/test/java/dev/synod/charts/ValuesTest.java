@@ -57,6 +57,7 @@ final class ValuesTest {
     /** {@code helm upgrade --reuse-values} renders this chart with the values of the previous release. */
     @Test
     void valuesOfThePreviousReleaseAreEnough() {
-        assertThat(Chart.rendered("--set", "certManager=null").text()).isEqualTo(Chart.rendered().text());
+        assertThat(Chart.rendered("--set", "webhook=null,podMonitor.agents=null,certManager=null").text())
+                .isEqualTo(Chart.rendered().text());
     }
 }

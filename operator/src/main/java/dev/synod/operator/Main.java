@@ -89,6 +89,12 @@ public final class Main {
     private static void prepare() {
         Security.setProperty("networkaddress.cache.ttl", "5");
         Security.setProperty("networkaddress.cache.negative.ttl", "0");
+        // Everybody can connect to the JDK's HTTP servers, for probes and for the webhook.
+        System.setProperty("jdk.httpserver.maxConnections", "256");
+        System.setProperty("sun.net.httpserver.maxReqTime", "10");
+        System.setProperty("sun.net.httpserver.nodelay", "true");
+        // The API server closes an idle connection after 90 s, so none is closed while it sends a review.
+        System.setProperty("sun.net.httpserver.idleInterval", "120");
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.synod.operator;
 
+import dev.synod.operator.inject.Webhook;
 import dev.synod.operator.model.OperatorSettings;
 import java.net.InetSocketAddress;
 import java.util.Arrays;
@@ -8,6 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
 /**
@@ -22,10 +24,12 @@ import org.slf4j.event.Level;
  * @param listen address for probes and metrics
  * @param logLevel the lowest level that is logged
  * @param fixedUser whether the pods that the operator creates name a user id and a group id
+ * @param webhook the settings of the webhook; null if it is not served
  */
 record OperatorConfig(
         String namespace, String pod, Map<String, String> podLabels, Set<String> watched, String sidecarImage,
-        String lease, InetSocketAddress listen, Level logLevel, boolean fixedUser) {
+        String lease, InetSocketAddress listen, Level logLevel, boolean fixedUser,
+        Webhook.@Nullable Settings webhook) {
     static final String NAMESPACE = "SYNOD_OPERATOR_NAMESPACE";
     static final String POD = "SYNOD_OPERATOR_POD";
     static final String POD_LABELS = "SYNOD_OPERATOR_POD_LABELS";
@@ -35,6 +39,9 @@ record OperatorConfig(
     static final String LISTEN = "SYNOD_OPERATOR_LISTEN";
     static final String LOG_LEVEL = "SYNOD_OPERATOR_LOG_LEVEL";
     static final String FIXED_USER = "SYNOD_OPERATOR_FIXED_USER";
+    /** Without the prefix, because an earlier operator does not start with an unknown one of those. */
+    static final String WEBHOOK = "SYNOD_WEBHOOK_CONFIGURATION";
+    static final String WEBHOOK_LISTEN = "SYNOD_WEBHOOK_LISTEN";
 
     private static final String PREFIX = "SYNOD_OPERATOR_";
     private static final Set<String> KNOWN =
@@ -68,14 +75,24 @@ record OperatorConfig(
                 namespaces(value(environment, WATCHED, "")),
                 image(value(environment, IMAGE, "")),
                 lease.isEmpty() ? "" : matching(LEASE, lease, DNS_NAME, "the name of a Lease, or nothing"),
-                address(value(environment, LISTEN, "0.0.0.0:8080")),
+                address(LISTEN, value(environment, LISTEN, "0.0.0.0:8080")),
                 level(value(environment, LOG_LEVEL, "info")),
                 matching(FIXED_USER, value(environment, FIXED_USER, "true"), BOOLEAN, "true or false")
-                        .equals("true"));
+                        .equals("true"),
+                webhook(environment));
     }
 
     OperatorSettings settings() {
         return new OperatorSettings(sidecarImage, namespace, podLabels, fixedUser);
+    }
+
+    private static Webhook.@Nullable Settings webhook(Map<String, String> environment) {
+        String name = value(environment, WEBHOOK, "");
+        return name.isEmpty()
+                ? null
+                : new Webhook.Settings(
+                        matching(WEBHOOK, name, DNS_NAME, "the name of a MutatingWebhookConfiguration"),
+                        address(WEBHOOK_LISTEN, value(environment, WEBHOOK_LISTEN, "0.0.0.0:9443")));
     }
 
     private static String value(Map<String, String> environment, String name, String otherwise) {
@@ -119,7 +136,7 @@ record OperatorConfig(
         return value;
     }
 
-    private static InetSocketAddress address(String value) {
+    private static InetSocketAddress address(String name, String value) {
         int colon = value.lastIndexOf(':');
         try {
             int port = Integer.parseInt(value.substring(colon + 1));
@@ -129,7 +146,7 @@ record OperatorConfig(
         } catch (NumberFormatException e) {
             // reported below
         }
-        throw wrong(LISTEN, value, "an address and a port, such as 0.0.0.0:8080");
+        throw wrong(name, value, "an address and a port, such as 0.0.0.0:8080");
     }
 
     private static Level level(String value) {

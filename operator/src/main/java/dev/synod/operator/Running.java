@@ -4,6 +4,7 @@ import dev.synod.crd.CoordinationCluster;
 import dev.synod.operator.health.OperatorLease;
 import dev.synod.operator.health.PassThreads;
 import dev.synod.operator.health.ProbeServer;
+import dev.synod.operator.inject.Webhook;
 import dev.synod.operator.members.MemberAdmin;
 import dev.synod.operator.reconcile.Bindings;
 import dev.synod.operator.reconcile.CoordinationClusterReconciler;
@@ -68,6 +69,7 @@ final class Running {
     private final CoordinationClusterReconciler reconciler;
     private final Bindings bindings;
     private final Phase phase;
+    private final @Nullable Webhook webhook;
 
     /**
      * The state of the process. The framework cannot be asked, because it does not respond until the start
@@ -80,7 +82,8 @@ final class Running {
 
     private Running(KubernetesClient client, MemberAdmin members, Operator operator, ProbeServer probes,
             PrometheusMeterRegistry registry, @Nullable OperatorLease lease,
-            CoordinationClusterReconciler reconciler, Bindings bindings, Phase phase) {
+            CoordinationClusterReconciler reconciler, Bindings bindings, Phase phase,
+            @Nullable Webhook webhook) {
         this.client = client;
         this.members = members;
         this.operator = operator;
@@ -90,6 +93,7 @@ final class Running {
         this.reconciler = reconciler;
         this.bindings = bindings;
         this.phase = phase;
+        this.webhook = webhook;
     }
 
     /**
@@ -97,7 +101,7 @@ final class Running {
      *
      * @param end called when the process cannot continue, after the reason was logged: another operator has
      *     become active, or a watch has ended permanently. Does not return
-     * @throws IOException if the address for probes is not available
+     * @throws IOException if the address for probes or for the webhook is not available
      */
     static Running start(OperatorConfig config, Runnable end) throws IOException {
         return start(config, new ConfigBuilder().withRequestRetryBackoffLimit(RETRIES).build(), end);
@@ -132,8 +136,13 @@ final class Running {
                 config.settings(), config.pod(), lease == null ? () -> true : lease::holds,
                 InstantSource.system(), new SecureRandom());
         operator.register(reconciler, overrider -> watch(overrider, config));
+        Webhook.Settings injection = config.webhook();
+        Webhook webhook =
+                injection == null
+                        ? null
+                        : Webhook.start(client, injection, config.pod(), InstantSource.system());
         ProbeServer probes = ProbeServer.start(config.listen(), () -> notLive(passes, lease),
-                () -> phase.started ? notLive(passes, lease) : "the operator is starting",
+                () -> phase.started ? notReady(passes, lease, webhook) : "the operator is starting",
                 new ClusterMetrics(registry, reconciler::available)::scrape);
         LOG.info("probes and metrics are served on {}:{}", probes.address().getHostString(),
                 probes.address().getPort());
@@ -145,7 +154,8 @@ final class Running {
         Bindings bindings = new Bindings(client, config.settings(), config.watched(),
                 reconciler::secretsChecked, InstantSource.system());
         bindings.start(lease == null ? () -> true : lease::holds);
-        return new Running(client, members, operator, probes, registry, lease, reconciler, bindings, phase);
+        return new Running(client, members, operator, probes, registry, lease, reconciler, bindings, phase,
+                webhook);
     }
 
     private static PrometheusMeterRegistry registry() {
@@ -218,6 +228,13 @@ final class Running {
         return lease == null || !stuck.isEmpty() ? stuck : lease.problem();
     }
 
+    /** The Service of the webhook must not choose a pod that the API server does not trust yet. */
+    private static String notReady(PassThreads passes, @Nullable OperatorLease lease,
+            @Nullable Webhook webhook) {
+        String problem = notLive(passes, lease);
+        return webhook == null || !problem.isEmpty() ? problem : webhook.problem();
+    }
+
     /** The number of passes so far, over all clusters. */
     double passes() {
         return registry.find("operator.sdk.reconciliations.success").counters().stream()
@@ -235,6 +252,9 @@ final class Running {
                 lease.release();
             }
             lease.close();
+        }
+        if (webhook != null) { // late, because the Service may still choose this pod
+            webhook.close();
         }
         members.close();
         probes.close();

@@ -1,0 +1,59 @@
+package dev.synod.charts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.admissionregistration.v1.MutatingWebhookConfiguration;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The objects of the webhook. A test of the operator uses them on a real API server. */
+@WithHelm
+final class WebhookTest {
+    @Test
+    void theApiServerReachesTheOperatorThatTheConfigurationIsFor() {
+        Rendered rendered = Chart.rendered("--set-json", "networkPolicy.from=[{\"podSelector\":{}}]");
+        var configuration = rendered.the(MutatingWebhookConfiguration.class);
+        assertThat(rendered.setting("SYNOD_WEBHOOK_CONFIGURATION"))
+                .isEqualTo(configuration.getMetadata().getName());
+        String called = configuration.getWebhooks().getFirst().getClientConfig().getService().getName();
+        var port =
+                rendered.all(Service.class).stream().filter(it -> it.getMetadata().getName().equals(called))
+                        .findAny().orElseThrow().getSpec().getPorts().getFirst();
+        assertThat(port.getPort()).isEqualTo(443);
+        assertThat(rendered.pod().getContainers().getFirst().getPorts())
+                .anyMatch(it -> it.getName().equals(port.getTargetPort().getStrVal())
+                        && it.getContainerPort() == 9_443);
+        assertThat(rendered.the(NetworkPolicy.class).getSpec().getIngress()).anyMatch(rule -> rule.getFrom()
+                .isEmpty() && rule.getPorts().getFirst().getPort().equals(port.getTargetPort()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"webhook.enabled=false", "watch.namespaces={shop}", "rbac.create=false"})
+    void aReleaseWithLimitedPermissionsHasNoWebhookByDefault(String value) {
+        assertThat(Chart.rendered("--set", value + ",crds.create=false").text())
+                .doesNotContainIgnoringCase("webhook");
+    }
+
+    @Test
+    void itSelectsOnlyTheWatchedNamespaces() {
+        assertThat(Chart.rendered("--set", "webhook.enabled=true,watch.namespaces={shop,stock}")
+                .the(MutatingWebhookConfiguration.class).getWebhooks()).isNotEmpty()
+                .allSatisfy(webhook -> assertThat(webhook.getNamespaceSelector().getMatchExpressions())
+                        .singleElement().asString().contains("operator=In", "values=[shop, stock]"));
+    }
+
+    @Test
+    void thePodsOfTheOperatorCannotDependOnIt() {
+        assertThat(Chart.template("synod", "--set", "podLabels.synod\\.dev/inject=orders").err())
+                .contains("podLabels contains synod.dev/inject");
+    }
+
+    @Test
+    void aMonitorFindsAgentsByTheirLabel() {
+        assertThat(Chart.rendered("--set", "podMonitor.agents.enabled=true").ofKind("PodMonitor"))
+                .singleElement().asString().contains("key=synod.dev/agent-of", "port=synod-probes");
+    }
+}

@@ -1,0 +1,32 @@
+{{/*
+Not empty if the webhook is installed. By default, a release with limited permissions gets no permission outside its
+namespaces. "helm upgrade --reuse-values" keeps the values of a release that did not have this one.
+*/}}
+{{- define "synod.webhook.enabled" -}}
+{{- $asked := toString (.Values.webhook).enabled }}
+{{- if or (eq $asked "true") (and (ne $asked "false") .Values.rbac.create (not .Values.watch.namespaces)) }}true{{ end }}
+{{- end }}
+
+{{/* Name of the webhook's objects that have no namespace. Releases in different namespaces may have the same name. */}}
+{{- define "synod.webhook" -}}
+{{- include "synod.fullname" . }}-inject-{{ .Release.Namespace }}
+{{- end }}
+
+{{- define "synod.webhook.common" -}}
+namespaceSelector:
+  matchExpressions:
+    - key: kubernetes.io/metadata.name
+      {{- if .Values.watch.namespaces }}
+      operator: In
+      values: {{ toJson .Values.watch.namespaces }}
+      {{- else }}
+      operator: NotIn
+      values: [kube-system]
+      {{- end }}
+clientConfig:
+  service:
+    namespace: {{ .Release.Namespace }}
+    name: {{ include "synod.operator" . }}-webhook
+admissionReviewVersions: [v1]
+sideEffects: None
+{{- end }}

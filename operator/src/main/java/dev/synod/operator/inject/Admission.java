@@ -1,0 +1,93 @@
+package dev.synod.operator.inject;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.synod.crd.Labels;
+import dev.synod.spec.inject.AgentPod;
+import dev.synod.spec.inject.InjectionException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Answers admission reviews. A pod gets its agent, or is refused. A workload is never changed or refused,
+ * because its binding may be created later. It gets the reason as a warning, which kubectl prints; otherwise
+ * its user would have to look for the events of a ReplicaSet. Thread-safe.
+ */
+final class Admission {
+    /** The limits keep a review within about 10 MiB of the heap. Usual pods need a hundredth of them. */
+    private static final ObjectMapper JSON = new ObjectMapper(JsonFactory.builder().streamReadConstraints(
+            StreamReadConstraints.builder().maxDocumentLength(2 << 20).maxTokenCount(100_000).build())
+            .build());
+
+    private final AgentLookup agents;
+
+    Admission(AgentLookup agents) {
+        this.agents = agents;
+    }
+
+    /**
+     * Returns the response to a review.
+     *
+     * @throws IOException if it is not a review, or too large
+     */
+    byte[] answer(InputStream review) throws IOException {
+        JsonNode request = JSON.readTree(review).path("request");
+        if (!request.path("uid").isTextual() || !request.path("object").isObject()) {
+            throw new IOException("the body is not an AdmissionReview with a request for an object");
+        }
+        ObjectNode answer = JSON.createObjectNode().put("apiVersion", "admission.k8s.io/v1")
+                .put("kind", "AdmissionReview");
+        ObjectNode response =
+                answer.putObject("response").put("uid", request.path("uid").asText()).put("allowed", true);
+        boolean isPod = request.at("/object/kind").asText().equals("Pod");
+        try {
+            review(request, isPod, response);
+        } catch (InjectionException e) {
+            if (isPod) {
+                response.put("allowed", false).putObject("status")
+                        .put("code", HttpURLConnection.HTTP_FORBIDDEN).put("message", e.getMessage());
+            } else {
+                response.putArray("warnings").add("Synod refuses the pods of this %s for now: %s"
+                        .formatted(request.at("/object/kind").asText(), e.getMessage()));
+            }
+        }
+        return JSON.writeValueAsBytes(answer);
+    }
+
+    private void review(JsonNode request, boolean isPod, ObjectNode response)
+            throws InjectionException, IOException {
+        Map<String, Object> object = JSON.convertValue(request.get("object"), new TypeReference<>() {});
+        AgentPod pod = AgentPod.in(object).orElse(null);
+        if (pod == null || pod.label(Labels.SET).isPresent()) { // members have their own sidecar
+            return;
+        }
+        Optional<String> name = pod.label(AgentPod.INJECT);
+        if (name.isEmpty()) {
+            if (request.at("/object/metadata/labels").has(AgentPod.INJECT)) {
+                response.putArray("warnings").add("""
+                        the label synod.dev/inject has no effect here; move it to the labels of the pod \
+                        template""");
+            }
+            return;
+        }
+        pod.inject(agents.find(request.path("namespace").asText(), name.get()))
+                .ifPresent(warning -> response.putArray("warnings").add(warning));
+        if (isPod) {
+            ArrayNode patch = JSON.createArrayNode();
+            for (String part : List.of("metadata", "spec")) {
+                patch.addObject().put("op", "replace").put("path", "/" + part).putPOJO("value",
+                        object.get(part));
+            }
+            response.put("patchType", "JSONPatch").put("patch", JSON.writeValueAsBytes(patch));
+        }
+    }
+}

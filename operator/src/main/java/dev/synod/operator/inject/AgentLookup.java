@@ -1,0 +1,98 @@
+package dev.synod.operator.inject;
+
+import dev.synod.crd.CoordinationBinding;
+import dev.synod.crd.CoordinationBindingSpec;
+import dev.synod.crd.CoordinationBindingStatus;
+import dev.synod.crd.CoordinationCluster;
+import dev.synod.crd.Sidecar;
+import dev.synod.operator.model.Names;
+import dev.synod.spec.inject.Agent;
+import dev.synod.spec.inject.AgentPod;
+import dev.synod.spec.inject.InjectionException;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * Finds the agent that a label asks for. It reads from the API server and not from a cache, because a pod
+ * often follows its binding at once. It never reads another namespace, so its messages reveal nothing.
+ */
+public final class AgentLookup {
+    private final KubernetesClient client;
+
+    AgentLookup(KubernetesClient client) {
+        this.client = client;
+    }
+
+    Agent find(String namespace, String name) throws InjectionException {
+        try {
+            if (!name.isEmpty()) {
+                var binding =
+                        client.resources(CoordinationBinding.class).inNamespace(namespace).withName(name)
+                                .get();
+                if (binding != null) {
+                    return of(binding);
+                }
+                var cluster =
+                        client.resources(CoordinationCluster.class).inNamespace(namespace).withName(name)
+                                .get();
+                if (cluster != null) {
+                    return of(cluster);
+                }
+            }
+        } catch (KubernetesClientException e) {
+            throw new InjectionException("the operator of Synod cannot read the binding or cluster %s: %s"
+                    .formatted(name, e.getMessage()));
+        }
+        throw new InjectionException("""
+                the label %s is '%s', but namespace %s has no CoordinationBinding and no CoordinationCluster \
+                with this name; create one, or correct the label""".formatted(AgentPod.INJECT, name,
+                namespace));
+    }
+
+    /** The agent for the pods that name a binding. */
+    public static Agent of(CoordinationBinding binding) throws InjectionException {
+        String name = binding.getMetadata().getName();
+        CoordinationBindingStatus status = Objects.requireNonNullElseGet(binding.getStatus(),
+                () -> new CoordinationBindingStatus(null, List.of(), null));
+        CoordinationBindingStatus.Agent granted = status.agent();
+        if (granted == null) {
+            throw new InjectionException(
+                    "CoordinationBinding %s is not ready: %s".formatted(name, status.problem()));
+        }
+        CoordinationBindingSpec.Agent asked = binding.getSpec().agent();
+        List<String> arguments = new ArrayList<>();
+        if (asked.logLevel() != null) {
+            arguments.add("--log-level=" + asked.logLevel());
+        }
+        if (asked.logFormat() != null) {
+            arguments.add("--log-format=" + asked.logFormat());
+        }
+        CoordinationBindingStatus.Ports ports = granted.ports();
+        return new Agent(new Agent.Binding(name), granted.image(),
+                new Agent.Ports(ports.api(), ports.http(), ports.probes(),
+                        Objects.requireNonNullElse(ports.zookeeper(), 0)),
+                "", new Agent.Resources(asked.resources().requests(), asked.resources().limits()), arguments);
+    }
+
+    /** The agent for the pods that name a cluster. */
+    public static Agent of(CoordinationCluster cluster) throws InjectionException {
+        Names names = Names.of(cluster);
+        String image = cluster.getStatus() == null ? null : cluster.getStatus().image();
+        if (image == null) {
+            throw new InjectionException("""
+                    CoordinationCluster %s is not set up yet; if this does not change, its conditions give \
+                    the reason""".formatted(names.cluster()));
+        }
+        Sidecar.Ports ports = cluster.getSpec().sidecar().ports();
+        return new Agent(
+                new Agent.Cluster(names.cluster(), cluster.getSpec().voters().replicas(), ports.peers(),
+                        names.client()),
+                image,
+                new Agent.Ports(ports.api(), ports.http(), ports.probes(),
+                        Objects.requireNonNullElse(ports.zookeeper(), 0)),
+                "", Agent.Resources.NONE, List.of());
+    }
+}

@@ -1,0 +1,133 @@
+package dev.synod.operator.inject;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import dev.synod.operator.tls.WebhookCertificate;
+import io.fabric8.kubernetes.api.model.admissionregistration.v1.MutatingWebhook;
+import io.fabric8.kubernetes.api.model.admissionregistration.v1.WebhookClientConfig;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.net.HttpURLConnection;
+import java.net.Socket;
+import java.security.Principal;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.time.InstantSource;
+import java.util.Base64;
+import java.util.Objects;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.X509ExtendedKeyManager;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Makes the API server trust this process, and presents a certificate for the name that it calls. */
+final class WebhookTrust extends X509ExtendedKeyManager {
+    private static final Logger LOG = LoggerFactory.getLogger(WebhookTrust.class);
+    private static final String ALIAS = "webhook";
+
+    private final KubernetesClient client;
+    private final String name;
+    private final WebhookCertificate certificate;
+    private final InstantSource clock;
+    /** The name of the Service; empty until the API server trusts this process. */
+    private volatile String host = "";
+    private volatile String problem = "";
+
+    WebhookTrust(KubernetesClient client, String name, WebhookCertificate certificate, InstantSource clock) {
+        this.client = client;
+        this.name = name;
+        this.certificate = certificate;
+        this.clock = clock;
+    }
+
+    /** Why the API server has never trusted this process; empty once it has. */
+    String problem() {
+        return host.isEmpty() ? "the API server does not trust the webhook yet. " + problem : "";
+    }
+
+    /** Adds the authority to the configuration if it is missing, as after a start or a replacement. */
+    void publish() {
+        String found = "";
+        try {
+            found = update();
+        } catch (RuntimeException e) { // also when the client was closed meanwhile
+            if (e instanceof KubernetesClientException answer
+                    && answer.getCode() == HttpURLConnection.HTTP_CONFLICT) {
+                return; // another pod wrote first, and the next round reads its change
+            }
+            found = "MutatingWebhookConfiguration %s cannot be updated: %s".formatted(name, e.getMessage());
+        }
+        if (!found.isEmpty() && problem.isEmpty()) {
+            LOG.warn("{}", found);
+        }
+        problem = found;
+    }
+
+    private String update() {
+        var configurations = client.admissionRegistration().v1().mutatingWebhookConfigurations();
+        var configuration = configurations.withName(name).get();
+        if (configuration == null) {
+            return "MutatingWebhookConfiguration %s does not exist; the chart creates it".formatted(name);
+        }
+        boolean changed = false;
+        String called = "";
+        for (MutatingWebhook webhook : configuration.getWebhooks()) {
+            WebhookClientConfig target = webhook.getClientConfig();
+            if (target.getService() != null) {
+                called = target.getService().getName() + "." + target.getService().getNamespace() + ".svc";
+                String trusted = new String(
+                        Base64.getDecoder().decode(Objects.toString(target.getCaBundle(), "")), US_ASCII);
+                String wanted = certificate.among(trusted);
+                changed |= !wanted.equals(trusted);
+                target.setCaBundle(Base64.getEncoder().encodeToString(wanted.getBytes(US_ASCII)));
+            }
+        }
+        if (called.isEmpty()) {
+            return "MutatingWebhookConfiguration %s names no Service".formatted(name);
+        }
+        if (changed) {
+            configurations.resource(configuration).update(); // only if its version is still the same
+            LOG.info("the API server trusts this pod for the webhook {}", name);
+        }
+        host = called;
+        return "";
+    }
+
+    @Override
+    public @Nullable String chooseEngineServerAlias(String type, Principal[] issuers, SSLEngine engine) {
+        return type.equals("EC") && !host.isEmpty() ? ALIAS : null;
+    }
+
+    @Override
+    public X509Certificate[] getCertificateChain(String alias) {
+        return new X509Certificate[] {certificate.current(host, clock.instant())};
+    }
+
+    @Override
+    public PrivateKey getPrivateKey(String alias) {
+        return certificate.key();
+    }
+
+    // The server uses only engines, and is never a client.
+
+    @Override
+    public String[] getServerAliases(String type, Principal[] issuers) {
+        return new String[] {ALIAS};
+    }
+
+    @Override
+    public @Nullable String chooseServerAlias(String type, Principal[] issuers, Socket socket) {
+        return null;
+    }
+
+    @Override
+    public String[] getClientAliases(String type, Principal[] issuers) {
+        return new String[0];
+    }
+
+    @Override
+    public @Nullable String chooseClientAlias(String[] types, Principal[] issuers, Socket socket) {
+        return null;
+    }
+}

@@ -1,0 +1,269 @@
+package dev.synod.operator.inject;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.synod.crd.ApiServer;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.client.ConfigBuilder;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.fabric8.kubernetes.client.utils.Serialization;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/**
+ * A real API server calls the webhook, with the configuration and the permissions that the chart renders. The
+ * Service is an alias of localhost, and its port selects the process.
+ */
+@Tag("apiserver")
+final class WebhookOnApiServerTest {
+    @RegisterExtension static final ApiServer api = new ApiServer();
+
+    private static final Path TREE = Path.of(Objects.requireNonNull(System.getProperty("synod.tree")));
+    private static final String NAMESPACE = "inject-" + UUID.randomUUID().toString().substring(0, 8);
+    private static final String NAME = "synod-inject-" + NAMESPACE;
+    private static final Duration SOON = Duration.ofSeconds(60);
+
+    private static String installed;
+    private static KubernetesClient client;
+    private static Webhook webhook;
+    private static Job example;
+
+    @BeforeAll
+    static void install() throws IOException {
+        api.kubectlSucceeds("", "apply", "--server-side", "--force-conflicts",
+                "-f", TREE + "/crds/coordinationclusters.synod.dev-v1.yml",
+                "-f", TREE + "/crds/coordinationbindings.synod.dev-v1.yml");
+        api.kubectlSucceeds("", "wait", "--for=condition=Established", "crd/coordinationclusters.synod.dev",
+                "crd/coordinationbindings.synod.dev");
+        api.kubectlSucceeds("", "create", "namespace", NAMESPACE);
+        installed = Stream.of(Files.readString(TREE.resolve("deploy/synod.yaml")).split("(?m)^---$", -1))
+                .filter(object -> object.contains("\n  name: synod-inject-synod-system\n")
+                        || object.matches("(?s).*\nkind: ClusterRole(Binding)?\n[^-]*synod-operator\n.*"))
+                .collect(Collectors.joining("---"))
+                .replace("synod-system", NAMESPACE)
+                .replace("name: synod-operator\n", "name: " + NAMESPACE + "\n")
+                .replace("operator: NotIn", "operator: In").replace("[kube-system]", "[" + NAMESPACE + "]");
+        kubectl(installed, "apply", "-f", "-");
+        kubectl("", "create", "service", "externalname", "synod-operator-webhook",
+                "--external-name=localhost");
+        client = new KubernetesClientBuilder().withConfig(new ConfigBuilder()
+                .withImpersonateUsername("system:serviceaccount:" + NAMESPACE + ":" + NAMESPACE).build())
+                .build();
+        webhook = start(InstantSource.system());
+
+        example = Serialization.unmarshal(Files.readString(TREE.resolve("deploy/examples/agent-job.yaml")),
+                Job.class);
+        create("CoordinationCluster", "minimal", "{}", Map.of("image",
+                example.getSpec().getTemplate().getSpec().getInitContainers().getFirst().getImage()));
+        create("CoordinationCluster", "unseen", "{}", Map.of());
+        String spec = "{cluster: {namespace: platform, name: orders}, agent: {logLevel: debug}}";
+        create("CoordinationBinding", "refused", spec, Map.of("conditions", List.of(Map.of("type", "Ready",
+                "status", "False", "reason", "NotAllowed", "message", "ask the platform team",
+                "lastTransitionTime", "2030-01-01T00:00:00Z"))));
+        create("CoordinationBinding", "team", spec,
+                Map.of("agent", Map.of("name", "team", "image", "shared:1",
+                        "members", "orders-peers.platform.svc:7401", "synodNamespace", "team",
+                        "ports", Map.of("api", 7400, "http", 7404, "probes", 7403))));
+    }
+
+    private static void create(String kind, String name, String spec, Map<String, Object> status) {
+        kubectl("apiVersion: synod.dev/v1alpha1\nkind: %s\nmetadata: {name: %s}\nspec: %s"
+                .formatted(kind, name, spec), "create", "-f", "-");
+        kubectl("", "patch", kind, name, "--subresource=status", "--type=merge", "-p",
+                Serialization.asJson(Map.of("status", status)));
+    }
+
+    @AfterAll
+    static void uninstall() {
+        webhook.close();
+        client.close();
+        kubectl(installed, "delete", "-f", "-");
+        api.kubectlSucceeds("", "delete", "namespace", NAMESPACE, "--wait=false");
+    }
+
+    @BeforeEach
+    void useTheFirstProcess() {
+        callOnly(webhook);
+        awaitAnswers();
+    }
+
+    private static Webhook start(InstantSource clock) throws IOException {
+        Webhook started = Webhook.start(client,
+                new Webhook.Settings(NAME, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)),
+                "test",
+                clock);
+        await().atMost(SOON).untilAsserted(() -> assertThat(started.problem()).isEmpty());
+        return started;
+    }
+
+    private static void callOnly(Webhook process) {
+        String port = """
+                {"op": "add", "path": "/webhooks/%d/clientConfig/service/port", "value": %d}""";
+        kubectl("", "patch", "mutatingwebhookconfiguration", NAME, "--type=json", "-p",
+                "[" + port.formatted(0, process.port()) + "," + port.formatted(1, process.port()) + "]");
+    }
+
+    private static void awaitAnswers() {
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(tried(pod("minimal")).out()).contains("--form=agent"));
+    }
+
+    private static void awaitFailure(String reason) {
+        await().atMost(SOON).untilAsserted(() -> assertThat(tried(pod("minimal")).err())
+                .contains("failed calling webhook \"inject.synod.dev\"", reason));
+    }
+
+    private static void kubectl(String input, String... arguments) {
+        api.kubectlSucceeds(input, Stream.concat(Stream.of("-n", NAMESPACE), Stream.of(arguments))
+                .toArray(String[]::new));
+    }
+
+    private static ApiServer.Answer tried(String manifest) {
+        return api.kubectl(manifest, "-n", NAMESPACE, "create", "--dry-run=server", "--validate=false", "-o",
+                "json", "-f", "-");
+    }
+
+    private static String template(String label) {
+        return """
+                metadata: {name: p, labels: {app: a, synod.dev/inject: "%s"}}
+                spec:
+                  containers: [{name: app, image: app}]
+                """.formatted(label);
+    }
+
+    private static String pod(String label) {
+        return "apiVersion: v1\nkind: Pod\n" + template(label);
+    }
+
+    private static String deployment(String label) {
+        return """
+                apiVersion: apps/v1
+                kind: Deployment
+                metadata: {name: d}
+                spec:
+                  selector: {matchLabels: {app: a}}
+                  template:
+                """ + template(label).indent(4);
+    }
+
+    private static PodSpec admitted(PodSpec spec, Map<String, String> labels) {
+        ApiServer.Answer answer = tried(Serialization.asJson(Map.of("apiVersion", "v1", "kind", "Pod",
+                "metadata", Map.of("name", "p", "labels", labels), "spec", spec)));
+        assertThat(answer.err()).isEmpty();
+        return Serialization.unmarshal(answer.out(), Pod.class).getSpec();
+    }
+
+    /** A test of synodctl keeps the example equal to what inject writes. */
+    @Test
+    void theLabelGivesThePodOfTheExample() {
+        PodSpec piped = example.getSpec().getTemplate().getSpec();
+        PodSpec plain = piped.edit().withInitContainers().withVolumes()
+                .editFirstContainer().withEnv().withEnvFrom().endContainer().build();
+        Map<String, String> label = Map.of("synod.dev/inject", "minimal");
+        assertThat(admitted(plain, label)).isEqualTo(admitted(piped, Map.of()))
+                .as("a copy of the pod gets no second agent").isEqualTo(admitted(piped, label));
+    }
+
+    @Test
+    void aBindingProvidesTheImageTheSettingsAndTheCertificate() {
+        assertThat(tried(pod("team")).out()).contains("\"image\": \"shared:1\"", "--log-level=debug",
+                "\"secretName\": \"team-binding\"", "\"synod.dev/agent-of\": \"team\"");
+    }
+
+    @Test
+    void aPodIsRefusedWithOneSentence() {
+        Map.of(pod("order"), "is 'order', but namespace " + NAMESPACE + " has no CoordinationBinding",
+                pod(""), "is '', but namespace",
+                pod("unseen"), "CoordinationCluster unseen is not set up yet",
+                pod("refused"), "CoordinationBinding refused is not ready: ask the platform team",
+                pod("minimal") + "  hostNetwork: true", "a pod with hostNetwork cannot have an agent",
+                pod("minimal").replace("name: p,", "name: p, annotations: {synod.dev/wait: leader},"),
+                "the annotation synod.dev/wait is 'leader'; allowed: member or none")
+                .forEach((pod, reason) -> assertThat(tried(pod).err().lines()).singleElement().asString()
+                        .contains("denied the request", reason));
+    }
+
+    @Test
+    void aWorkloadIsAcceptedUnchangedWithAWarningIfItsPodsWouldBeRefused() {
+        ApiServer.Answer wrong = tried(deployment("order"));
+        assertThat(wrong.code()).isZero();
+        assertThat(wrong.err()).contains("Warning: Synod refuses the pods of this Deployment", "is 'order'");
+        ApiServer.Answer right = tried(deployment("minimal"));
+        assertThat(right.err()).isEmpty();
+        assertThat(right.out()).doesNotContain("--form=agent");
+        assertThat(tried("""
+                apiVersion: batch/v1
+                kind: CronJob
+                metadata: {name: c}
+                spec:
+                  schedule: "@daily"
+                  jobTemplate:
+                    spec:
+                      template:
+                """ + (template("order") + "  restartPolicy: Never").indent(8)).err())
+                .contains("Warning: Synod refuses the pods of this CronJob");
+        assertThat(tried(deployment("x").replace("synod.dev/inject", "other")
+                .replace("{name: d}", "{name: d, labels: {synod.dev/inject: minimal}}")).err())
+                .contains("move it to the labels of the pod template");
+    }
+
+    @Test
+    void withoutAnOperatorOnlyPodsWithTheLabelAreRefused() throws IOException {
+        try (Webhook stopped = start(InstantSource.system())) {
+            callOnly(stopped);
+        }
+        awaitFailure("connection refused");
+        for (String other : List.of(pod("minimal").replace("synod.dev/inject", "other"),
+                pod("minimal").replace("app: a", "synod.dev/set: voter"), deployment("minimal"))) {
+            ApiServer.Answer answer = tried(other);
+            assertThat(answer.code()).as(answer.err()).isZero();
+            assertThat(answer.out()).doesNotContain("--form=agent");
+        }
+    }
+
+    @Test
+    void aSecondProcessRenewsItsCertificateAndTheFirstOneStaysTrusted() throws IOException {
+        var now = new AtomicReference<>(Instant.now().minus(Duration.ofDays(100)));
+        try (Webhook second = start(() -> Objects.requireNonNull(now.get()))) {
+            callOnly(second);
+            awaitFailure("certificate has expired");
+            now.set(Instant.now());
+            awaitAnswers();
+        }
+        awaitFailure("connection refused");
+        callOnly(webhook);
+        awaitAnswers();
+    }
+
+    @Test
+    void aConfigurationThatIsCreatedAgainGetsTheAuthorityAgain() {
+        kubectl("", "delete", "mutatingwebhookconfiguration", NAME);
+        kubectl(installed, "apply", "-f", "-");
+        awaitFailure(":443");
+        callOnly(webhook);
+        awaitAnswers();
+    }
+}
