@@ -116,27 +116,36 @@ spec:
                     minLength: 1
                     pattern: "^([a-z0-9][-a-z0-9]*)?[a-z0-9]$"
                     type: "string"
+                    x-kubernetes-validations:
+                    - message: "spec.cluster.name must stay as it was, because old\
+                        \ and new pods would hold the same locks in two places: stop\
+                        \ the pods, and create the binding again"
+                      messageExpression: "\"spec.cluster.name must stay as it was,\
+                        \ because old and new pods would hold the same locks in two\
+                        \ places: stop the pods, and create the binding again (\"\
+                        \ + 'was: ' + oldSelf + ', given: ' + self + \")\""
+                      reason: "FieldValueInvalid"
+                      rule: "self == oldSelf"
                   namespace:
                     description: "Namespace of the cluster."
                     maxLength: 63
                     minLength: 1
                     pattern: "^([a-z0-9][-a-z0-9]*)?[a-z0-9]$"
                     type: "string"
+                    x-kubernetes-validations:
+                    - message: "spec.cluster.namespace must stay as it was, because\
+                        \ old and new pods would hold the same locks in two places:\
+                        \ stop the pods, and create the binding again"
+                      messageExpression: "\"spec.cluster.namespace must stay as it\
+                        \ was, because old and new pods would hold the same locks\
+                        \ in two places: stop the pods, and create the binding again\
+                        \ (\" + 'was: ' + oldSelf + ', given: ' + self + \")\""
+                      reason: "FieldValueInvalid"
+                      rule: "self == oldSelf"
                 required:
                 - "name"
                 - "namespace"
                 type: "object"
-                x-kubernetes-validations:
-                - message: "spec.cluster must stay as it was, because old and new\
-                    \ pods would hold the same locks in two places: stop the pods,\
-                    \ and create the binding again"
-                  messageExpression: "\"spec.cluster must stay as it was, because\
-                    \ old and new pods would hold the same locks in two places: stop\
-                    \ the pods, and create the binding again (\" + 'was: ' + oldSelf.namespace\
-                    \ + '/' + oldSelf.name + ', given: ' + self.namespace + '/' +\
-                    \ self.name + \")\""
-                  reason: "FieldValueForbidden"
-                  rule: "self == oldSelf"
             required:
             - "cluster"
             type: "object"

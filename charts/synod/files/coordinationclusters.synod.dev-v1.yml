@@ -193,7 +193,8 @@ spec:
                         messageExpression: "\"spec.agents.allow[].name must be set\
                           \ for a namespace of more than 40 characters, and for the\
                           \ namespace default, whose agents would get the rights of\
-                          \ agent:default (\" + 'given: ' + self.namespace + \")\""
+                          \ agent:default (\" + 'given: ' + (self.namespace == 'default'\
+                          \ ? 'default' : 'a longer one') + \")\""
                         reason: "FieldValueRequired"
                         rule: "has(self.name) || size(self.namespace) <= 40 && self.namespace\
                           \ != 'default'"

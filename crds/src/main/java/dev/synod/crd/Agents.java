@@ -49,7 +49,8 @@ public record Agents(
             message = """
                     spec.agents.allow[].name must be set for a namespace of more than 40 characters, and for \
                     the namespace default, whose agents would get the rights of agent:default""",
-            messageExpression = "'given: ' + self.namespace")
+            // The API server does not know the length of self.namespace, because CEL reserves that word.
+            messageExpression = "'given: ' + (self.namespace == 'default' ? 'default' : 'a longer one')")
     public record Allowed(
             @JsonPropertyDescription("Namespace of Kubernetes.") @Required @Pattern(LABEL) @Size(min = 1,
                     max = 63) String namespace,

@@ -35,6 +35,7 @@ public record CoordinationBindingSpec(
     private static final String STAYS = """
              must stay as it was, because old and new pods would hold the same locks in two places: stop \
             the pods, and create the binding again""";
+    private static final String WAS_AND_IS = "'was: ' + oldSelf + ', given: ' + self";
 
     public CoordinationBindingSpec(@Nullable Cluster cluster, @Nullable Agent agent) {
         this.cluster = cluster == null ? new Cluster(null, null) : cluster;
@@ -48,16 +49,15 @@ public record CoordinationBindingSpec(
      * @param name its name
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
-    @ValidationRule(value = "self == oldSelf", reason = "FieldValueForbidden",
-            message = "spec.cluster" + STAYS,
-            messageExpression = """
-                    'was: ' + oldSelf.namespace + '/' + oldSelf.name + ', given: ' + self.namespace + '/' + \
-                    self.name""")
     public record Cluster(
             @JsonPropertyDescription("Namespace of the cluster.") @Required @Pattern(Agents.LABEL) @Size(
-                    min = 1, max = 63) String namespace,
+                    min = 1, max = 63) @ValidationRule(value = "self == oldSelf",
+                            reason = "FieldValueInvalid", message = "spec.cluster.namespace" + STAYS,
+                            messageExpression = WAS_AND_IS) String namespace,
             @JsonPropertyDescription("Name of the cluster.") @Required @Pattern(Agents.LABEL) @Size(min = 1,
-                    max = CoordinationCluster.NAME_MAX) String name) {
+                    max = CoordinationCluster.NAME_MAX) @ValidationRule(value = "self == oldSelf",
+                            reason = "FieldValueInvalid", message = "spec.cluster.name" + STAYS,
+                            messageExpression = WAS_AND_IS) String name) {
         public Cluster(@Nullable String namespace, @Nullable String name) {
             this.namespace = namespace == null ? "" : namespace;
             this.name = name == null ? "" : name;

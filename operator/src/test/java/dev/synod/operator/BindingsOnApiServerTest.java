@@ -176,7 +176,7 @@ final class BindingsOnApiServerTest {
     @Test
     void aBindingCannotMoveItsPodsToOtherLocks() {
         Resource<CoordinationBinding> binding = bind(UNWATCHED, "fixed", PLATFORM);
-        Map.of("{\"cluster\":{\"name\":\"other\"}}", "given: " + PLATFORM + "/other",
+        Map.of("{\"cluster\":{\"name\":\"other\"}}", "was: fixed, given: other",
                 "{\"agent\":{\"synodNamespace\":\"other\"}}", "was: not set, given: other")
                 .forEach((change, refusal) -> assertThatThrownBy(
                         () -> binding.patch(PatchContext.of(PatchType.JSON_MERGE),
