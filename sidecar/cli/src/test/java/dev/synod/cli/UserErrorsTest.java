@@ -159,11 +159,11 @@ final class UserErrorsTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = ';', quoteCharacter = '"', value = {
-        "lock 'a b' --endpoint {here} -- true                ; the name of the lock is | a b | must consist",
+        "lock 'a b' --endpoint {here} -- true                ; the name of the lock is | a b | allowed: one",
         "lock {long-name} --endpoint {here} -- true; the name of the lock is | of 257 characters |"
                 + " at most 256",
-        "elect 'a b' --id x --endpoint {here} -- true; the name of the election is | a b | must consist",
-        "elect a --id '' --endpoint {here} -- true           ; the name of the candidate is | must consist",
+        "elect 'a b' --id x --endpoint {here} -- true; the name of the election is | a b | allowed: one",
+        "elect a --id '' --endpoint {here} -- true           ; the name of the candidate is | allowed: one",
         "lock a -n x/y --endpoint {here} -- true             ; the namespace | x/y | one name without a /",
         "lock a --ttl 1ms --endpoint {here} -- true          ; ttl is 1 ms | allowed: 1000 to 3600000 ms",
         "kv get 'a b' --endpoint {here}                      ; a b | is not a valid name | NAME_INVALID",

@@ -25,6 +25,7 @@ final class Attempts<Q, R> {
     private volatile long id;
     private volatile @Nullable CompletableFuture<R> call;
     private volatile boolean maybeApplied;
+    private volatile @Nullable CoordinationException lastFailure;
     /** Whether the last attempt was sent: only then can it have taken effect. */
     private volatile boolean sent;
 
@@ -119,6 +120,10 @@ final class Attempts<Q, R> {
         try {
             Q request = maker.apply(requestId == 0 ? Request.getDefaultInstance() : named(requestId));
             called = client.link().call(method, request, left, () -> sent = true);
+        } catch (LockTimeoutException late) {
+            CoordinationException last = lastFailure;
+            result.completeExceptionally(last == null ? late : new LockTimeoutException(last));
+            return;
         } catch (RuntimeException | Error failure) {
             result.completeExceptionally(failure); // this may be the thread of another caller
             return;
@@ -148,6 +153,7 @@ final class Attempts<Q, R> {
 
     private void failed(CoordinationException failure) {
         maybeApplied |= failure.maybeApplied();
+        lastFailure = failure;
         long delayNanos = Math.max(failure.retryAfterNanos(), backoff.nanos());
         boolean hasTime = deadlineNanos == Long.MAX_VALUE
                 || deadlineNanos - client.time().nanos() - delayNanos > 0;

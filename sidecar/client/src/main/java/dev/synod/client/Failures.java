@@ -65,7 +65,9 @@ final class Failures {
         return switch (reason) {
             case ERROR_REASON_SESSION_EXPIRED, ERROR_REASON_SESSION_NOT_FOUND ->
                     new SessionExpiredException(text, maybeApplied, cause);
-            case ERROR_REASON_LOCK_WAIT_TIMEOUT -> new LockTimeoutException(text, maybeApplied, cause);
+            case ERROR_REASON_LOCK_WAIT_TIMEOUT -> new LockTimeoutException(maybeApplied ? """
+                    the lock could not be acquired in time, and the cluster has not confirmed that; check \
+                    its quorum with synodctl status, and try again""" : text, maybeApplied, cause);
             default -> new CoordinationException(code, reason, text, maybeApplied, current, retryAfterNanos,
                     cause);
         };

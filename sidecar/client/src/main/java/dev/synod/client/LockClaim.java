@@ -311,7 +311,8 @@ final class LockClaim implements Owned {
         // Unless the sidecar said that this owner has left the queue, the owner may still wait or hold the
         // lock.
         boolean certain = failure instanceof CoordinationException known && !known.maybeApplied()
-                && !(failure instanceof LockTimeoutException && failure.getCause() == null);
+                && !(failure instanceof LockTimeoutException late
+                        && (late.getCause() == null || late.isUnconfirmed()));
         mayHoldMore |= !certain;
         withdrawUnknown();
         wanted.result.completeExceptionally(failure);

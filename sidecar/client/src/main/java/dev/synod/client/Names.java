@@ -46,8 +46,8 @@ public final class Names {
     static String checked(String what, String name, String namespace) {
         if (name.isEmpty() || namespace.length() + 1 + name.length() > LENGTH_MAX || !isPlain(name)) {
             throw new IllegalArgumentException("""
-                    the name of the %s is %s; it must consist of one or more ASCII letters, digits and \
-                    ._/-, and have at most %s characters together with the namespace "%s" and a /"""
+                    the name of the %s is %s; allowed: one or more ASCII letters, digits and \
+                    ._/-, and at most %s characters together with the namespace "%s" and a /"""
                     .formatted(what, quoted(name), LENGTH_MAX, namespace));
         }
         return name;

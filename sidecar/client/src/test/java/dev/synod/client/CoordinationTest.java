@@ -62,6 +62,20 @@ class CoordinationTest {
     }
 
     @Test
+    void aWaitThatEndsWithoutALeaderSaysSoAndLeavesTheQueue() {
+        for (int i = 0; i < 100; i++) {
+            sidecar.acquire.nextFailure(ScriptedSidecar.error(Status.Code.UNAVAILABLE, "NO_LEADER", true, 0));
+        }
+        try (Coordination coordination = sidecar.client().callTimeout(Duration.ofMinutes(1)).connect()) {
+            assertThatThrownBy(() -> coordination.lock("a").acquire(Duration.ofSeconds(1)))
+                    .hasMessageContaining("because AcquireLock failed")
+                    .isInstanceOfSatisfying(LockTimeoutException.class,
+                            late -> assertThat(late.isUnconfirmed()).isTrue());
+            await().until(() -> sidecar.cancel.requests().size() == 1);
+        }
+    }
+
+    @Test
     void aCallbackMayCloseTheClientThatIsAlreadyClosing() throws Exception {
         Coordination coordination = sidecar.client().connect();
         CompletableFuture<Void> returned = new CompletableFuture<>();

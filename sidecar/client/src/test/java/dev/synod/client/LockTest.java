@@ -114,7 +114,11 @@ class LockTest {
                 ScriptedSidecar.error(Status.Code.DEADLINE_EXCEEDED, "LOCK_WAIT_TIMEOUT", false, 0));
 
         assertThatThrownBy(() -> coordination.lock("a").acquire(Duration.ofMillis(10)))
-                .isInstanceOf(LockTimeoutException.class);
+                .isInstanceOf(LockTimeoutException.class).returns(false, LockTest::isUnconfirmed);
+    }
+
+    private static boolean isUnconfirmed(Throwable timeout) {
+        return ((LockTimeoutException) timeout).isUnconfirmed();
     }
 
     /** The sidecar does not know it if the session has moved to another one in the meantime. */
@@ -124,7 +128,7 @@ class LockTest {
                 ScriptedSidecar.error(Status.Code.DEADLINE_EXCEEDED, "LOCK_WAIT_TIMEOUT", true, 0));
 
         assertThatThrownBy(() -> coordination.lock("a").acquire(LONG))
-                .isInstanceOf(LockTimeoutException.class);
+                .isInstanceOf(LockTimeoutException.class).returns(true, LockTest::isUnconfirmed);
 
         await().until(() -> sidecar.cancel.requests().size() == 1);
     }
