@@ -34,6 +34,7 @@
 
     <modules>
         <module>sidecar</module>
+        <module>clients</module>
         <module>crds</module>
         <module>operator</module>
         <module>charts</module>

@@ -22,6 +22,11 @@ final class ModuleDependenciesTest {
             // Applications get all of these on their class path.
             new Rule("dev.synod.client", "dev.synod.api", "dev.synod.coordination.v1", "io.grpc",
                     "com.google.protobuf", "com.google.rpc"),
+            new Rule("dev.synod.shedlock", "dev.synod.client", "dev.synod.coordination.v1",
+                    "net.javacrumbs.shedlock.core", "net.javacrumbs.shedlock.support", "org.slf4j"),
+            new Rule("dev.synod.spring", "dev.synod.client", "dev.synod.shedlock", "net.javacrumbs.shedlock",
+                    "org.springframework", "io.micrometer", "org.slf4j"),
+            new Rule("dev.synod.junit", "dev.synod.client", "org.junit.jupiter.api", "org.springframework"),
             new Rule("dev.synod.cli", "dev.synod.client", "dev.synod.api", "dev.synod.spec",
                     "dev.synod.coordination.v1", "dev.synod.admin.v1", "dev.synod.paxos", "dev.synod.state",
                     "dev.synod.storage", "dev.synod.member", "dev.synod.node", "io.grpc", "io.netty.buffer",

@@ -16,7 +16,8 @@ final class SourceTreeTest {
     private static final int LINES_MAX = 600;
     private static final int COLUMNS_MAX = 110;
 
-    private static final List<String> FOLDERS = List.of("bench", "crds", "e2e", "operator", "sidecar");
+    private static final List<String> FOLDERS =
+            List.of("bench", "clients", "crds", "e2e", "operator", "sidecar");
 
     // Spelled apart, so that this file does not find itself.
     private static final Pattern UNFINISHED = Pattern.compile("\\b(TO" + "DO|FIX" + "ME|XX" + "X)\\b");

@@ -1,0 +1,36 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+    <modelVersion>4.0.0</modelVersion>
+
+    <parent>
+        <groupId>dev.synod</groupId>
+        <artifactId>synod</artifactId>
+        <version>0.3.0-SNAPSHOT</version>
+    </parent>
+
+    <artifactId>synod-clients</artifactId>
+    <packaging>pom</packaging>
+    <name>Synod adapters</name>
+    <description>The libraries that connect the Java client to ShedLock, Spring Boot and JUnit.</description>
+
+    <modules>
+        <module>shedlock</module>
+        <module>spring</module>
+        <module>junit</module>
+    </modules>
+
+    <build>
+        <plugins>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-compiler-plugin</artifactId>
+                <configuration>
+                    <release>${java.release.application}</release>
+                    <!-- Tests use the test kit, which runs members. -->
+                    <testRelease>${java.release}</testRelease>
+                </configuration>
+            </plugin>
+        </plugins>
+    </build>
+</project>

@@ -1,0 +1,103 @@
+package dev.synod.shedlock;
+
+import dev.synod.client.Coordination;
+import dev.synod.client.CoordinationException;
+import dev.synod.client.FencingToken;
+import dev.synod.client.LockHandle;
+import dev.synod.client.Names;
+import dev.synod.client.SessionState;
+import java.time.Instant;
+import java.util.Optional;
+import net.javacrumbs.shedlock.core.ClockProvider;
+import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.SimpleLock;
+import net.javacrumbs.shedlock.support.LockException;
+
+/**
+ * Guards each job with the lock {@code shedlock/NAME}, so a process that dies frees its jobs without waiting
+ * for {@code lockAtMostFor}. The end of {@code lockAtLeastFor} is stored under the key of the same name
+ * before the job starts, and so also holds after a crash. Names are {@linkplain Names#escape escaped}.
+ *
+ * <p>If the session of the client has expired, the next job {@linkplain Coordination#renew renews} it. All
+ * methods may be called on any thread.
+ */
+public final class SynodLockProvider implements ExtensibleLockProvider {
+    private static final String PREFIX = "shedlock/";
+
+    private final Coordination coordination;
+    private final boolean limited;
+
+    /** Creates a provider that releases a lock after {@code lockAtMostFor}. It never closes the client. */
+    public SynodLockProvider(Coordination coordination) {
+        this(coordination, true);
+    }
+
+    private SynodLockProvider(Coordination coordination, boolean limited) {
+        this.coordination = coordination;
+        this.limited = limited;
+    }
+
+    /**
+     * Returns a provider that ignores {@code lockAtMostFor}. A slow job then never overlaps with its next
+     * run, but a job that hangs is not run again until its process ends.
+     */
+    public SynodLockProvider holdUntilDone() {
+        return new SynodLockProvider(coordination, false);
+    }
+
+    /**
+     * Returns the lock of the job that this thread runs, for {@link LockHandle#ensureHeld} and
+     * {@link LockHandle#onLost}. Do not close it. If jobs are nested, it is the lock of the innermost one.
+     *
+     * @throws IllegalStateException if this thread runs no such job
+     */
+    public static LockHandle currentLock() {
+        return Run.current().handle();
+    }
+
+    /** Returns the fencing token of the {@link #currentLock}. */
+    public static FencingToken currentToken() {
+        return currentLock().fencingToken();
+    }
+
+    /**
+     * Acquires the lock of a job, without waiting for its holder.
+     *
+     * @return empty if the job runs elsewhere, if its {@code lockAtLeastFor} has not passed, or if this
+     *     thread is interrupted
+     * @throws LockException if the sidecar did not answer or refused; the job does not run
+     */
+    @Override
+    public Optional<SimpleLock> lock(LockConfiguration job) {
+        // Not the time of the answer: after a slow call, a job that has run elsewhere would be due again.
+        Instant asked = ClockProvider.now();
+        try {
+            renewIfExpired();
+            String name = PREFIX + Names.escape(job.getName());
+            NextRun next = NextRun.read(coordination.values(), name);
+            if (next.isAfter(asked)) {
+                return Optional.empty();
+            }
+            return coordination.lock(name).tryAcquire()
+                    .flatMap(handle -> Run.start(handle, next, job, limited));
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            return Optional.empty();
+        } catch (CoordinationException failure) {
+            throw new LockException("the job %s does not run, because it cannot be locked: %s"
+                    .formatted(job.getName(), failure.getMessage()), failure);
+        }
+    }
+
+    private void renewIfExpired() {
+        if (coordination.session().state() != SessionState.EXPIRED) {
+            return;
+        }
+        try {
+            coordination.renew();
+        } catch (IllegalStateException renewedOrClosed) {
+            // Either another thread was first, or the client is closed and the next call reports that.
+        }
+    }
+}

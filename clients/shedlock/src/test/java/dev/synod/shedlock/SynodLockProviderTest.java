@@ -1,0 +1,146 @@
+package dev.synod.shedlock;
+
+import static java.time.Duration.ZERO;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.synod.client.Coordination;
+import dev.synod.client.LockHandle;
+import dev.synod.client.SessionState;
+import dev.synod.client.Value;
+import dev.synod.testkit.SynodTest;
+import dev.synod.testkit.TestCluster;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.SimpleLock;
+import net.javacrumbs.shedlock.support.LockException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+@SynodTest
+final class SynodLockProviderTest {
+    private static final Duration HOUR = Duration.ofHours(1);
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+    private final Coordination a;
+    private final Coordination b;
+    private final SynodLockProvider first;
+    private final SynodLockProvider second;
+
+    SynodLockProviderTest(TestCluster cluster) {
+        Coordination.Builder client = cluster.member(0).client().namespace(UUID.randomUUID().toString())
+                .ttl(PATIENCE).callTimeout(PATIENCE);
+        a = client.connect();
+        b = client.connect();
+        first = new SynodLockProvider(a);
+        second = new SynodLockProvider(b);
+    }
+
+    @AfterEach
+    void close() {
+        a.close();
+        b.close();
+    }
+
+    private static LockConfiguration job(String name, Duration atMost, Duration atLeast) {
+        return new LockConfiguration(Instant.now(), name, atMost, atLeast);
+    }
+
+    @Test
+    void theEndOfASessionFreesAJobButNotBeforeItsLockAtLeastFor() {
+        SimpleLock often = first.lock(job("often", HOUR, ZERO)).orElseThrow();
+        SimpleLock hourly = first.lock(job("hourly", HOUR, HOUR)).orElseThrow();
+
+        a.close();
+
+        second.lock(job("often", HOUR, ZERO)).orElseThrow().unlock();
+        assertThat(second.lock(job("hourly", HOUR, HOUR))).isEmpty();
+        often.unlock();
+        hourly.unlock();
+    }
+
+    @Test
+    void aJobThatRanElsewhereDuringASlowCallDoesNotRunAgain() throws Exception {
+        NextRun read = NextRun.read(a.values(), "shedlock/job");
+        second.lock(job("job", HOUR, Duration.ofNanos(1))).orElseThrow().unlock();
+        LockHandle late = a.lock("shedlock/job").acquire();
+
+        assertThat(Run.start(late, read, job("job", HOUR, ZERO), true)).isEmpty();
+        assertThat(a.lock("shedlock/job").view().holders()).isEmpty();
+    }
+
+    @Test
+    void holdUntilDoneIgnoresLockAtMostFor() {
+        SimpleLock slow = first.holdUntilDone().lock(job("slow", Duration.ofMillis(1), ZERO)).orElseThrow();
+        SimpleLock limited = first.lock(job("limited", Duration.ofMillis(2), ZERO)).orElseThrow();
+
+        await().atMost(PATIENCE).until(() -> b.lock("shedlock/limited").view().holders().isEmpty());
+
+        assertThat(second.lock(job("slow", HOUR, ZERO))).isEmpty();
+        limited.unlock();
+        slow.unlock();
+    }
+
+    @Test
+    void aJobSeesTheTokenOfItsInnermostLock() {
+        SimpleLock outer = first.lock(job("outer: any name", HOUR, ZERO)).orElseThrow();
+        var token = SynodLockProvider.currentToken();
+        SimpleLock inner = first.lock(job("inner", HOUR, ZERO)).orElseThrow();
+        assertThat(SynodLockProvider.currentToken()).isGreaterThan(token);
+
+        inner.extend(HOUR, ZERO).orElseThrow().unlock();
+        assertThat(SynodLockProvider.currentToken()).isEqualTo(token);
+        var elsewhere = CompletableFuture.supplyAsync(SynodLockProvider::currentToken);
+        assertThatThrownBy(elsewhere::join).hasMessageContaining("runs no job");
+        outer.unlock();
+    }
+
+    @Test
+    void anExtensionReplacesLockAtLeastFor() {
+        first.lock(job("job", HOUR, HOUR)).orElseThrow().extend(HOUR, ZERO).orElseThrow().unlock();
+
+        second.lock(job("job", HOUR, ZERO)).orElseThrow().unlock();
+    }
+
+    @Test
+    void aBrokenLockIsNotExtended() {
+        SimpleLock lock = first.lock(job("job", HOUR, ZERO)).orElseThrow();
+
+        b.lock("shedlock/job").breakLock("test");
+
+        assertThat(lock.extend(HOUR, HOUR)).isEmpty();
+        assertThat(b.values().get("shedlock/job")).isEmpty();
+    }
+
+    @Test
+    void theNextJobRenewsAnExpiredSession(TestCluster cluster) {
+        cluster.expireSession(a.session());
+        await().atMost(PATIENCE).until(() -> a.session().state() == SessionState.EXPIRED);
+
+        first.lock(job("job", HOUR, ZERO)).orElseThrow().unlock();
+    }
+
+    @Test
+    void aForeignValueIsReported() {
+        a.values().put("shedlock/job", Value.of("soon"));
+
+        assertThatThrownBy(() -> first.lock(job("job", HOUR, ZERO))).isInstanceOf(LockException.class)
+                .hasMessageContainingAll("shedlock/job", "soon", "delete the key");
+    }
+
+    @Test
+    void withoutAQuorumAJobFailsAndSaysWhy() {
+        try (TestCluster pair = TestCluster.start(2);
+                Coordination client = pair.member(0).client().callTimeout(Duration.ofSeconds(1)).connect()) {
+            pair.member(1).kill();
+
+            assertThatThrownBy(() -> new SynodLockProvider(client).lock(job("report", HOUR, ZERO)))
+                    .isInstanceOf(LockException.class)
+                    .hasMessageContainingAll("the job report does not run", "no leader", "try again");
+        }
+    }
+}

@@ -1,0 +1,176 @@
+package dev.synod.spring;
+
+import dev.synod.client.Candidacy;
+import dev.synod.client.Coordination;
+import dev.synod.client.Election;
+import dev.synod.client.Leadership;
+import dev.synod.client.LeadershipListener;
+import dev.synod.client.LockLostException;
+import dev.synod.client.Loss;
+import dev.synod.client.Names;
+import dev.synod.client.SessionExpiredException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.integration.leader.Context;
+import org.springframework.integration.leader.event.AbstractLeaderEvent;
+import org.springframework.integration.leader.event.OnGrantedEvent;
+import org.springframework.integration.leader.event.OnRevokedEvent;
+
+/** The candidate of this application for one role. It enters the election again whenever it has left it. */
+final class Role implements Context {
+    private static final Logger LOG = LoggerFactory.getLogger(SynodLeaders.class);
+    private static final int AGAIN_SECONDS = 1;
+    private static final int AFTER_REFUSAL_SECONDS = 10;
+
+    private final Coordination coordination;
+    private final String name;
+    private final Election election;
+    private final ApplicationEventPublisher events;
+    /** Held while listeners run, so that grants and revocations alternate, also across two campaigns. */
+    private final Object publishing = new Object();
+    /** The current campaign; null while the role is stopped. Changed while this object is locked. */
+    private volatile @Nullable Campaign campaign;
+    private @Nullable Candidacy candidacy;
+    /** The leadership whose grant was published last, until it is revoked. */
+    private volatile @Nullable Leadership granted;
+
+    Role(Coordination coordination, String name, ApplicationEventPublisher events) {
+        this.coordination = coordination;
+        this.name = name;
+        this.events = events;
+        election = coordination.election(name);
+    }
+
+    synchronized void start() {
+        if (campaign == null) {
+            enter();
+        }
+    }
+
+    /** Resigns. The result is completed when no listener runs and the last grant is revoked. */
+    synchronized CompletableFuture<Void> stop() {
+        campaign = null;
+        if (candidacy != null) {
+            candidacy.resign();
+        }
+        // The resignation itself is not awaited, because it lasts as long as an outage.
+        return CompletableFuture.runAsync(() -> {
+            synchronized (publishing) {
+                if (campaign == null) {
+                    revoke(granted);
+                }
+            }
+        }, task -> {
+            Thread thread = new Thread(task, "synod-resignation");
+            thread.setDaemon(true);
+            thread.start();
+        });
+    }
+
+    private void enter() {
+        Campaign next = new Campaign();
+        campaign = next;
+        candidacy = election.candidate(Names.escape(coordination.session().identity())).start(next);
+        candidacy.ended().whenComplete((nothing, failure) -> {
+            // A session that has expired is replaced by SessionRenewal.
+            boolean refused = failure != null && !(failure instanceof SessionExpiredException)
+                    && !(failure instanceof LockLostException);
+            int seconds = refused ? AFTER_REFUSAL_SECONDS : AGAIN_SECONDS;
+            if (refused && campaign == next) {
+                LOG.warn("this application is no candidate for the role {}; trying again in {} s: {}", name,
+                        seconds, String.valueOf(failure));
+            }
+            CompletableFuture.delayedExecutor(seconds, TimeUnit.SECONDS).execute(() -> enterAfter(next));
+        });
+    }
+
+    private synchronized void enterAfter(Campaign ended) {
+        if (campaign == ended) {
+            enter();
+        }
+    }
+
+    private void revoke(@Nullable Leadership leadership) {
+        synchronized (publishing) {
+            if (leadership != null && leadership == granted) {
+                granted = null;
+                LOG.info("this application no longer leads the role {}", name);
+                publish(new OnRevokedEvent(this, this, name));
+            }
+        }
+    }
+
+    private void publish(AbstractLeaderEvent event) {
+        try {
+            events.publishEvent(event);
+        } catch (RuntimeException failure) {
+            LOG.error("a listener of {} for the role {} failed", event.getClass().getSimpleName(), name,
+                    failure);
+        }
+    }
+
+    Optional<Leadership> leadership() {
+        return Optional.ofNullable(granted).filter(Leadership::isHeld);
+    }
+
+    @Override
+    public boolean isLeader() {
+        return leadership().isPresent();
+    }
+
+    /** Gives the leadership to the next candidate, if there is one, and becomes the last in the queue. */
+    @Override
+    public void yield() {
+        Leadership leadership = granted;
+        if (leadership != null) {
+            leadership.resign();
+        }
+    }
+
+    @Override
+    public String getRole() {
+        return name;
+    }
+
+    @Override
+    public String toString() {
+        return "role " + name;
+    }
+
+    /** Spring Integration knows no pause, so jeopardy revokes, and recovery grants again. */
+    private final class Campaign implements LeadershipListener {
+        @Override
+        public void onElected(Leadership leadership) {
+            synchronized (publishing) {
+                if (campaign != this) {
+                    return;
+                }
+                revoke(granted); // of the previous campaign, whose thread is late
+                granted = leadership;
+                LOG.info("this application leads the role {}, with the fencing token {}", name,
+                        leadership.fencingToken());
+                publish(new OnGrantedEvent(Role.this, Role.this, name));
+            }
+        }
+
+        @Override
+        public void onJeopardy(Leadership leadership) {
+            revoke(leadership);
+        }
+
+        @Override
+        public void onRestored(Leadership leadership) {
+            onElected(leadership);
+        }
+
+        @Override
+        public void onDeposed(Leadership leadership, Loss why) {
+            revoke(leadership);
+        }
+    }
+}

@@ -1,0 +1,26 @@
+package dev.synod.spring;
+
+import java.time.Duration;
+import java.util.UUID;
+import org.springframework.boot.Banner;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.annotation.Configuration;
+
+/** Builds applications with the starter, which share one new namespace. */
+final class Applications {
+    static final Duration PATIENCE = Duration.ofMinutes(1);
+
+    private final String namespace = UUID.randomUUID().toString();
+
+    @Configuration(proxyBeanMethods = false)
+    @ImportAutoConfiguration({SynodAutoConfiguration.class, AopAutoConfiguration.class})
+    static final class Starter {}
+
+    SpringApplicationBuilder at(String endpoint, Class<?>... beans) {
+        return new SpringApplicationBuilder(Starter.class).sources(beans).bannerMode(Banner.Mode.OFF)
+                .registerShutdownHook(false).properties("synod.endpoint=" + endpoint,
+                        "synod.namespace=" + namespace, "synod.ttl=1m", "synod.call-timeout=1m");
+    }
+}

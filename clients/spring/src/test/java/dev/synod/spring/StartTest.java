@@ -1,0 +1,170 @@
+package dev.synod.spring;
+
+import static dev.synod.spring.Applications.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import dev.synod.client.Coordination;
+import dev.synod.client.LockHandle;
+import dev.synod.shedlock.SynodLockProvider;
+import dev.synod.testkit.SynodTest;
+import dev.synod.testkit.TestCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import net.javacrumbs.shedlock.core.LockProvider;
+import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
+import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.diagnostics.FailureAnalysis;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+
+@SynodTest
+final class StartTest {
+    private final Applications applications = new Applications();
+    private final String endpoint;
+
+    StartTest(TestCluster cluster) {
+        endpoint = cluster.member(0).endpoint();
+    }
+
+    /** Returns what Spring Boot prints for an application that does not start. */
+    private static String report(SpringApplicationBuilder application, String... arguments) {
+        FailureAnalysis analysis = Objects.requireNonNull(
+                new StartFailure.Analyzer()
+                        .analyze(catchThrowable(() -> application.run(arguments).close())));
+        return analysis.getDescription() + "\n" + analysis.getAction();
+    }
+
+    @Test
+    void aMissingSidecarIsReportedWithItsAddress() {
+        try (TestCluster gone = TestCluster.start(1)) {
+            String address = gone.member(0).endpoint();
+            gone.member(0).kill();
+
+            assertThat(report(applications.at(address), "--synod.connect-timeout=200ms"))
+                    .contains("no sidecar answers at " + address, "set synod.endpoint");
+        }
+    }
+
+    @Test
+    void aWrongTokenIsReportedWithItsProperty(@TempDir Path folder) throws IOException {
+        Path token = Files.writeString(folder.resolve("token"), "wrong");
+        try (TestCluster guarded = TestCluster.start(1, List.of("container:web read default/"))) {
+            assertThat(report(applications.at(guarded.member(0).endpoint()), "--synod.token-file=" + token))
+                    .contains("the token of the call is wrong", "Set synod.token-file");
+        }
+    }
+
+    @Test
+    void aLostQuorumIsReported() {
+        try (TestCluster pair = TestCluster.start(2)) {
+            pair.member(1).kill();
+
+            assertThat(report(applications.at(pair.member(0).endpoint()), "--synod.connect-timeout=3s"))
+                    .contains("no leader", "start the members that are missing");
+        }
+    }
+
+    @Test
+    void aBadNameIsReportedWithWhatIsAllowed() {
+        assertThat(report(applications.at(endpoint), "--synod.leader.roles=a:b"))
+                .contains("\"a:b\"", "ASCII letters", "Correct the properties");
+        assertThat(report(applications.at(endpoint), "--synod.namespace=a b")).contains("\"a b\"");
+    }
+
+    @Test
+    void theStarterCanBeTurnedOff() {
+        try (var application = applications.at(endpoint).run("--synod.enabled=false")) {
+            assertThat(application.getBeansOfType(Coordination.class)).isEmpty();
+        }
+    }
+
+    static class Job {
+        @SchedulerLock(name = "job")
+        public void run(Runnable work) {
+            work.run();
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableSchedulerLock(defaultLockAtMostFor = "1m")
+    static final class OwnShedLock {
+        @Bean
+        LockProvider never() {
+            return job -> {
+                assertThat(job.getLockAtMostFor()).isEqualTo(Duration.ofMinutes(1));
+                return Optional.empty();
+            };
+        }
+    }
+
+    @Test
+    void theApplicationsOwnConfigurationOfShedLockIsKept() {
+        try (var application = applications.at(endpoint, OwnShedLock.class, Job.class).run()) {
+            CompletableFuture<Boolean> ran = new CompletableFuture<>();
+
+            application.getBean(Job.class).run(() -> ran.complete(true));
+
+            assertThat(ran).isNotDone();
+        }
+    }
+
+    @Test
+    void connectionDetailsOverrideTheProperty() {
+        try (var application = applications.at("not an address")
+                .initializers((GenericApplicationContext context) -> context
+                        .registerBean(SynodConnectionDetails.class, () -> () -> endpoint))
+                .run()) {
+            assertThat(application.getBean(Coordination.class).values().get("key")).isEmpty();
+        }
+    }
+
+    /** A scheduler that waits for its jobs when it is destroyed, and reports when it begins to wait. */
+    @SuppressWarnings("serial") // never serialized
+    static final class PatientScheduler extends ThreadPoolTaskScheduler {
+        final CompletableFuture<Void> destroying = new CompletableFuture<>();
+
+        PatientScheduler() {
+            setWaitForTasksToCompleteOnShutdown(true);
+            setAwaitTerminationMillis(PATIENCE.toMillis());
+        }
+
+        @Override
+        public void destroy() {
+            destroying.complete(null);
+            super.destroy();
+        }
+    }
+
+    @Test
+    void aJobKeepsItsLockWhileTheSchedulerWaitsForIt() {
+        CompletableFuture<LockHandle> started = new CompletableFuture<>();
+        CompletableFuture<Boolean> heldAtTheEnd = new CompletableFuture<>();
+        // Created before the client, so that Spring would destroy it after the client.
+        try (var application = applications.at(endpoint, Job.class)
+                .initializers((GenericApplicationContext context) -> context
+                        .registerBean(PatientScheduler.class, PatientScheduler::new))
+                .run()) {
+            PatientScheduler scheduler = application.getBean(PatientScheduler.class);
+            scheduler.schedule(() -> application.getBean(Job.class).run(() -> {
+                started.complete(SynodLockProvider.currentLock());
+                scheduler.destroying.join();
+                heldAtTheEnd.complete(started.join().isHeld());
+            }), Instant.now());
+            assertThat(started).succeedsWithin(PATIENCE);
+        }
+        assertThat(heldAtTheEnd).isCompletedWithValue(true);
+    }
+}

@@ -1,0 +1,114 @@
+package dev.synod.spring;
+
+import static dev.synod.spring.Applications.PATIENCE;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.synod.client.Coordination;
+import dev.synod.testkit.SynodTest;
+import dev.synod.testkit.TestCluster;
+import io.micrometer.observation.ObservationRegistry;
+import java.util.ConcurrentModificationException;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.locks.Lock;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.support.StaticListableBeanFactory;
+import org.springframework.dao.CannotAcquireLockException;
+
+@SynodTest
+@SuppressWarnings("LockNotBeforeTry") // the locks end with the client of each test
+final class SynodLockRegistryTest {
+    private final Coordination client;
+    private final SynodLockRegistry locks;
+    private final Lock lock;
+
+    SynodLockRegistryTest(TestCluster cluster) {
+        client = cluster.member(0).client().namespace(UUID.randomUUID().toString()).ttl(PATIENCE)
+                .callTimeout(PATIENCE).connect();
+        locks = new SynodLockRegistry(client, new LockObservations(
+                new StaticListableBeanFactory().getBeanProvider(ObservationRegistry.class), "registry"));
+        lock = locks.obtain("a");
+    }
+
+    @AfterEach
+    void close() {
+        client.close();
+    }
+
+    private static <T> T elsewhere(Callable<T> work) throws Exception {
+        FutureTask<T> task = new FutureTask<>(work);
+        Thread.ofPlatform().start(task);
+        return task.get();
+    }
+
+    private Thread queued(FutureTask<?> task) {
+        Thread thread = Thread.ofPlatform().start(task);
+        await().atMost(PATIENCE).until(() -> client.lock("a").view().queue().size() == 1);
+        return thread;
+    }
+
+    @Test
+    void aLockIsReentrantForItsThreadAndExcludesOthers() throws Exception {
+        lock.lock();
+        assertThat(locks.obtain("a").tryLock()).isTrue();
+        lock.unlock();
+
+        assertThat(elsewhere(() -> lock.tryLock() || lock.tryLock(10, MILLISECONDS))).isFalse();
+        assertThat(elsewhere(() -> assertThatThrownBy(lock::unlock).actual()))
+                .isInstanceOf(IllegalMonitorStateException.class);
+        lock.unlock();
+        assertThat(elsewhere(() -> lock.tryLock(PATIENCE.toMillis(), MILLISECONDS))).isTrue();
+    }
+
+    @Test
+    void aLostLockCannotBeEnteredAgainAndItsUnlockThrows() {
+        lock.lock();
+        client.lock("a").breakLock("maintenance");
+        await().atMost(PATIENCE).pollInSameThread().until(() -> !SynodLocks.handle(lock).isHeld());
+
+        assertThatThrownBy(lock::tryLock).isInstanceOf(CannotAcquireLockException.class);
+        assertThatThrownBy(lock::unlock).isInstanceOf(ConcurrentModificationException.class)
+                .hasMessageContaining("maintenance");
+        assertThat(lock.tryLock()).isTrue();
+    }
+
+    @Test
+    void anInterruptEndsAnInterruptibleWaitAndLeavesTheQueue() {
+        lock.lock();
+        FutureTask<Boolean> waiting = new FutureTask<>(() -> lock.tryLock(Long.MAX_VALUE, MILLISECONDS));
+
+        queued(waiting).interrupt();
+
+        assertThatThrownBy(waiting::get).isInstanceOf(ExecutionException.class)
+                .hasCauseInstanceOf(InterruptedException.class);
+        await().atMost(PATIENCE).until(() -> client.lock("a").view().queue().isEmpty());
+    }
+
+    @Test
+    void lockOutlastsAnInterruptAndKeepsIt() throws Exception {
+        lock.lock();
+        FutureTask<Boolean> waiting = new FutureTask<>(() -> {
+            lock.lock();
+            return Thread.interrupted() && SynodLocks.handle(lock).isHeld();
+        });
+
+        queued(waiting).interrupt();
+        lock.unlock();
+
+        assertThat(waiting.get()).isTrue();
+    }
+
+    @Test
+    void anyTextIsAKeyButAnObjectWithoutAStableTextIsNot() throws Exception {
+        assertThat(locks.executeLocked("order:42", () -> elsewhere(locks.obtain("order 42")::tryLock))
+                .booleanValue()).isTrue();
+        assertThatThrownBy(() -> locks.obtain(new Object())).isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("allowed: a String");
+    }
+}

@@ -1,0 +1,4 @@
+<!-- Logs of tests go nowhere. -->
+<configuration>
+    <root level="OFF"/>
+</configuration>
