@@ -18,8 +18,8 @@ public final class LockTimeoutException extends CoordinationException {
     }
 
     /**
-     * Returns whether the time ran out without an answer of the cluster, for example because it has no quorum.
-     * The lock may then have been free.
+     * Returns whether the time ran out without an answer of the cluster, for example because it has no
+     * quorum. The lock may then have been free.
      */
     public boolean isUnconfirmed() {
         return maybeApplied() || getCause() instanceof CoordinationException;

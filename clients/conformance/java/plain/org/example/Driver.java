@@ -1,0 +1,244 @@
+package org.example;
+
+import dev.synod.client.Candidacy;
+import dev.synod.client.Coordination;
+import dev.synod.client.CoordinationException;
+import dev.synod.client.KeyRange;
+import dev.synod.client.Leadership;
+import dev.synod.client.LeadershipListener;
+import dev.synod.client.Listing;
+import dev.synod.client.LockHandle;
+import dev.synod.client.LockTimeoutException;
+import dev.synod.client.Loss;
+import dev.synod.client.NamedLock;
+import dev.synod.client.SessionState;
+import dev.synod.client.Value;
+import dev.synod.client.ValueChange;
+import dev.synod.client.ValueListener;
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+
+/** The Java client for the conformance suite. It reads commands, and prints events as lines of JSON. */
+public final class Driver {
+    private static final Map<String, FutureTask<Coordination>> CLIENTS = new ConcurrentHashMap<>();
+    /** The thread of each lock or leadership. An interrupt cancels its wait, or releases it. */
+    private static final Map<String, Thread> HOLDS = new ConcurrentHashMap<>();
+
+    private final String[] words;
+    private final String id;
+    private final CountDownLatch signalled = new CountDownLatch(1);
+
+    private Driver(String[] words) {
+        this.words = words;
+        id = words[1];
+    }
+
+    public static void main(String[] arguments) throws Exception {
+        BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+        for (String line = input.readLine(); line != null; line = input.readLine()) {
+            Driver command = new Driver(line.split(" "));
+            Thread thread = new Thread(command::run);
+            thread.setDaemon(true);
+            switch (command.words[0]) {
+                case "connect" -> CLIENTS.put(command.id, new FutureTask<>(command::connect));
+                case "lock", "lead" -> HOLDS.put(command.id, thread);
+                default -> {}
+            }
+            thread.start();
+        }
+    }
+
+    private void run() {
+        try {
+            switch (words[0]) {
+                case "connect" -> {
+                    print("done", "");
+                    CLIENTS.get(id).run();
+                }
+                case "close" -> close();
+                case "lock" -> lock(client().lock(words[3]), Long.parseLong(words[4]));
+                case "lead" -> lead();
+                case "release" -> release();
+                case "put" -> {
+                    client().values().put(words[3], Value.of(words[4]));
+                    print("done", "");
+                }
+                case "watch" -> watch(client(), KeyRange.prefix(words[3]));
+                case "cycles" -> cycles(client().lock(words[3]), Integer.parseInt(words[4]));
+                default -> throw new IllegalStateException("unknown command " + words[0]);
+            }
+        } catch (InterruptedException released) {
+            // the command "release" reports this
+        } catch (ExecutionException notConnected) {
+            failed(notConnected.getCause());
+        } catch (RuntimeException failure) {
+            failed(failure);
+        }
+    }
+
+    private Coordination connect() {
+        Coordination.Builder builder = Coordination.builder().identity(id).endpoint(words[2])
+                .namespace(words[4]).ttl(Duration.ofMillis(Long.parseLong(words[5])));
+        return (words[6].equals("-") ? builder : builder.tokenFile(Path.of(words[6]))).connect();
+    }
+
+    private Coordination client() throws InterruptedException, ExecutionException {
+        Coordination client = CLIENTS.get(words[2]).get();
+        synchronized (client) {
+            if (client.session().state() == SessionState.EXPIRED) {
+                client.renew();
+            }
+        }
+        return client;
+    }
+
+    private void close() throws InterruptedException {
+        try {
+            CLIENTS.get(id).get().close();
+        } catch (ExecutionException neverConnected) {
+            // nothing to close
+        }
+        print("done", "");
+    }
+
+    private void lock(NamedLock lock, long waitMillis) throws InterruptedException {
+        Optional<LockHandle> granted = waitMillis == 0
+                ? lock.tryAcquire()
+                : Optional.of(waitMillis < 0 ? lock.acquire() : lock.acquire(Duration.ofMillis(waitMillis)));
+        if (granted.isEmpty()) {
+            failed("timeout", "", "another owner has the lock");
+            return;
+        }
+        try (LockHandle handle = granted.get()) {
+            print("granted", ",\"token\":" + handle.fencingToken());
+            handle.onLost(this::lost);
+            check(handle::isHeld);
+        }
+    }
+
+    private void lead() throws InterruptedException, ExecutionException {
+        LeadershipListener listener = new LeadershipListener() {
+            @Override
+            public void onElected(Leadership leadership) {}
+
+            @Override
+            public void onJeopardy(Leadership leadership) {
+                lost(new Loss(Loss.Kind.GUARANTEE_ENDED, "the session is in jeopardy"));
+            }
+
+            @Override
+            public void onDeposed(Leadership leadership, Loss why) {
+                if (why.kind() != Loss.Kind.RESIGNED) {
+                    lost(why);
+                }
+            }
+        };
+        try (Candidacy candidacy = client().election(words[3]).candidate(id).start(listener)) {
+            Leadership leadership = candidacy.await(Duration.ofDays(1)).orElseThrow();
+            print("granted", ",\"token\":" + leadership.fencingToken());
+            check(leadership::isHeld);
+        }
+    }
+
+    private void check(BooleanSupplier held) throws InterruptedException {
+        for (long before = micros(); held.getAsBoolean(); before = micros()) {
+            print("held", before, "");
+            Thread.sleep(10);
+        }
+        print("unheld", "");
+        signalled.await(); // a check can fail before the signal of loss, which a closed handle does not get
+    }
+
+    private synchronized void lost(Loss loss) {
+        if (signalled.getCount() > 0) {
+            print("lost", ",\"reason\":" + quoted(loss.kind() + ": " + loss.text()));
+            signalled.countDown();
+        }
+    }
+
+    private void release() throws InterruptedException {
+        Thread hold = HOLDS.remove(id);
+        if (hold != null) {
+            hold.interrupt();
+            hold.join();
+        }
+        print("released", "");
+    }
+
+    private void watch(Coordination client, KeyRange range) {
+        Listing snapshot = client.values().list(range);
+        Map<String, String> view = new TreeMap<>();
+        snapshot.values().forEach(each -> view.put(each.key(), each.value().text()));
+        show(view);
+        client.values().watch(range, snapshot.revision() + 1, new ValueListener() {
+            @Override
+            public void onChanges(List<ValueChange> changes, long revision) {
+                changes.forEach(change -> view.compute(change.key(),
+                        (key, old) -> change.now().map(now -> now.value().text()).orElse(null)));
+                show(view);
+            }
+
+            @Override
+            public void onCompacted(long lowestRevision) {
+                watch(client, range);
+            }
+        });
+    }
+
+    private void show(Map<String, String> view) {
+        print("view", view.keySet().stream().map(key -> quoted(key) + ":" + quoted(view.get(key)))
+                .collect(Collectors.joining(",", ",\"values\":{", "}")));
+    }
+
+    private void cycles(NamedLock lock, int count) throws InterruptedException {
+        long start = micros();
+        for (int i = 0; i < count; i++) {
+            lock.acquire().close();
+        }
+        print("done", ",\"took\":" + (micros() - start));
+    }
+
+    /** For a bad name, Java's usual error is IllegalArgumentException. */
+    private void failed(Throwable failure) {
+        String reason = failure instanceof CoordinationException known
+                ? known.reason().name().replace("ERROR_REASON_", "")
+                : failure instanceof IllegalArgumentException ? "NAME_INVALID" : "";
+        failed(failure instanceof LockTimeoutException ? "timeout" : reason.isEmpty() ? "other" : "error",
+                reason, String.valueOf(failure.getMessage()));
+    }
+
+    private void failed(String kind, String reason, String message) {
+        print("failed",
+                ",\"kind\":\"%s\",\"reason\":\"%s\",\"message\":%s".formatted(kind, reason, quoted(message)));
+    }
+
+    private void print(String event, String fields) {
+        print(event, micros(), fields);
+    }
+
+    private void print(String event, long micros, String fields) {
+        System.out.println(
+                "{\"event\":\"" + event + "\",\"id\":\"" + id + "\",\"micros\":" + micros + fields + "}");
+    }
+
+    private static String quoted(String text) {
+        return '"' + text.replaceAll("[\"\\\\]", "\\\\$0").replaceAll("\\p{Cntrl}", " ") + '"';
+    }
+
+    private static long micros() {
+        return System.nanoTime() / 1000;
+    }
+}

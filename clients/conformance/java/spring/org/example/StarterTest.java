@@ -1,0 +1,55 @@
+package org.example;
+
+import static java.util.concurrent.TimeUnit.MINUTES;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.synod.junit.WithSidecar;
+import dev.synod.spring.SynodLeaders;
+import io.micrometer.core.instrument.MeterRegistry;
+import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.context.ApplicationContext;
+import org.springframework.expression.spel.standard.SpelExpressionParser;
+
+/** Runs the examples, and looks at health and metrics, with the same jars under Spring Boot 3.5 and 4. */
+@SpringBootTest
+@WithSidecar
+class StarterTest {
+    @Autowired ApplicationContext application;
+    @Autowired Shop.Store store;
+    @Autowired MeterRegistry meters;
+
+    private void expect(String start) throws InterruptedException {
+        String written = String.valueOf(store.written.poll(1, MINUTES));
+        assertTrue(written.startsWith(start), written);
+    }
+
+    @Test
+    void theExamplesRunAndAreMeasured() throws Exception {
+        expect("import with token");
+        assertEquals(1, meters.get("synod.leader").tag("role", "importer").gauge().value());
+
+        application.getBean(Shop.Reports.class).report();
+        application.getBean(Shop.Reports.class).report();
+        application.getBean(Shop.Orders.class).ship("order:42");
+        application.getBean(SynodLeaders.class).stop();
+
+        expect("report with token");
+        expect("order:42 with token");
+        expect("import stopped");
+        assertEquals(1,
+                meters.get("synod.lock.wait").tags("source", "shedlock", "outcome", "busy").timer().count());
+        assertEquals(1, meters.get("synod.lock.hold").tag("source", "shedlock").timer().count());
+        assertEquals(1, meters.get("synod.lock.hold").tag("source", "registry").timer().count());
+        assertEquals(1, meters.get("synod.session.guaranteed").gauge().value());
+    }
+
+    /** An expression, because the types have another package in each version. */
+    @Test
+    void theSessionIsPartOfTheHealth() {
+        assertEquals("UP", new SpelExpressionParser().parseExpression("healthForPath('synod').status.code")
+                .getValue(application.getBean("healthEndpoint")));
+    }
+}
