@@ -279,7 +279,7 @@ final class LockClaim implements Owned {
         } else {
             granted(wanted, answer.getFencingToken());
         }
-        CompletableFuture<Void> unused = releaseUnused();
+        releaseUnused();
         next();
     }
 
@@ -290,7 +290,7 @@ final class LockClaim implements Owned {
             lose(held, loss);
             grant = null;
         }
-        settleLater(release(token));
+        settle(release(token));
     }
 
     private void granted(Wanted wanted, long token) {
@@ -321,7 +321,7 @@ final class LockClaim implements Owned {
     private void withdrawUnknown() {
         if (mayHoldMore && grant == null && session.state() != SessionState.EXPIRED) {
             mayHoldMore = false;
-            settleLater(withdraw());
+            settle(withdraw());
         }
     }
 
@@ -390,10 +390,6 @@ final class LockClaim implements Owned {
             settled.complete(null);
             next();
         }));
-    }
-
-    private void settleLater(CompletableFuture<?> call) {
-        CompletableFuture<Void> unused = settle(call);
     }
 
     /**

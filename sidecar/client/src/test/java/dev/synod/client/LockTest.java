@@ -546,7 +546,7 @@ class LockTest {
         BlockingQueue<StreamObserver<AcquireLockResponse>> asked = new LinkedBlockingQueue<>();
         sidecar.acquire.nextAnswer(granted(101)).next((request, out) -> asked.add(out)).nextSilence();
         LockHandle first = lock.acquire(LONG);
-        CompletableFuture<LockHandle> unused = lock.acquireAsync();
+        lock.acquireAsync();
         await().until(() -> asked.size() == 1);
         first.close();
         sidecar.fallSilent();
