@@ -2,7 +2,8 @@
 # What the scripts "prepare" share (docs/internals/clients.md). Source this file with their argument.
 
 work=${1:?give a folder outside the checkout}
-clients=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
+# shellcheck source=clients/tools.sh
+. "$(dirname "${BASH_SOURCE[0]}")/tools.sh"
 mkdir -p "$work"/{drivers,jobs,tests}
 
 # program FILE FOLDER COMMAND...: writes an executable that runs the command in the folder.

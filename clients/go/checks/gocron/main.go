@@ -1,0 +1,38 @@
+// Command gocron runs a job in each second, if this instance leads. The job appends a line to $TICKS_FILE.
+package main
+
+import (
+	"fmt"
+	"log"
+	"os"
+	"time"
+
+	"github.com/go-co-op/gocron/v2"
+
+	synod "synod.dev/synod.git/clients/go"
+)
+
+func main() {
+	ticks, err := os.OpenFile(os.Getenv("TICKS_FILE"), os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o644)
+	if err != nil {
+		log.Fatal(err)
+	}
+	candidate := synod.New().Candidate("scheduler")
+	scheduler, err := gocron.NewScheduler(gocron.WithDistributedElector(candidate))
+	if err != nil {
+		log.Fatal(err)
+	}
+	_, err = scheduler.NewJob(gocron.CronJob("* * * * * *", true), gocron.NewTask(func() error {
+		tick := time.Now().Unix()
+		hold, err := candidate.Hold()
+		if err == nil {
+			_, err = fmt.Fprintln(ticks, tick, os.Getpid(), hold.Token())
+		}
+		return err
+	}))
+	if err != nil {
+		log.Fatal(err)
+	}
+	scheduler.Start()
+	select {}
+}

@@ -1,0 +1,107 @@
+package synod
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"google.golang.org/genproto/googleapis/rpc/errdetails"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+)
+
+// Test for these errors with [errors.Is].
+var (
+	// ErrLockLost means that a lock or a leadership has ended without a release. Stop its work.
+	ErrLockLost = errors.New("synod: the lock was lost")
+	// ErrLockTimeout means that a lock or a leadership was not granted within its [Wait].
+	ErrLockTimeout = errors.New("synod: the lock was not granted in time")
+	// ErrReleased means that the program has released the hold.
+	ErrReleased = errors.New("synod: the hold was released")
+	// ErrNotLeader means that a [Candidate] does not lead.
+	ErrNotLeader = errors.New("synod: this candidate does not lead")
+	// ErrNotFound means that a key does not exist, or that an election has no leader.
+	ErrNotFound = errors.New("synod: not found")
+	// ErrRevisionMismatch means that a key does not have the revision of [IfRevision].
+	ErrRevisionMismatch = errors.New("synod: the key has another revision")
+	// ErrClosed means that the client was closed.
+	ErrClosed = errors.New("synod: the client is closed")
+)
+
+// Error describes a failed call, or the loss of a hold.
+type Error struct {
+	// Code is the kind of the error.
+	Code codes.Code
+	// Reason is a constant such as NAME_INVALID, NO_LEADER or BROKEN.
+	Reason string
+	// Message says what happened, and what to do.
+	Message string
+	// MaybeApplied is true if a write may have taken effect. Read the key before you write it again.
+	MaybeApplied bool
+
+	cause error
+}
+
+func (e *Error) Error() string { return "synod: " + e.Message }
+
+// Unwrap returns one of the errors of this package or of the context, if one applies.
+func (e *Error) Unwrap() error { return e.cause }
+
+var causes = map[string]error{
+	"LOCK_WAIT_TIMEOUT":   ErrLockTimeout,
+	"FENCING_TOKEN_STALE": ErrLockLost,
+	"REVISION_MISMATCH":   ErrRevisionMismatch,
+}
+
+// failure converts the error of a call with this context.
+func (c *Client) failure(ctx context.Context, err error) *Error {
+	var own *Error
+	if errors.As(err, &own) {
+		return own
+	}
+	s := status.Convert(err)
+	if info := errorInfo(err); info != nil {
+		return &Error{Code: s.Code(), Reason: info.Reason, Message: s.Message(), cause: causes[info.Reason],
+			MaybeApplied: info.Metadata["maybe_applied"] == "true"}
+	}
+	if ctx.Err() == nil && s.Code() == codes.DeadlineExceeded {
+		pause(ctx, retryDelay) // gRPC can notice the deadline before the context does
+	}
+	switch cause := context.Cause(ctx); {
+	case errors.As(cause, &own):
+		return own
+	case errors.Is(cause, ErrClosed):
+		return closed()
+	case cause != nil:
+		return &Error{Code: status.FromContextError(ctx.Err()).Code(), Reason: "CANCELLED",
+			Message: cause.Error(), cause: errors.Join(ctx.Err(), cause)}
+	case s.Code() == codes.ResourceExhausted:
+		return &Error{Code: s.Code(), Reason: "REQUEST_TOO_LARGE",
+			Message: "the message is too large; use a value of at most 1 MiB: " + s.Message()}
+	case s.Code() == codes.Unimplemented:
+		return &Error{Code: s.Code(), Reason: "UNIMPLEMENTED",
+			Message: "the sidecar at " + c.endpoint + " is too old for this client; upgrade it to 0.3.0 or later"}
+	}
+	return &Error{Code: s.Code(), Reason: "SIDECAR_UNAVAILABLE", Message: fmt.Sprintf(
+		"the call to the sidecar at %s failed; check that it runs and that SYNOD_ENDPOINT names it, and try again: %s",
+		c.endpoint, s.Message())}
+}
+
+func errorInfo(err error) *errdetails.ErrorInfo {
+	for _, detail := range status.Convert(err).Details() {
+		if info, ok := detail.(*errdetails.ErrorInfo); ok {
+			return info
+		}
+	}
+	return nil
+}
+
+func closed() *Error {
+	return &Error{Code: codes.Canceled, Reason: "CLOSED", cause: ErrClosed,
+		Message: "the client is closed; create another one"}
+}
+
+func (c *Client) silent() *Error {
+	return &Error{Code: codes.Unavailable, Reason: "SIDECAR_UNAVAILABLE",
+		Message: "the sidecar at " + c.endpoint + " does not answer; check its log, and try again"}
+}

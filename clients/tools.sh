@@ -1,0 +1,31 @@
+# shellcheck shell=bash
+# Installs the pinned tools that build and check the clients, unless they are installed. Source this file.
+
+clients=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
+export npm_config_fund=false npm_config_audit=false npm_config_update_notifier=false
+
+# Sets tools to the virtual environment.
+python_tools() {
+    local wanted=$clients/python/requirements-dev.txt
+    tools=$clients/target/python-tools
+    if ! cmp -s "$wanted" "$tools/installed"; then
+        python3 -m venv --clear "$tools"
+        "$tools/bin/pip" install -q -r "$wanted"
+        cp "$wanted" "$tools/installed"
+    fi
+}
+
+node_tools() {
+    if ! cmp -s "$clients/node/package-lock.json" "$clients/node/node_modules/installed"; then
+        (cd "$clients/node" && npm ci)
+        cp "$clients/node/package-lock.json" "$clients/node/node_modules/installed"
+    fi
+}
+
+# go_tool PACKAGE@VERSION: prints the path of the program.
+go_tool() {
+    local name=${1##*/}
+    local program=$clients/target/go-tools/$name/${name%@*}
+    [[ -x $program ]] || GOBIN=${program%/*} GOFLAGS=-trimpath CGO_ENABLED=0 go install "$1" || return
+    echo "$program"
+}
