@@ -53,7 +53,7 @@ final class SameAgentTest {
                 spec:
                   voters: {replicas: 5}
                   sidecar: {ports: {api: 7500, peers: 7501, http: 7504, probes: 7503, zookeeper: 2181}}
-                status: {image: registry.example/sidecar:1}
+                status: {clusterId: 42723653-bc57-4ce6-8b4e-d23b1ebccf23, image: registry.example/sidecar:1}
                 """, CoordinationCluster.class)),
                 "--cluster orders --voters 5 --peers-port 7501 --image registry.example/sidecar:1" + PORTS);
     }

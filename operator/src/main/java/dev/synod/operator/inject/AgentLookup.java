@@ -4,6 +4,7 @@ import dev.synod.crd.CoordinationBinding;
 import dev.synod.crd.CoordinationBindingSpec;
 import dev.synod.crd.CoordinationBindingStatus;
 import dev.synod.crd.CoordinationCluster;
+import dev.synod.crd.CoordinationClusterStatus;
 import dev.synod.crd.Sidecar;
 import dev.synod.operator.model.Names;
 import dev.synod.spec.inject.Agent;
@@ -80,7 +81,9 @@ public final class AgentLookup {
     /** The agent for the pods that name a cluster. */
     public static Agent of(CoordinationCluster cluster) throws InjectionException {
         Names names = Names.of(cluster);
-        String image = cluster.getStatus() == null ? null : cluster.getStatus().image();
+        CoordinationClusterStatus status = cluster.getStatus();
+        // A cluster that was never created has an image too, but the pod would wait for its Secret.
+        String image = status == null || status.clusterId() == null ? null : status.image();
         if (image == null) {
             throw new InjectionException("""
                     CoordinationCluster %s is not set up yet; if this does not change, its conditions give \

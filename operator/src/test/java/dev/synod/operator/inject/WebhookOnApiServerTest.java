@@ -76,9 +76,9 @@ final class WebhookOnApiServerTest {
 
         example = Serialization.unmarshal(Files.readString(TREE.resolve("deploy/examples/agent-job.yaml")),
                 Job.class);
-        create("CoordinationCluster", "minimal", "{}", Map.of("image",
+        create("CoordinationCluster", "minimal", "{}", Map.of("clusterId", UUID.randomUUID(), "image",
                 example.getSpec().getTemplate().getSpec().getInitContainers().getFirst().getImage()));
-        create("CoordinationCluster", "unseen", "{}", Map.of());
+        create("CoordinationCluster", "unseen", "{}", Map.of("image", "sidecar:1"));
         String spec = "{cluster: {namespace: platform, name: orders}, agent: {logLevel: debug}}";
         create("CoordinationBinding", "refused", spec, Map.of("conditions", List.of(Map.of("type", "Ready",
                 "status", "False", "reason", "NotAllowed", "message", "ask the platform team",
