@@ -10,7 +10,10 @@
 
 # shellcheck disable=SC2154 # home, jar, program, main and own come from the caller
 for class_path in "$home/lib/$jar"-*.jar; do :; done
-if [ ! -f "$class_path" ] || [ ! -x "$home/runtime/bin/java" ]; then
+java=$home/runtime/bin/java
+# shellcheck source=/dev/null # deploy/release adds it to the archive without a runtime
+[ ! -f "$home/lib/find-java.sh" ] || . "$home/lib/find-java.sh"
+if [ ! -f "$class_path" ] || [ ! -x "$java" ]; then
     echo "$0: '$home' is not a complete distribution, because lib/$jar-*.jar or runtime/bin/java is missing." \
         "Build one with sidecar/image/build." >&2
     exit 78
@@ -47,5 +50,5 @@ esac
 options=${SYNOD_JAVA_OPTIONS:-}
 unset SYNOD_JAVA_OPTIONS SYNOD_AOT_CACHE # they must not apply to child processes
 # shellcheck disable=SC2086,SC2154 # options is a list; the others come from the caller and caller.sh
-exec "$home/runtime/bin/java" "@$home/lib/$program.options" ${cache:+"-XX:AOTCache=$cache"} $heap $options \
+exec "$java" "@$home/lib/$program.options" ${cache:+"-XX:AOTCache=$cache"} $heap $options \
     "$locale" ${own:+"$own"} -cp "$class_path" "$main" "$@"

@@ -44,6 +44,8 @@ final class JavaProgram {
         builder.environment().put("MALLOC_ARENA_MAX", "2");
         // SYNOD_ variables in this environment are for applications and not for the members.
         builder.environment().keySet().removeIf(name -> name.startsWith("SYNOD_"));
+        // The launcher of the archive without a runtime needs a JDK.
+        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         if (launcher != null && more != null) {
             builder.environment().put("SYNOD_JAVA_OPTIONS", more);
         }
