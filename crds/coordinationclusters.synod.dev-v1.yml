@@ -62,13 +62,22 @@ spec:
                 description: "Access rules for clients. If not set, every client may\
                   \ do everything."
                 properties:
+                  mode:
+                    description: "Enforce: requests that no rule allows are refused.\
+                      \ Audit: they are served, and the audit log says that they would\
+                      \ be refused. If not set, Enforce."
+                    enum:
+                    - "Audit"
+                    - "Enforce"
+                    type: "string"
                   rules:
                     default: []
                     description: "What clients are allowed to do. Without rules, every\
                       \ client may do everything. Otherwise, everything that no rule\
                       \ allows is denied. Changes apply without a restart, except\
                       \ that adding the first rule and removing the last one restart\
-                      \ the pods one by one."
+                      \ the pods one by one. synodctl in the sidecar's container may\
+                      \ always do everything."
                     items:
                       properties:
                         clients:
@@ -158,6 +167,90 @@ spec:
                         rule: "self.namespace != '*' || size(self.prefixes) == 0"
                     maxItems: 64
                     type: "array"
+                  zookeeper:
+                    description: "Rules for ZooKeeper's port. If not set, the port\
+                      \ is open to all containers beside members and to all agents."
+                    properties:
+                      mode:
+                        description: "Enforce or Audit, for this port only. If not\
+                          \ set, spec.access.mode applies."
+                        enum:
+                        - "Audit"
+                        - "Enforce"
+                        type: "string"
+                      rules:
+                        default: []
+                        description: "What clients of ZooKeeper are allowed to do.\
+                          \ Everything else is denied, also if the list is empty."
+                        items:
+                          properties:
+                            clients:
+                              description: "Clients to which the rule applies: agent:NAME\
+                                \ for all containers beside that agent, container:NAME\
+                                \ for a container of the template that sends its token,\
+                                \ * for all of these, anonymous for containers of\
+                                \ the template that send no token."
+                              items:
+                                maxLength: 73
+                                type: "string"
+                                x-kubernetes-validations:
+                                - message: "spec.access.zookeeper.rules[].clients\
+                                    \ must be container:NAME, agent:NAME, anonymous\
+                                    \ or *"
+                                  messageExpression: "\"spec.access.zookeeper.rules[].clients\
+                                    \ must be container:NAME, agent:NAME, anonymous\
+                                    \ or * (\" + 'given: ' + self + \")\""
+                                  reason: "FieldValueInvalid"
+                                  rule: "self.matches('^(container:[a-z0-9]([-a-z0-9]*[a-z0-9])?|agent:[a-z0-9]([-a-z0-9]{0,38}[a-z0-9])?|anonymous|[*])$')"
+                              maxItems: 16
+                              minItems: 1
+                              type: "array"
+                            paths:
+                              description: "Paths of nodes, such as /orders. The rule\
+                                \ also applies to all nodes below them."
+                              items:
+                                maxLength: 192
+                                type: "string"
+                                x-kubernetes-validations:
+                                - message: "spec.access.zookeeper.rules[].paths must\
+                                    \ be / or a path such as /orders/locks, made of\
+                                    \ A-Z, a-z, 0-9, '.', '_' and '-', without / at\
+                                    \ its end"
+                                  messageExpression: "\"spec.access.zookeeper.rules[].paths\
+                                    \ must be / or a path such as /orders/locks, made\
+                                    \ of A-Z, a-z, 0-9, '.', '_' and '-', without\
+                                    \ / at its end (\" + 'given: ' + self + \")\""
+                                  reason: "FieldValueInvalid"
+                                  rule: "self.matches('^(/|(/[A-Za-z0-9._-]+)+)$')"
+                              maxItems: 16
+                              minItems: 1
+                              type: "array"
+                            verbs:
+                              description: "What the clients may do: read (also list\
+                                \ and watch), write (create, change and delete), or\
+                                \ * for both."
+                              items:
+                                maxLength: 10
+                                type: "string"
+                                x-kubernetes-validations:
+                                - message: "spec.access.zookeeper.rules[].verbs must\
+                                    \ be read, write or *"
+                                  messageExpression: "\"spec.access.zookeeper.rules[].verbs\
+                                    \ must be read, write or * (\" + 'given: ' + self\
+                                    \ + \")\""
+                                  reason: "FieldValueInvalid"
+                                  rule: "self in ['read', 'write', '*']"
+                              maxItems: 3
+                              minItems: 1
+                              type: "array"
+                          required:
+                          - "clients"
+                          - "paths"
+                          - "verbs"
+                          type: "object"
+                        maxItems: 64
+                        type: "array"
+                    type: "object"
                 type: "object"
               agents:
                 description: "Agents in other namespaces. If not set, only pods in\
@@ -1245,6 +1338,18 @@ spec:
                 \ 'container:' + t.name == c) || has(self.template.spec.initContainers)\
                 \ && self.template.spec.initContainers.exists(t, 'container:' + t.name\
                 \ == c)))))"
+            - fieldPath: ".access.zookeeper.rules"
+              message: "spec.access.zookeeper.rules must name containers and initContainers\
+                \ of spec.template"
+              messageExpression: "\"spec.access.zookeeper.rules must name containers\
+                \ and initContainers of spec.template (\" + 'given: a container that\
+                \ is not there' + \")\""
+              reason: "FieldValueInvalid"
+              rule: "!has(self.access) || !has(self.access.zookeeper) || !self.access.zookeeper.rules.exists(r,\
+                \ r.clients.exists(c, c.startsWith('container:') && !(has(self.template)\
+                \ && (self.template.spec.containers.exists(t, 'container:' + t.name\
+                \ == c) || has(self.template.spec.initContainers) && self.template.spec.initContainers.exists(t,\
+                \ 'container:' + t.name == c)))))"
             - fieldPath: ".access.rules"
               message: "spec.access.rules must be empty while spec.template has a\
                 \ volume that begins with synod-, which is reserved for the volumes\
@@ -1255,6 +1360,18 @@ spec:
                 \ such a volume' + \")\""
               reason: "FieldValueInvalid"
               rule: "!has(self.access) || size(self.access.rules) == 0 || !has(self.template)\
+                \ || !has(self.template.spec.volumes) || self.template.spec.volumes.all(v,\
+                \ !v.name.startsWith('synod-'))"
+            - fieldPath: ".access.zookeeper"
+              message: "spec.access.zookeeper must not be set while spec.template\
+                \ has a volume that begins with synod-, which is reserved for the\
+                \ volumes of tokens: choose another name for the volume"
+              messageExpression: "\"spec.access.zookeeper must not be set while spec.template\
+                \ has a volume that begins with synod-, which is reserved for the\
+                \ volumes of tokens: choose another name for the volume (\" + 'given:\
+                \ such a volume' + \")\""
+              reason: "FieldValueInvalid"
+              rule: "!has(self.access) || !has(self.access.zookeeper) || !has(self.template)\
                 \ || !has(self.template.spec.volumes) || self.template.spec.volumes.all(v,\
                 \ !v.name.startsWith('synod-'))"
             - fieldPath: ".agents.allow"

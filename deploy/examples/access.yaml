@@ -1,6 +1,7 @@
 # Applications with different rights. The containers web and worker run beside each member: web can read the keys below
 # config/, and worker can also write them, and hold locks below jobs/. The Deployment reports has an agent with its own
-# name, which can read everything. Requests that no rule allows are denied. Here, synodctl acts as the applications:
+# name, which can read everything. Requests that no rule allows are denied. synodctl in the container synod may
+# always do everything. Here, synodctl acts as the applications:
 #
 #   kubectl exec shop-0 -c worker -- synodctl kv put config/color blue
 #   kubectl exec shop-0 -c web -- synodctl kv get config/color
@@ -26,9 +27,6 @@ spec:
         prefixes: [jobs/]
       - clients: ["agent:reports"]
         verbs: [read]
-      - clients: [application] # synodctl in the container of the sidecar, for administrators
-        verbs: ["*"]
-        namespace: "*"
   template:
     spec:
       securityContext:

@@ -1,5 +1,6 @@
 package dev.synod.crd;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.fabric8.generator.annotation.Default;
 import io.fabric8.generator.annotation.Required;
@@ -12,19 +13,29 @@ import org.jspecify.annotations.Nullable;
  * Access rules for clients.
  *
  * @param rules each rule allows something; without rules, everything is allowed
+ * @param mode null for {@link Mode#Enforce}. The definition has no default, because earlier operators do not
+ *     know the field
+ * @param zookeeper the rules for ZooKeeper's port; null if it is open to all
  */
+@JsonInclude(JsonInclude.Include.NON_NULL)
 public record Access(
         @JsonPropertyDescription("""
                 What clients are allowed to do. Without rules, every client may do everything. Otherwise, \
                 everything that no rule allows is denied. Changes apply without a restart, except that \
-                adding the \
-                first rule and removing the last one restart the pods one by one.""") @Default("[]") @Size(
-                max = Access.RULES_MAX) List<Rule> rules) {
+                adding the first rule and removing the last one restart the pods one by one. synodctl in \
+                the sidecar's container may always do everything.""") @Default("[]") @Size(
+                max = Access.RULES_MAX) List<Rule> rules,
+        @JsonPropertyDescription("""
+                Enforce: requests that no rule allows are refused. Audit: they are served, and the audit \
+                log says that they would be refused. If not set, Enforce.""") @Nullable Mode mode,
+        @JsonPropertyDescription("""
+                Rules for ZooKeeper's port. If not set, the port is open to all containers beside members \
+                and to all agents.""") @Nullable ZooKeeper zookeeper) {
     /** Maximum number of rules. */
     static final int RULES_MAX = 64;
 
     /** The defaults for a spec without this part. */
-    public static final Access DEFAULT = new Access(null);
+    public static final Access DEFAULT = new Access(null, null, null);
 
     /**
      * Matches a client that is a container which the template does not have. {@code self} is the whole spec,
@@ -36,8 +47,66 @@ public record Access(
             || has(self.template.spec.initContainers) \
             && self.template.spec.initContainers.exists(t, 'container:' + t.name == c)))""";
 
-    public Access(@Nullable List<Rule> rules) {
+    public Access(@Nullable List<Rule> rules, @Nullable Mode mode, @Nullable ZooKeeper zookeeper) {
         this.rules = rules == null ? List.of() : List.copyOf(rules);
+        this.mode = mode;
+        this.zookeeper = zookeeper;
+    }
+
+    /** What happens to a request that no rule allows. The names are those in the API. */
+    public enum Mode {
+        /** It is refused. */
+        Enforce,
+        /** It is served and logged. */
+        Audit
+    }
+
+    /**
+     * The rules for ZooKeeper's port. They have their own list: if an older definition dropped a field for
+     * paths from a {@link Rule}, the rule would allow a whole namespace.
+     *
+     * @param rules each rule allows something
+     * @param mode null for the mode of the other rules
+     */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    public record ZooKeeper(
+            @JsonPropertyDescription("""
+                    What clients of ZooKeeper are allowed to do. Everything else is denied, also if the \
+                    list is empty.""") @Default("[]") @Size(max = Access.RULES_MAX) List<PathRule> rules,
+            @JsonPropertyDescription("""
+                    Enforce or Audit, for this port only. If not set, \
+                    spec.access.mode applies.""") @Nullable Mode mode) {
+        public ZooKeeper(@Nullable List<PathRule> rules, @Nullable Mode mode) {
+            this.rules = rules == null ? List.of() : List.copyOf(rules);
+            this.mode = mode;
+        }
+    }
+
+    /**
+     * Allows some clients of ZooKeeper to do something with some nodes.
+     *
+     * @param clients to which the rule applies
+     * @param verbs what they may do
+     * @param paths the nodes, with all nodes below them
+     */
+    public record PathRule(
+            @JsonPropertyDescription("""
+                    Clients to which the rule applies: agent:NAME for all containers beside that agent, \
+                    container:NAME for a container of the template that sends its token, * for all of \
+                    these, anonymous for containers of the template that send no \
+                    token.""") @Required @Size(min = 1, max = 16) List<String> clients,
+            @JsonPropertyDescription("""
+                    What the clients may do: read (also list and watch), write (create, change and \
+                    delete), or * for both.""") @Required @Size(min = 1, max = 3) List<String> verbs,
+            @JsonPropertyDescription("""
+                    Paths of nodes, such as /orders. The rule also applies to all nodes below \
+                    them.""") @Required @Size(min = 1, max = 16) List<String> paths) {
+        public PathRule(@Nullable List<String> clients, @Nullable List<String> verbs,
+                @Nullable List<String> paths) {
+            this.clients = clients == null ? List.of() : List.copyOf(clients);
+            this.verbs = verbs == null ? List.of() : List.copyOf(verbs);
+            this.paths = paths == null ? List.of() : List.copyOf(paths);
+        }
     }
 
     /**

@@ -36,6 +36,14 @@ import org.jspecify.annotations.Nullable;
         messageExpression = "'given: a container that is not there'")
 @ValidationRule(
         value = """
+                !has(self.access) || !has(self.access.zookeeper) \
+                || !self.access.zookeeper.rules.exists(r, r.clients.exists(c,\s""" + Access.NO_CONTAINER
+                + "))",
+        fieldPath = ".access.zookeeper.rules", reason = "FieldValueInvalid",
+        message = "spec.access.zookeeper.rules must name containers and initContainers of spec.template",
+        messageExpression = "'given: a container that is not there'")
+@ValidationRule(
+        value = """
                 !has(self.access) || size(self.access.rules) == 0 || !has(self.template) \
                 || !has(self.template.spec.volumes) \
                 || self.template.spec.volumes.all(v, !v.name.startsWith('synod-'))""",
@@ -43,6 +51,16 @@ import org.jspecify.annotations.Nullable;
         message = """
                 spec.access.rules must be empty while spec.template has a volume that begins with synod-, \
                 which is reserved for the volumes of tokens: choose another name for the volume""",
+        messageExpression = "'given: such a volume'")
+@ValidationRule(
+        value = """
+                !has(self.access) || !has(self.access.zookeeper) || !has(self.template) \
+                || !has(self.template.spec.volumes) \
+                || self.template.spec.volumes.all(v, !v.name.startsWith('synod-'))""",
+        fieldPath = ".access.zookeeper", reason = "FieldValueInvalid",
+        message = """
+                spec.access.zookeeper must not be set while spec.template has a volume that begins with \
+                synod-, which is reserved for the volumes of tokens: choose another name for the volume""",
         messageExpression = "'given: such a volume'")
 @ValidationRule(
         value = "!has(self.agents) || size(self.agents.allow) == 0 || self.tls.provider != 'Secret'",

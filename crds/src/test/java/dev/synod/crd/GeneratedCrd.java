@@ -59,6 +59,20 @@ final class GeneratedCrd {
                             spec.access.rules[].prefixes must be made of A-Z, a-z, 0-9, '.', '_', '/' and \
                             '-': no name has other characters"""));
 
+    /** The lists in a rule for ZooKeeper's port. */
+    private static final Map<String, Text> TEXTS_OF_PATHS = Map.of(
+            "clients", new Text(73, "self.matches('^(container:[a-z0-9]([-a-z0-9]*[a-z0-9])?"
+                    + "|agent:[a-z0-9]([-a-z0-9]{0,38}[a-z0-9])?|anonymous|[*])$')",
+                    """
+                            spec.access.zookeeper.rules[].clients must be container:NAME, agent:NAME, \
+                            anonymous or *"""),
+            "verbs", new Text(10, "self in ['read', 'write', '*']",
+                    "spec.access.zookeeper.rules[].verbs must be read, write or *"),
+            "paths", new Text(192, "self.matches('^(/|(/[A-Za-z0-9._-]+)+)$')",
+                    """
+                            spec.access.zookeeper.rules[].paths must be / or a path such as /orders/locks, \
+                            made of A-Z, a-z, 0-9, '.', '_' and '-', without / at its end"""));
+
     private static final String HEAD = """
             # Generated from the types in crds/src/main/java by
             #   %s
@@ -168,6 +182,9 @@ final class GeneratedCrd {
 
         JSONSchemaProps rule = property(property(spec, "access"), "rules").getItems().getSchema();
         TEXTS_OF_ACCESS.forEach((list, text) -> property(rule, list).getItems().setSchema(text.schema()));
+        JSONSchemaProps pathRule =
+                property(property(property(spec, "access"), "zookeeper"), "rules").getItems().getSchema();
+        TEXTS_OF_PATHS.forEach((list, text) -> property(pathRule, list).getItems().setSchema(text.schema()));
         asMap(property(property(spec, "agents"), "allow"), "namespace");
         SchemaFields.of(root).values().forEach(GeneratedCrd::completeRules);
         orderColumns(crd);

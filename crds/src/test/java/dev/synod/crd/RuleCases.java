@@ -62,7 +62,8 @@ public final class RuleCases {
     /** Examples for the validation rules. */
     public static Stream<Case> all() {
         return Stream.of(members(), names(), templates(), volumes(), fixedAtCreation(), ports(), timeouts(),
-                resources(), stateSizes(), upgrades(), firstRevisions(), access(), pods(), agents())
+                resources(), stateSizes(), upgrades(), firstRevisions(), access(),
+                zooKeeperAccess(), pods(), agents())
                 .flatMap(cases -> cases);
     }
 
@@ -288,6 +289,31 @@ public final class RuleCases {
     private static Stream<Case> firstRevisions() {
         return Stream.of("Time", "1", "'5000'", "8999999999999999").map(value -> allowed(
                 "the first revision is Time or a number", "bootstrap: {firstRevision: " + value + "}"));
+    }
+
+    private static Stream<Case> zooKeeperAccess() {
+        String spec = "{access: {mode: Audit, zookeeper: {rules: [{clients: [%s], verbs: [%s], paths: [%s]}]}"
+                + "}, template: {spec: {containers: [{name: app}]}}}";
+        String rules = "spec.access.zookeeper.rules";
+        return Stream.concat(
+                Stream.of("orders", "/orders/", "/a//b", "/a/*").map(path -> refused("a path must be valid",
+                        spec.formatted("'*'", "read", "'" + path + "'"), rules, path, "/orders/locks")),
+                Stream.of(
+                        allowed("rules for paths need no other rules",
+                                spec.formatted("container:app, agent:billing, anonymous, '*'",
+                                        "read, write, '*'", "/, /a/b.c")),
+                        allowed("the port may be closed", "access: {zookeeper: {mode: Enforce}}"),
+                        refused("rules for paths reserve the names of volumes with tokens", """
+                                {access: {zookeeper: {}}, template: {spec: {containers: [{name: app}], \
+                                volumes: [{name: synod-data}]}}}""", "spec.access.zookeeper", "synod-",
+                                "another name"),
+                        refused("a container with paths must be in the template",
+                                spec.formatted("container:web", "read", "/"), rules, "container",
+                                "spec.template"),
+                        refused("a client of ZooKeeper must have a known kind",
+                                spec.formatted("user:anna", "read", "/"), rules, "user:anna", "anonymous"),
+                        refused("a verb for paths must be known", spec.formatted("'*'", "hold", "/"), rules,
+                                "hold", "read, write or *")));
     }
 
     private static Stream<Case> access() {

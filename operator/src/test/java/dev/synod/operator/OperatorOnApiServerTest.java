@@ -117,7 +117,7 @@ final class OperatorOnApiServerTest {
                     .isNotNull();
             assertThat(conditions("first")).containsKeys("Ready", "Available", "Progressing", "Degraded",
                     "ReconciliationPaused", "ApplicationReady", "DisruptionAllowed", "Reconciling",
-                    "Stalled");
+                    "Stalled", "AccessEnforced");
             assertThat(condition("first", "Progressing").message()).contains("first-0 does not respond");
             assertThat(condition("first", "Available").status()).isEqualTo(Truth.False);
         });

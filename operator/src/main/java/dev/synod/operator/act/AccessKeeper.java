@@ -37,7 +37,7 @@ final class AccessKeeper {
 
     /** Writes what differs. Call this before you write a template of pods that need it. */
     void keep(DesiredObjects desired, ObservedObjects objects) {
-        if (desired.spec().access().rules().isEmpty()) {
+        if (!AccessObjects.policy(desired.spec()).exists()) {
             return;
         }
         keepRules(desired);

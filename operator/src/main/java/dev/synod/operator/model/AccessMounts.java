@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Mounts rules and tokens into a pod whose cluster has {@code spec.access.rules}. The sidecar gets all
+ * Mounts rules and tokens into a pod whose cluster has rules in {@code spec.access}. The sidecar gets all
  * tokens, and each container gets its own in a separate volume: with a subPath of a common volume, a
  * container would never see a changed token. Without rules, the pod has none of this.
  */
@@ -25,7 +25,7 @@ final class AccessMounts {
     AccessMounts(DesiredObjects desired) {
         this.containers = AccessObjects.containers(desired.spec());
         this.names = desired.names();
-        this.used = !desired.spec().access().rules().isEmpty();
+        this.used = AccessObjects.policy(desired.spec()).exists();
     }
 
     /**

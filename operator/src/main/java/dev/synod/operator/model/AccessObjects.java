@@ -1,6 +1,9 @@
 package dev.synod.operator.model;
 
+import dev.synod.crd.Access;
 import dev.synod.crd.CoordinationClusterSpec;
+import dev.synod.crd.CoordinationClusterStatus;
+import dev.synod.spec.AccessPolicy;
 import dev.synod.spec.AccessRule;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
@@ -24,11 +27,30 @@ public final class AccessObjects {
 
     private AccessObjects() {}
 
-    /** The rules in the form that members read; none if everything is allowed. */
-    public static List<AccessRule> rules(CoordinationClusterSpec spec) {
-        return spec.access().rules().stream()
+    /** The rules in the form that members read. */
+    public static AccessPolicy policy(CoordinationClusterSpec spec) {
+        Access access = spec.access();
+        return new AccessPolicy(access.rules().stream()
                 .map(rule -> new AccessRule(rule.clients(), rule.verbs(), rule.namespace(), rule.prefixes()))
-                .toList();
+                .toList(), access.mode() == Access.Mode.Audit, zookeeper(access));
+    }
+
+    private static AccessPolicy.@Nullable ZooKeeper zookeeper(Access access) {
+        Access.ZooKeeper port = access.zookeeper();
+        if (port == null) {
+            return null;
+        }
+        return new AccessPolicy.ZooKeeper(port.rules().stream()
+                .map(rule -> new AccessPolicy.PathRule(rule.clients(), rule.verbs(), rule.paths())).toList(),
+                (port.mode() == null ? access.mode() : port.mode()) == Access.Mode.Audit);
+    }
+
+    /**
+     * Whether a member is known to refuse a file with modes or paths. The level of its formats does not show
+     * this, because release 0.2.0 has the same.
+     */
+    public static boolean knowsNoModesOrPaths(CoordinationClusterStatus.Member member) {
+        return member.version() != null && member.version().matches("0\\.[12]\\..*");
     }
 
     /** Names of the template's containers, including init containers; none without a template. */
@@ -42,9 +64,9 @@ public final class AccessObjects {
                 .map(Container::getName).filter(name -> !name.equals(SidecarContainer.NAME));
     }
 
-    /** Names of agents in the rules. Invalid rules are ignored. */
+    /** Names of agents in the rules. Invalid names are ignored. */
     public static List<String> agents(CoordinationClusterSpec spec) {
-        return AccessRule.agents(rules(spec).stream().filter(rule -> rule.problem().isEmpty()).toList());
+        return policy(spec).agents();
     }
 
     /** All names that agents have had since the cluster was created, as {@link #file} stored them. */
@@ -61,7 +83,7 @@ public final class AccessObjects {
         List<String> agents = Stream.concat(agents(desired.spec()).stream(), agentsSince(stored).stream())
                 .distinct().limit(AGENTS_MAX).toList();
         return new ConfigMapBuilder().withMetadata(desired.meta(desired.names().access()))
-                .withData(Map.of(RULES, AccessRule.file(rules(desired.spec())),
+                .withData(Map.of(RULES, policy(desired.spec()).file(),
                         AGENTS, String.join("\n", agents)))
                 .build();
     }

@@ -11,7 +11,7 @@ import dev.synod.operator.model.BootstrapRecord;
 import dev.synod.operator.model.Names;
 import dev.synod.operator.plan.Desired;
 import dev.synod.operator.plan.Mebibytes;
-import dev.synod.spec.AccessRule;
+import dev.synod.spec.AccessPolicy;
 import dev.synod.spec.SidecarMemory;
 import dev.synod.spec.schema.Schema;
 import io.fabric8.kubernetes.api.model.Quantity;
@@ -74,7 +74,7 @@ public final class SpecCheck {
         SpecCheck check = new SpecCheck();
         check.resources(spec.sidecar().resources());
         check.state(spec.sidecar(), spec.storage().size());
-        check.access(AccessObjects.rules(spec));
+        check.access(AccessObjects.policy(spec));
         check.keyVolume(spec);
         return List.copyOf(check.problems);
     }
@@ -101,6 +101,13 @@ public final class SpecCheck {
                     set spec.image to a newer one, or remove them"""
                     .formatted(image));
         }
+        if (AccessObjects.policy(cluster.getSpec()).hasModesOrPaths()
+                && (isOfFirstRelease || allRunAnEarlierRelease(cluster, image, record))) {
+            problems.add("""
+                    spec.access.zookeeper and spec.access.mode: Audit must not be set with the image %s, \
+                    which does not support them: set spec.image to a newer one, or remove them"""
+                    .formatted(image));
+        }
         if (isOfFirstRelease && cluster.getSpec().storage().encryptionKeySecret() != null) {
             problems.add("""
                     spec.storage.encryptionKeySecret must not be set with the image %s, which cannot \
@@ -109,6 +116,16 @@ public final class SpecCheck {
                     .formatted(image));
         }
         return problems;
+    }
+
+    /** The versions of the members describe only the recorded image, and not one that replaces it. */
+    private static boolean allRunAnEarlierRelease(CoordinationCluster cluster, String image,
+            Optional<BootstrapRecord> record) {
+        if (cluster.getStatus() == null || record.filter(it -> it.image().equals(image)).isEmpty()) {
+            return false;
+        }
+        var responding = cluster.getStatus().members().stream().filter(it -> it.version() != null).toList();
+        return !responding.isEmpty() && responding.stream().allMatch(AccessObjects::knowsNoModesOrPaths);
     }
 
     /** Settings that are applied although they are risky; one sentence each. */
@@ -183,11 +200,11 @@ public final class SpecCheck {
         return given != null && amount(given).compareTo(BigDecimal.valueOf(bytes)) < 0;
     }
 
-    private void access(List<AccessRule> rules) {
-        int lines = rules.stream().mapToInt(rule -> rule.lines().size()).sum();
+    private void access(AccessPolicy policy) {
+        int lines = policy.lines().size();
         if (lines > ACCESS_LINES_MAX) {
             wrong("spec.access.rules",
-                    "at most %s rights, counted by client and prefix: use fewer prefixes"
+                    "at most %s rights, counted by client and prefix or path: use fewer of them"
                             .formatted(ACCESS_LINES_MAX),
                     lines);
         }

@@ -102,6 +102,10 @@ public final class StatusBuilder {
                 ? explained(ofMembers, outcome, problems)
                 : applicationFails ? application.as(Truth.True) : ofMembers;
         Fact stalled = stalled(outcome, degraded, progressing.isTrue() && !applicationFails);
+        List<CoordinationClusterStatus.Member> members = observed.isEmpty()
+                ? before.map(CoordinationClusterStatus::members).orElse(List.of())
+                : members(reports, problems);
+        boolean isApplied = ready.isTrue() && outcome instanceof PassResult.Decided || wasEnforced();
         List<Condition> conditions = List.of(
                 condition("Ready", ready),
                 condition("Available", available),
@@ -111,7 +115,8 @@ public final class StatusBuilder {
                 condition("ApplicationReady", application),
                 condition("DisruptionAllowed", PodConditions.disruption(desired, pods)),
                 condition("Reconciling", reconciling(ready.isTrue() ? application : ready, stalled)),
-                condition("Stalled", stalled));
+                condition("Stalled", stalled),
+                condition(AccessReport.TYPE, AccessReport.of(desired.spec(), members, isApplied)));
         return new CoordinationClusterStatus(
                 generation,
                 latch == null
@@ -129,9 +134,7 @@ public final class StatusBuilder {
                 UpgradeReport.of(observed, before.map(CoordinationClusterStatus::upgrade).orElse(null),
                         desired.spec(), conditions),
                 conditions,
-                observed.isEmpty()
-                        ? before.map(CoordinationClusterStatus::members).orElse(List.of())
-                        : members(reports, problems),
+                members,
                 agentNamespace == null
                         ? before.map(CoordinationClusterStatus::agentNamespace).orElse(null)
                         : agentNamespace,
@@ -303,6 +306,12 @@ public final class StatusBuilder {
             case PassResult.Decided(Decision it) -> new Fact(Truth.False, it.reason().name(), it.message());
             case PassResult.Failed it -> new Fact(Truth.False, it.reason(), it.message());
         };
+    }
+
+    /** Rules that all pods had stay in force while members fail. */
+    private boolean wasEnforced() {
+        return before.stream().flatMap(status -> status.conditions().stream()).anyMatch(
+                it -> it.isTrue(AccessReport.TYPE) && Objects.equals(it.observedGeneration(), generation));
     }
 
     private boolean wasReady() {

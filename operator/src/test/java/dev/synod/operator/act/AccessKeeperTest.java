@@ -98,6 +98,22 @@ final class AccessKeeperTest {
     }
 
     @Test
+    void rulesForZooKeepersPortAloneGiveAgentsNamesAndContainersTokens() throws IOException {
+        try (ScriptedApi api = new ScriptedApi()) {
+            new AccessKeeper(api.client, new SecureRandom()).keep(Clusters.desired("""
+                    access:
+                      mode: Audit
+                      zookeeper: {rules: [{clients: ['agent:billing'], verbs: [read], paths: [/a]}]}
+                    template: {spec: {containers: [{name: app}]}}
+                    """), with());
+            assertThat(rules(api).get("rules"))
+                    .contains("\nmode paths audit\n", "agent:billing read path:/a");
+            assertThat(rules(api)).containsEntry("agents", "billing");
+            assertThat(tokens(api)).containsOnlyKeys("app");
+        }
+    }
+
+    @Test
     void aClusterWithoutRulesCostsNoRequest() throws IOException {
         try (ScriptedApi api = new ScriptedApi()) {
             new AccessKeeper(api.client, new SecureRandom()).keep(Clusters.desired("voters: {}"), with());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.crd.CoordinationCluster;
 import dev.synod.crd.CoordinationClusterSpec;
+import dev.synod.crd.CoordinationClusterStatus;
 import dev.synod.crd.RuleCases;
 import dev.synod.operator.model.BootstrapRecord;
 import dev.synod.operator.model.DesiredObjects;
@@ -112,6 +113,26 @@ final class SpecCheckTest {
         assertThat(
                 SpecCheck.problems(cluster("orders", "voters: {}"), "synod/sidecar:1", Optional.of(record)))
                 .isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"access: {mode: Audit, rules: [{clients: ['*'], verbs: [read]}]}",
+        "access: {zookeeper: {}}"})
+    void modesAndPathsAreRefusedWhileTheImageOfTheSecondReleaseStays(String spec) {
+        CoordinationCluster cluster = cluster("orders", spec);
+        var record = Optional.of(new BootstrapRecord(new Latch(new UUID(1, 2), List.of(), true),
+                "synod/sidecar:2", 16 << 20, NotedLevels.NONE.with("synod/sidecar:2", 4)));
+        String status = "members: [{name: orders-0, version: %s}, {name: orders-1}]";
+
+        cluster.setStatus(
+                Serialization.unmarshal(status.formatted("0.2.0"), CoordinationClusterStatus.class));
+        assertThat(SpecCheck.problems(cluster, "synod/sidecar:2", record)).singleElement().asString()
+                .contains("spec.access.zookeeper", "synod/sidecar:2", "set spec.image");
+        assertThat(SpecCheck.problems(cluster, "synod/sidecar:3", record)).isEmpty();
+
+        cluster.setStatus(
+                Serialization.unmarshal(status.formatted("0.3.0"), CoordinationClusterStatus.class));
+        assertThat(SpecCheck.problems(cluster, "synod/sidecar:2", record)).isEmpty();
     }
 
     /** Two volumes with one name would make the API server refuse the pods. */

@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 
 /**
  * One rule of {@code spec.access.rules} in a {@code CoordinationCluster}, and the lines that pass it to
- * members ({@code --access-file}). The operator, the local mode and the test kit write these lines.
+ * members ({@code --access-file}). {@link AccessPolicy} has all rules.
  *
  * @param clients the clients to which the rule applies: {@code container:NAME}, {@code agent:NAME},
  *     {@code user:NAME-OR-UID}, {@code application} or {@code *}
@@ -114,19 +114,5 @@ public record AccessRule(List<String> clients, List<String> verbs, String namesp
             }
         }
         return lines;
-    }
-
-    /** What members read: the lines of all rules. */
-    public static String file(List<AccessRule> rules) {
-        StringBuilder text = new StringBuilder("# Written from spec.access.rules\n");
-        rules.forEach(rule -> rule.lines().forEach(line -> text.append(line).append('\n')));
-        return text.toString();
-    }
-
-    /** The names that these rules give to agents, beside {@value #DEFAULT_AGENT}; each once, in order. */
-    public static List<String> agents(List<AccessRule> rules) {
-        return rules.stream().flatMap(rule -> rule.clients().stream())
-                .filter(client -> client.startsWith(AGENT)).map(client -> client.substring(AGENT.length()))
-                .filter(name -> !name.equals(DEFAULT_AGENT)).distinct().sorted().toList();
     }
 }

@@ -33,10 +33,4 @@ final class AccessRuleTest {
         assertThat(rule("agent:" + "a".repeat(41), "read", "default").problem()).isPresent();
         assertThat(rule("agent:" + "a".repeat(40), "read", "default", "a/b").problem()).isEmpty();
     }
-
-    @Test
-    void agentsWithNamesOfTheirOwnAreListedOnce() {
-        assertThat(AccessRule.agents(List.of(rule("agent:b", "read", "x"), rule("agent:default", "read", "x"),
-                rule("agent:a", "read", "x"), rule("agent:b", "write", "x")))).containsExactly("a", "b");
-    }
 }

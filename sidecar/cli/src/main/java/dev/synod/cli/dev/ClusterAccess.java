@@ -4,6 +4,7 @@ import dev.synod.cli.command.CommandException;
 import dev.synod.cli.command.ExitStatus;
 import dev.synod.cli.yaml.YamlObject;
 import dev.synod.node.settings.ClientFolder;
+import dev.synod.spec.AccessPolicy;
 import dev.synod.spec.AccessRule;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,12 +15,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The access rules of a file, and the names of the containers in it.
  *
- * @param rules the rules of {@code spec.access}; without any, every client may do everything
+ * @param policy the content of {@code spec.access}
  * @param containers sorted names of the template's containers; empty without rules
  */
-record ClusterAccess(List<AccessRule> rules, List<String> containers) {
+record ClusterAccess(AccessPolicy policy, List<String> containers) {
     /** Every client may do everything. */
-    static final ClusterAccess NONE = new ClusterAccess(List.of(), List.of());
+    static final ClusterAccess NONE = new ClusterAccess(AccessPolicy.NONE, List.of());
 
     /** The client name of all applications behind an agent on this machine. */
     static final String AGENT = AccessRule.AGENT + AccessRule.DEFAULT_AGENT;
@@ -37,11 +38,28 @@ record ClusterAccess(List<AccessRule> rules, List<String> containers) {
         if (written == null || !written.has("access")) {
             return NONE;
         }
-        List<?> rules = ClusterFile.field(ClusterFile.field(spec, "access", Map.class), "rules", List.class);
-        return rules.isEmpty()
-                ? NONE
-                : new ClusterAccess(rules.stream().map(rule -> rule((Map<?, ?>) rule)).toList(),
-                        templateContainers(written.object("template")));
+        Map<?, ?> access = ClusterFile.field(spec, "access", Map.class);
+        var policy = new AccessPolicy(rules(access).map(ClusterAccess::rule).toList(), audits(access),
+                access.get("zookeeper") instanceof Map<?, ?> port
+                        ? new AccessPolicy.ZooKeeper(rules(port).map(ClusterAccess::pathRule).toList(),
+                                audits(port.get("mode") == null ? access : port))
+                        : null);
+        return policy.exists()
+                ? new ClusterAccess(policy, templateContainers(written.object("template")))
+                : NONE;
+    }
+
+    private static Stream<Map<?, ?>> rules(Map<?, ?> part) {
+        List<?> rules = ClusterFile.field(part, "rules", List.class);
+        return rules.stream().map(rule -> (Map<?, ?>) rule);
+    }
+
+    private static boolean audits(Map<?, ?> part) {
+        return "Audit".equals(part.get("mode"));
+    }
+
+    private static AccessPolicy.PathRule pathRule(Map<?, ?> rule) {
+        return new AccessPolicy.PathRule(texts(rule, "clients"), texts(rule, "verbs"), texts(rule, "paths"));
     }
 
     private static AccessRule rule(Map<?, ?> rule) {
@@ -74,7 +92,7 @@ record ClusterAccess(List<AccessRule> rules, List<String> containers) {
      * Clients in the rules that cannot exist on this machine, which has no certificates and no Unix sockets.
      */
     List<String> absent() {
-        return rules.stream().flatMap(rule -> rule.clients().stream()).distinct()
+        return policy.clients().stream()
                 .filter(client -> client.startsWith("user:")
                         || client.startsWith(AccessRule.AGENT) && !client.equals(AGENT))
                 .toList();
@@ -89,7 +107,7 @@ record ClusterAccess(List<AccessRule> rules, List<String> containers) {
      *     chose none
      */
     String client(@Nullable String wanted) {
-        if (rules.isEmpty()) {
+        if (!policy.exists()) {
             if (wanted == null) {
                 return AGENT;
             }

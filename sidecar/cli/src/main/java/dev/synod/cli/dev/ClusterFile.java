@@ -144,7 +144,7 @@ public record ClusterFile(
             if (part != null) {
                 addUnused(part, field, access, unused);
             } else if (!USED.contains(field) && object.has(name)) {
-                unused.add(field + (field.equals("spec.template") && !access.rules().isEmpty()
+                unused.add(field + (field.equals("spec.template") && access.policy().exists()
                         ? " except for the names of its containers"
                         : ""));
             }

@@ -1,7 +1,6 @@
 package dev.synod.cli.dev;
 
 import dev.synod.node.settings.ClientFolder;
-import dev.synod.spec.AccessRule;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -22,13 +21,13 @@ final class LocalClients {
 
     /** Whether calls need a token. */
     boolean exist() {
-        return !access.rules().isEmpty();
+        return access.policy().exists();
     }
 
     /** Writes the rules and the tokens. Call this before the members start. */
     void write() throws IOException {
         if (exist()) {
-            folder.write(AccessRule.file(access.rules()), new SecureRandom());
+            folder.write(access.policy().file(), new SecureRandom());
         }
     }
 
@@ -58,7 +57,7 @@ final class LocalClients {
         console.say("the file has access rules, so every call needs a token:");
         folder.tokenFiles().forEach(
                 (client, file) -> console.say(String.format("  %-20s %s", client, file)));
-        String client = access.rules().stream().flatMap(rule -> rule.clients().stream())
+        String client = access.policy().clients().stream()
                 .filter(folder.tokenFiles()::containsKey).findFirst().orElse(ClientFolder.APPLICATION);
         Path file = Objects.requireNonNull(folder.tokenFiles().get(client), client);
         console.say("to use a token:");

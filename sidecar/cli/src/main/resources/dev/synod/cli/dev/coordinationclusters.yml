@@ -10,6 +10,11 @@ spec:
             properties:
               access:
                 properties:
+                  mode:
+                    enum:
+                    - "Audit"
+                    - "Enforce"
+                    type: "string"
                   rules:
                     default: []
                     items:
@@ -89,6 +94,74 @@ spec:
                         rule: "self.namespace != '*' || size(self.prefixes) == 0"
                     maxItems: 64
                     type: "array"
+                  zookeeper:
+                    properties:
+                      mode:
+                        enum:
+                        - "Audit"
+                        - "Enforce"
+                        type: "string"
+                      rules:
+                        default: []
+                        items:
+                          properties:
+                            clients:
+                              items:
+                                maxLength: 73
+                                type: "string"
+                                x-kubernetes-validations:
+                                - message: "spec.access.zookeeper.rules[].clients\
+                                    \ must be container:NAME, agent:NAME, anonymous\
+                                    \ or *"
+                                  messageExpression: "\"spec.access.zookeeper.rules[].clients\
+                                    \ must be container:NAME, agent:NAME, anonymous\
+                                    \ or * (\" + 'given: ' + self + \")\""
+                                  reason: "FieldValueInvalid"
+                                  rule: "self.matches('^(container:[a-z0-9]([-a-z0-9]*[a-z0-9])?|agent:[a-z0-9]([-a-z0-9]{0,38}[a-z0-9])?|anonymous|[*])$')"
+                              maxItems: 16
+                              minItems: 1
+                              type: "array"
+                            paths:
+                              items:
+                                maxLength: 192
+                                type: "string"
+                                x-kubernetes-validations:
+                                - message: "spec.access.zookeeper.rules[].paths must\
+                                    \ be / or a path such as /orders/locks, made of\
+                                    \ A-Z, a-z, 0-9, '.', '_' and '-', without / at\
+                                    \ its end"
+                                  messageExpression: "\"spec.access.zookeeper.rules[].paths\
+                                    \ must be / or a path such as /orders/locks, made\
+                                    \ of A-Z, a-z, 0-9, '.', '_' and '-', without\
+                                    \ / at its end (\" + 'given: ' + self + \")\""
+                                  reason: "FieldValueInvalid"
+                                  rule: "self.matches('^(/|(/[A-Za-z0-9._-]+)+)$')"
+                              maxItems: 16
+                              minItems: 1
+                              type: "array"
+                            verbs:
+                              items:
+                                maxLength: 10
+                                type: "string"
+                                x-kubernetes-validations:
+                                - message: "spec.access.zookeeper.rules[].verbs must\
+                                    \ be read, write or *"
+                                  messageExpression: "\"spec.access.zookeeper.rules[].verbs\
+                                    \ must be read, write or * (\" + 'given: ' + self\
+                                    \ + \")\""
+                                  reason: "FieldValueInvalid"
+                                  rule: "self in ['read', 'write', '*']"
+                              maxItems: 3
+                              minItems: 1
+                              type: "array"
+                          required:
+                          - "clients"
+                          - "paths"
+                          - "verbs"
+                          type: "object"
+                        maxItems: 64
+                        type: "array"
+                    type: "object"
                 type: "object"
               agents:
                 properties:
@@ -987,6 +1060,18 @@ spec:
                 \ 'container:' + t.name == c) || has(self.template.spec.initContainers)\
                 \ && self.template.spec.initContainers.exists(t, 'container:' + t.name\
                 \ == c)))))"
+            - fieldPath: ".access.zookeeper.rules"
+              message: "spec.access.zookeeper.rules must name containers and initContainers\
+                \ of spec.template"
+              messageExpression: "\"spec.access.zookeeper.rules must name containers\
+                \ and initContainers of spec.template (\" + 'given: a container that\
+                \ is not there' + \")\""
+              reason: "FieldValueInvalid"
+              rule: "!has(self.access) || !has(self.access.zookeeper) || !self.access.zookeeper.rules.exists(r,\
+                \ r.clients.exists(c, c.startsWith('container:') && !(has(self.template)\
+                \ && (self.template.spec.containers.exists(t, 'container:' + t.name\
+                \ == c) || has(self.template.spec.initContainers) && self.template.spec.initContainers.exists(t,\
+                \ 'container:' + t.name == c)))))"
             - fieldPath: ".access.rules"
               message: "spec.access.rules must be empty while spec.template has a\
                 \ volume that begins with synod-, which is reserved for the volumes\
@@ -997,6 +1082,18 @@ spec:
                 \ such a volume' + \")\""
               reason: "FieldValueInvalid"
               rule: "!has(self.access) || size(self.access.rules) == 0 || !has(self.template)\
+                \ || !has(self.template.spec.volumes) || self.template.spec.volumes.all(v,\
+                \ !v.name.startsWith('synod-'))"
+            - fieldPath: ".access.zookeeper"
+              message: "spec.access.zookeeper must not be set while spec.template\
+                \ has a volume that begins with synod-, which is reserved for the\
+                \ volumes of tokens: choose another name for the volume"
+              messageExpression: "\"spec.access.zookeeper must not be set while spec.template\
+                \ has a volume that begins with synod-, which is reserved for the\
+                \ volumes of tokens: choose another name for the volume (\" + 'given:\
+                \ such a volume' + \")\""
+              reason: "FieldValueInvalid"
+              rule: "!has(self.access) || !has(self.access.zookeeper) || !has(self.template)\
                 \ || !has(self.template.spec.volumes) || self.template.spec.volumes.all(v,\
                 \ !v.name.startsWith('synod-'))"
             - fieldPath: ".agents.allow"

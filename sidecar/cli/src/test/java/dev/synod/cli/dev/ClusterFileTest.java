@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.synod.cli.command.CommandException;
 import dev.synod.cli.command.ExitStatus;
-import dev.synod.spec.AccessRule;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -105,7 +104,7 @@ final class ClusterFileTest {
                 template:
                   spec: {initContainers: [{name: first}], containers: [{name: web}, {name: worker}]}
                 """);
-        assertThat(AccessRule.file(file.access().rules())).endsWith("""
+        assertThat(file.access().policy().file()).endsWith("""
                 container:web read default/config/
                 agent:reports read default/config/
                 * * *
@@ -114,6 +113,18 @@ final class ClusterFileTest {
         assertThat(file.access().absent()).containsExactly("agent:reports");
         assertThat(file.unused()).containsExactly("spec.template except for the names of its containers");
         assertThat(parsed("access: {rules: []}")).isEqualTo(parsed("voters: {}"));
+    }
+
+    @Test
+    void rulesForZooKeepersPortFollowTheModeOfTheOthersUnlessTheyHaveTheirOwn() {
+        String spec = """
+                access: {mode: Audit, zookeeper: {%s rules: [{clients: [anonymous], verbs: [read], \
+                paths: [/a]}]}}""";
+
+        assertThat(parsed(spec.formatted("")).access().policy().file())
+                .contains("\nmode paths audit\n", "\nanonymous read path:/a\n");
+        assertThat(parsed(spec.formatted("mode: Enforce,")).access().policy().file())
+                .contains("\nmode paths enforce\n");
     }
 
     @Test

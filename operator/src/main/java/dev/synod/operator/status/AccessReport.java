@@ -1,0 +1,58 @@
+package dev.synod.operator.status;
+
+import dev.synod.crd.CoordinationClusterSpec;
+import dev.synod.crd.CoordinationClusterStatus.Member;
+import dev.synod.crd.CoordinationClusterStatus.Truth;
+import dev.synod.operator.model.AccessObjects;
+import dev.synod.spec.AccessPolicy;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Builds the condition that says whether members refuse every request that no access rule allows. */
+final class AccessReport {
+    static final String TYPE = "AccessEnforced";
+
+    private AccessReport() {}
+
+    /** @param isApplied whether all pods run with this generation of the spec */
+    static Fact of(CoordinationClusterSpec spec, List<Member> members, boolean isApplied) {
+        AccessPolicy policy = AccessObjects.policy(spec);
+        List<String> old = members.stream().filter(AccessObjects::knowsNoModesOrPaths).map(Member::name)
+                .toList();
+        if (policy.hasModesOrPaths() && !old.isEmpty()) {
+            return new Fact(Truth.False, "ImageTooOld", """
+                    the image of %s supports neither spec.access.zookeeper nor the mode Audit: the previous \
+                    rules apply there, and ZooKeeper's port is open to all clients"""
+                    .formatted(String.join(", ", old)));
+        }
+        List<Fact> gaps = gaps(policy, spec.sidecar().ports().zookeeper() != null);
+        if (!gaps.isEmpty()) {
+            return new Fact(Truth.False, gaps.getFirst().reason(),
+                    String.join("; ", gaps.stream().map(Fact::message).toList()));
+        }
+        return isApplied
+                ? new Fact(Truth.True, "Enforced", "members refuse requests that no rule allows")
+                : new Fact(Truth.Unknown, "NotApplied",
+                        "the spec is not applied to all pods yet, so some may still allow more");
+    }
+
+    private static List<Fact> gaps(AccessPolicy policy, boolean hasPort) {
+        List<Fact> gaps = new ArrayList<>();
+        if (policy.rules().isEmpty()) {
+            gaps.add(new Fact(Truth.False, "NoRules",
+                    "every client may use all keys, locks and elections: spec.access.rules is empty"));
+        } else if (policy.audits()) {
+            gaps.add(new Fact(Truth.False, "Audit",
+                    "calls that no rule allows are only logged: spec.access.mode is Audit"));
+        }
+        AccessPolicy.ZooKeeper port = policy.zookeeper();
+        if (hasPort && port == null) {
+            gaps.add(new Fact(Truth.False, "ZooKeeperPortOpen",
+                    "ZooKeeper's port is open to all clients: spec.access.zookeeper is not set"));
+        } else if (hasPort && port != null && port.audits()) {
+            gaps.add(new Fact(Truth.False, "Audit",
+                    "requests on ZooKeeper's port that no rule allows are only logged: its mode is Audit"));
+        }
+        return gaps;
+    }
+}
