@@ -200,6 +200,11 @@ public final class MemberProcess implements AutoCloseable {
         return memoryMib("VmRSS:");
     }
 
+    /** The highest resident memory since its start. */
+    public double peakMib() throws IOException {
+        return memoryMib("VmHWM:");
+    }
+
     /** The resident memory without pages of files, which are shared with other members and can be dropped. */
     double ownMib() throws IOException {
         return memoryMib("RssAnon:");

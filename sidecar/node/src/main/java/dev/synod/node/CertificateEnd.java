@@ -37,10 +37,16 @@ final class CertificateEnd {
         }
     }
 
-    private static void schedule(Channel connection, SslHandler tls) throws SSLPeerUnverifiedException {
+    private static void schedule(Channel connection, SslHandler tls) {
         SSLSession session = tls.engine().getSession();
         Certificate[] own = session.getLocalCertificates();
-        long end = Math.min(end(session.getPeerCertificates()), own == null ? Long.MAX_VALUE : end(own));
+        long end;
+        try {
+            end = Math.min(end(session.getPeerCertificates()), own == null ? Long.MAX_VALUE : end(own));
+        } catch (SSLPeerUnverifiedException e) {
+            connection.unsafe().closeForcibly(); // the client has ended TLS right after the handshake
+            return;
+        }
         long left = end - System.currentTimeMillis();
         if (left <= 0) {
             // TLS resumed an earlier session, and does not check the certificate again in that case.

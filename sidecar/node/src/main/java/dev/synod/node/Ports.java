@@ -34,6 +34,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
+import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.NetUtil;
@@ -82,6 +83,12 @@ public final class Ports implements AutoCloseable {
     /** Reads from one connection before others are served; members get more than applications. */
     private static final int APPLICATION_READS = 1;
     private static final int PEER_READS = 64;
+    /**
+     * New connections of members and agents that wait to be accepted. Their TLS handshakes take less time
+     * than an agent waits, so that the member does not work for agents that have given up. The operating
+     * system of a further agent repeats its request.
+     */
+    private static final int PEER_BACKLOG = 128;
     private static final int ADMINISTRATORS_MAX = 64;
     /**
      * Connections allowed in addition to those that may have calls, so that the API can tell their clients
@@ -106,11 +113,15 @@ public final class Ports implements AutoCloseable {
         this.settings = settings;
         this.loops = loops;
         int busy = CallLimits.DEFAULT.connectionsMax();
-        int most = busy + Math.max(IDLE_MIN, busy / IDLE_PART);
-        this.applications = new Connections("applications", most);
-        this.peers = new Connections("members and agents", most);
+        this.applications = new Connections("applications", withIdle(busy));
+        // Some agents have a second connection for tunnels. Members must get in even then.
+        this.peers = new Connections("members and agents", withIdle(CallLimits.DEFAULT.agentsMax() + busy));
         this.administrators =
                 new Connections("administrators", OpenFiles.connections(ADMINISTRATORS_MAX, IDLE_PART));
+    }
+
+    private static int withIdle(int busy) {
+        return busy + Math.max(IDLE_MIN, busy / IDLE_PART);
     }
 
     /** The port of the native gRPC API for applications. */
@@ -180,7 +191,7 @@ public final class Ports implements AutoCloseable {
         ServerInterceptor members = security.allowPeers(EnumSet.of(PeerRole.MEMBER));
         ServerInterceptor agents = security.allowPeers(EnumSet.of(PeerRole.AGENT, PeerRole.MEMBER));
         serve(Setting.LISTEN_PEERS, peers, security.server(), server -> {
-            keepAlive(inTurns(server, PEER_READS)).maxInboundMessageSize(PEER_MESSAGE_BYTES_MAX)
+            keepAlive(oneByOne(inTurns(server, PEER_READS))).maxInboundMessageSize(PEER_MESSAGE_BYTES_MAX)
                     .addService(checked(ReadableRequests.of(links.service().bindService()), members));
             offers.forAgents
                     .forEach(service -> server.addService(checked(ReadableRequests.of(service), agents)));
@@ -205,6 +216,16 @@ public final class Ports implements AutoCloseable {
     private static NettyServerBuilder inTurns(NettyServerBuilder server, int reads) {
         return server.withChildOption(ChannelOption.RECVBUF_ALLOCATOR,
                 new AdaptiveRecvByteBufAllocator(64, 2_048, READ_BYTES_MAX).maxMessagesPerRead(reads));
+    }
+
+    /**
+     * Accepts one connection in each turn of the event loop. A TLS handshake takes milliseconds, and when a
+     * member fails, its agents all connect at once: heartbeats and the election must not wait behind them.
+     */
+    private static NettyServerBuilder oneByOne(NettyServerBuilder server) {
+        return server.withOption(ChannelOption.SO_BACKLOG, PEER_BACKLOG)
+                .withOption(ChannelOption.RECVBUF_ALLOCATOR,
+                        new ServerChannelRecvByteBufAllocator().maxMessagesPerRead(1));
     }
 
     private static ServerServiceDefinition checked(ServerServiceDefinition service,

@@ -88,6 +88,29 @@ final class ConnectionsTest {
     }
 
     @Test
+    void agentsHaveTheirOwnLimitAndDoNotShutOutApplications() throws IOException {
+        var builder = NettyServerBuilder
+                .forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                .bossEventLoopGroup(served.group()).workerEventLoopGroup(served.group())
+                .channelFactory(Sockets.of(served.group())::newServer);
+        served.api.serveAgentsBy(builder, service -> service);
+        Server agents = builder.build().start();
+        try {
+            for (int i = 0; i < 2 * BUSY; i++) {
+                watch(served.connect(agents.getPort()));
+            }
+
+            Shown shown = Shown.of(() -> call(served.connect(agents.getPort())));
+
+            assertThat(shown.reason()).isEqualTo("CONNECTION_LIMIT");
+            assertThat(shown.text()).contains("serves 8 agents", "more members");
+            watch(served.connect(server.getPort()));
+        } finally {
+            agents.shutdownNow();
+        }
+    }
+
+    @Test
     void aNewConnectionIsRefusedWithAReasonWhenAllOthersHaveCalls() {
         List<Received<WatchLockResponse>> watches = new ArrayList<>();
         for (int i = 0; i < BUSY; i++) {

@@ -33,8 +33,8 @@ public final class Floods {
      * Runs the floods.
      *
      * @param arguments the distribution, an empty working folder, the cgroups for {@link Members},
-     *     {@code --agent} if an agent gets the floods, and names of floods, or none for all; or only
-     *     {@code --list}
+     *     {@code --agent} if an agent gets the floods, and names of floods, or none for all, or
+     *     {@code --agents N} for {@link ManyAgents} instead; or only {@code --list}
      */
     public static void main(String[] arguments) throws Exception {
         if (arguments.length == 1 && arguments[0].equals("--list")) {
@@ -42,6 +42,15 @@ public final class Floods {
             return;
         }
         List<String> names = new ArrayList<>(List.of(arguments).subList(3, arguments.length));
+        Path work = Files.createDirectories(Path.of(arguments[1]).toAbsolutePath());
+        if (names.contains("--agents")) {
+            Certificate certificate = Certificate.make(work);
+            var members = new Members(Distribution.in(arguments[0]), work, certificate, arguments[2], false);
+            Runtime.getRuntime().addShutdownHook(new Thread(members::close));
+            boolean stood = new ManyAgents(members).measure(Integer.parseInt(names.getLast()), certificate);
+            System.out.printf("%n%d passed, %d failed%n", stood ? 1 : 0, stood ? 0 : 1);
+            System.exit(stood ? 0 : 1);
+        }
         boolean hasAgent = names.remove("--agent");
         List<Flood> wanted = new ArrayList<>(ALL);
         wanted.removeIf(flood -> !names.isEmpty() && !names.contains(flood.name()));
@@ -51,7 +60,6 @@ public final class Floods {
                             .formatted(String.join(", ", names)));
             System.exit(64);
         }
-        Path work = Files.createDirectories(Path.of(arguments[1]).toAbsolutePath());
         int failed;
         try (Members members = new Members(Distribution.in(arguments[0]), work, Certificate.make(work),
                 arguments[2], hasAgent)) {

@@ -64,7 +64,8 @@ final class Members implements AutoCloseable {
         return !cgroup.isEmpty();
     }
 
-    private void start(int index) throws IOException {
+    /** Starts a process of {@link #flooded} on its volume. */
+    void start(int index) throws IOException {
         MemberProcess member = flooded.get(index);
         member.start(new Distribution.Start.Shipped());
         if (capped()) {
@@ -115,7 +116,7 @@ final class Members implements AutoCloseable {
     }
 
     /** Waits for a leader, and returns it. */
-    private MemberProcess leader() {
+    MemberProcess leader() {
         List<MemberProcess> found = new ArrayList<>();
         Patience.await("a leader", () -> {
             for (MemberProcess member : members()) {

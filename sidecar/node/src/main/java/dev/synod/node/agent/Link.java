@@ -35,6 +35,8 @@ public final class Link {
     private @Nullable ManagedChannel tunnels;
     private @Nullable Future<?> heartbeats;
     private int unanswered;
+    /** Whether the member has sent a message of a call since the last heartbeat was due. */
+    private boolean isHeard;
     private boolean closed;
     private LinkFailure failure = LinkFailure.NO_ANSWER;
 
@@ -95,6 +97,10 @@ public final class Link {
             // The member pings only idle connections, and closes them if this agent is paused just then.
             var _ = HealthGrpc.newFutureStub(tunnels).check(HealthCheckRequest.getDefaultInstance());
         }
+        if (isHeard) {
+            isHeard = false; // with thousands of agents, these calls would be most of the member's work
+            return;
+        }
         HealthGrpc.newStub(channel).check(HealthCheckRequest.newBuilder().setService(READY).build(),
                 new StreamObserver<>() {
                     @Override
@@ -110,6 +116,12 @@ public final class Link {
                     @Override
                     public void onCompleted() {}
                 });
+    }
+
+    /** The member has sent a message, which answers the heartbeats so far and replaces the next one. */
+    void heard() {
+        unanswered = 0;
+        isHeard = true;
     }
 
     /** Why the member could not be used. */

@@ -88,6 +88,7 @@ final class MemberRequest<R> extends ClientCall.Listener<R> {
 
     @Override
     public void onMessage(R answer) {
+        link.heard();
         answers.accept(answer);
     }
 

@@ -5,7 +5,7 @@ import java.time.Duration;
 /**
  * The limits of the clients of one process. {@code docs/use/limits.md} describes what happens at each limit.
  *
- * @param connectionsMax connections with an open call; more connections may be idle
+ * @param connectionsMax connections of applications with an open call; more connections may be idle
  * @param sessionsMax sessions attached over one connection
  * @param watchesMax open watches, campaigns and observations of one connection
  * @param waitsMax open calls of one connection that acquire locks
@@ -45,6 +45,11 @@ public record CallLimits(
     public static CallLimits without(int takenBytes) {
         return new CallLimits(OpenFiles.connections(1_024, 4), 32, 256, 4_096, 16_384, 1_000, 4 << 20,
                 HEAP_BYTES - HTTP_BYTES - takenBytes, 6 << 20, HEAP_BYTES, Duration.ofSeconds(5));
+    }
+
+    /** Maximum number of connections of agents with an open call, beside those of applications. */
+    public int agentsMax() {
+        return 2 * connectionsMax;
     }
 
     /**

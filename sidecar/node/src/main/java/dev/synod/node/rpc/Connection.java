@@ -118,6 +118,10 @@ public final class Connection {
         return attributes.get(OF_AGENT) != null;
     }
 
+    boolean isOfAgent() {
+        return isOfAgent;
+    }
+
     /** The client, as far as the connection itself proves it. */
     Caller peer() {
         return peer;

@@ -322,10 +322,19 @@ public final class Errors {
 
     /** The limit of connections with open calls is reached. */
     static StatusRuntimeException tooManyConnections(int bound) {
-        String text = """
+        return connectionsFull(bound, """
                 this sidecar has %s connections with open calls, which is the maximum; use one channel for \
                 all calls of an application, and close unused channels"""
-                .formatted(bound);
+                .formatted(bound));
+    }
+
+    static StatusRuntimeException tooManyAgents(int bound) {
+        return connectionsFull(bound,
+                "this member serves %s agents, which is the maximum; give the cluster more members"
+                        .formatted(bound));
+    }
+
+    private static StatusRuntimeException connectionsFull(int bound, String text) {
         return new Problem(
                 new Row(Status.Code.RESOURCE_EXHAUSTED, ErrorReason.ERROR_REASON_CONNECTION_LIMIT), text)
                 .with("current", Integer.toString(bound)).detail(quota("connections", text)).retryable()

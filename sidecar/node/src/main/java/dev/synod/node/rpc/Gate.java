@@ -45,8 +45,9 @@ final class Gate {
     private final IdentityHashMap<MethodDescriptor<?, ?>, Entry> methods = new IdentityHashMap<>();
     private final Set<OpenCall<?, ?>> open = new HashSet<>();
     private final CompletableFuture<Void> empty = new CompletableFuture<>();
-    /** Connections with an open call. */
-    private int connections;
+    /** Connections with an open call. Agents count separately, so that they cannot shut out this pod. */
+    private int applications;
+    private int agents;
     /** The client of the call that is being handled. */
     private @Nullable Viewer viewer;
     private boolean draining;
@@ -74,7 +75,10 @@ final class Gate {
     /** Accepts or refuses a call of {@code caller}. */
     <Q, R> ServerCall.Listener<Q> enter(ServerCall<Q, R> call, Metadata headers,
             ServerCallHandler<Q, R> next, Connection connection, Caller caller) {
-        if (connection.isIdle() && connections >= limits.connectionsMax()) {
+        if (connection.isIdle() && connection.isOfAgent() && agents >= limits.agentsMax()) {
+            return refuse(call, Errors.tooManyAgents(limits.agentsMax()));
+        }
+        if (connection.isIdle() && !connection.isOfAgent() && applications >= limits.connectionsMax()) {
             return refuse(call, Errors.tooManyConnections(limits.connectionsMax()));
         }
         Entry method = methods.computeIfAbsent(call.getMethodDescriptor(), this::entry);
@@ -103,11 +107,19 @@ final class Gate {
     }
 
     private void enter(Connection connection) {
-        connections += connection.enters() ? 1 : 0;
+        count(connection, connection.enters() ? 1 : 0);
     }
 
     private void leave(Connection connection) {
-        connections -= connection.leaves() ? 1 : 0;
+        count(connection, connection.leaves() ? -1 : 0);
+    }
+
+    private void count(Connection connection, int change) {
+        if (connection.isOfAgent()) {
+            agents += change;
+        } else {
+            applications += change;
+        }
     }
 
     /** A call of the health or reflection service. It only counts as a call of its connection. */
