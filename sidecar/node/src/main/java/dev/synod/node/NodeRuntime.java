@@ -12,6 +12,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.SingleThreadEventExecutor;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -116,12 +117,23 @@ final class NodeRuntime implements AutoCloseable {
         return part;
     }
 
+    /**
+     * Netty closes the connections in the first turn of the loop that begins after this call. Without a hook
+     * and a quiet period, a loop that is running a task ends before that turn, and leaves them open.
+     */
+    private static void end(EventLoopGroup group) {
+        if (!group.isShuttingDown()) {
+            ((SingleThreadEventExecutor) group.next()).addShutdownHook(() -> {});
+            group.shutdownGracefully(1, TimeUnit.SECONDS.toNanos(END_SECONDS), TimeUnit.NANOSECONDS);
+        }
+    }
+
     @Override
     public void close() {
         bulk.close();
-        probes.shutdownGracefully(0, END_SECONDS, TimeUnit.SECONDS);
-        loops.shutdownGracefully(0, END_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly(
-                2 * END_SECONDS, TimeUnit.SECONDS);
+        end(probes);
+        end(loops);
+        loops.terminationFuture().awaitUninterruptibly(2 * END_SECONDS, TimeUnit.SECONDS);
         for (AutoCloseable part : owned) {
             try {
                 part.close();
