@@ -157,8 +157,7 @@ class Client:
     def _views(self, path: str) -> Generator[dict[str, Value], None, None]:
         view: dict[str, Value] = {}
         with self._sidecar.request(path) as (connection, response):
-            if connection.sock:
-                connection.sock.settimeout(_WATCH_SILENCE_SECONDS)
+            connection.settimeout(_WATCH_SILENCE_SECONDS)
             for message in map(json.loads, response):
                 if self._session.closed:
                     return

@@ -143,7 +143,7 @@ class Session:
 
     def _serve(self) -> None:
         with self._sidecar.request("/v1/hold", upgrade="synod-hold") as (connection, _):
-            writer, reader = connection.sock.dup(), connection.sock.dup()
+            writer, reader = connection.dup(), connection.dup()
             writer.settimeout(self._ping_seconds)
             with self._mutex:
                 self._sockets = (writer, reader)

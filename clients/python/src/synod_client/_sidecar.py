@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from http.client import HTTPConnection, HTTPException, HTTPResponse
 from pathlib import Path
+from socket import socket
 from typing import Any
 
 from ._errors import AccessDenied, InvalidArgument, SynodError, Unavailable, from_sidecar
@@ -52,7 +53,7 @@ class Sidecar:
     @contextmanager
     def request(
         self, path: str, body: Message | None = None, *, upgrade: str = "", writes: bool = False, patient: bool = False
-    ) -> Iterator[tuple[HTTPConnection, HTTPResponse]]:
+    ) -> Iterator[tuple[socket, HTTPResponse]]:
         """Yields a successful response. A patient request waits for a sidecar that does not listen yet."""
         connection = HTTPConnection(self.endpoint, timeout=self.timeout)
         deadline = time.monotonic() + (self.timeout if patient else 0)
@@ -68,12 +69,12 @@ class Sidecar:
             headers = {"Connection": "Upgrade", "Upgrade": upgrade} if upgrade else {}
             if token := self.token():
                 headers["Authorization"] = f"Bearer {token}"
-            sent = True
+            sent, connected = True, connection.sock  # the connection may give its socket to the response
             connection.request("POST" if body else "GET", path, json.dumps(body).encode() if body else None, headers)
             with connection.getresponse() as response:
                 if response.status != (101 if upgrade else 200):
                     raise from_sidecar(json.load(response)["error"])
-                yield connection, response
+                yield connected, response
         except SynodError:
             raise
         except BROKEN as cause:
