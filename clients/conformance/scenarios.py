@@ -21,9 +21,9 @@ async def is_kept(hold):
     require(not hold.seen("unheld", "lost"), f"{hold} was lost: {hold.seen('lost')}")
 
 
-async def is_refused(command, reasons, advice):
+async def is_refused(command, reasons, advice, kind="error"):
     error = await command.wait("failed", "granted", "done")
-    require(error.get("kind") == "error" and error["reason"] in reasons, f"{command}: expected {reasons}: {error}")
+    require(error.get("kind") == kind and error["reason"] in reasons, f"{command}: expected {reasons}: {error}")
     require(any(word in error["message"] for word in advice), f"{command}: the message lacks {advice}: {error}")
 
 
@@ -211,12 +211,15 @@ async def quorum_lost(c):
     await c.release(await c.hold(other))
     _, held, waiting = await c.begin(SHORT_TTL)
     await c.together(lambda: c.cluster.pause(c.cluster.leader, c.cluster.away))
-    calls = c.ask(other, "b", wait_ms=1000), other.driver.send("put", other.id, "k", "v")
+    lock, put = c.ask(other, "b", wait_ms=1000), other.driver.send("put", other.id, "k", "v")
+    reasons, advice = ["NO_LEADER", "LEADER_CHANGED", "SIDECAR_UNAVAILABLE", "DEADLINE_EXCEEDED"], ["again", "check"]
     await is_lost(held)
     try:
-        for call in calls:
-            reasons = ["NO_LEADER", "LEADER_CHANGED", "SIDECAR_UNAVAILABLE", "DEADLINE_EXCEEDED"]
-            await is_refused(call, reasons, ["again", "retry", "check"])
+        await is_refused(put, reasons, advice)
+        if c.language == "java" and (await lock.wait("failed"))["kind"] == "timeout":  # as in its earlier releases
+            await is_refused(lock, ["LOCK_WAIT_TIMEOUT"], ["quorum"], kind="timeout")
+        else:
+            await is_refused(lock, reasons, advice)
     finally:
         await c.together(c.cluster.heal)
     await c.release(held)
