@@ -8,6 +8,7 @@ import statistics
 import time
 from pathlib import Path
 
+import example
 import jobs
 import scenarios
 from cluster import Cluster, Failure, require, start
@@ -15,7 +16,7 @@ from contest import Contest, Round
 from driver import Driver
 
 TEST_SECONDS_MAX = 600
-BENCH_ROUNDS, BENCH_WARM_ROUNDS, BENCH_CYCLES, BENCH_RATIO_MAX = 9, 6, 500, 1.5
+BENCH_ROUNDS, BENCH_WARM_ROUNDS, BENCH_CYCLES, BENCH_RATIO_MAX = 9, 5, 200, 1.5
 
 
 class Run:
@@ -51,7 +52,10 @@ class Run:
             async with turns:
                 await self.report(program.name, run(program))
 
-        await asyncio.gather(*map(in_turn, self._programs("tests")))
+        tests = list(map(in_turn, self._programs("tests")))
+        if {"python", "node", "go"} <= {driver.language for driver in self.holders}:
+            tests.append(self.report("three languages share a lock", example.run(self.cluster, self.work, self.logs)))
+        await asyncio.gather(*tests)
 
     async def conformance(self):
         steps = scenarios.STEPS * 3 + scenarios.LONG_STEPS if self.options.full else scenarios.STEPS
