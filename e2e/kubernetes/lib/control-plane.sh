@@ -23,6 +23,8 @@ start_apiserver() {
         "--authorization-mode=Node,RBAC"
         # Beside the default ones, such as PodSecurity, webhooks and CEL policies. OpenShift enables the second one.
         "--enable-admission-plugins=NodeRestriction,OwnerReferencesPermissionEnforcement"
+        # With such a policy, a scenario assigns users to pods as OpenShift does.
+        --feature-gates=MutatingAdmissionPolicy=true --runtime-config=admissionregistration.k8s.io/v1beta1=true
         --allow-privileged=true
         --service-cluster-ip-range="$services"
         --service-account-issuer=https://kubernetes.default.svc.cluster.local

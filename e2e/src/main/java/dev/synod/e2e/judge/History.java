@@ -48,8 +48,13 @@ public final class History {
 
     /** The number of operations that succeeded between two moments, by the clocks of the clients. */
     public synchronized long acknowledged(Moment from, Moment to) {
-        return lines().filter(line -> isBetween(line, from, to) && line.entry() instanceof Entry.Return answer
-                && answer.done()).count();
+        return acknowledged("", from, to);
+    }
+
+    /** The same for the pods whose names begin with a prefix. */
+    public synchronized long acknowledged(String pods, Moment from, Moment to) {
+        return lines().filter(line -> line.pod().startsWith(pods) && isBetween(line, from, to)
+                && line.entry() instanceof Entry.Return answer && answer.done()).count();
     }
 
     /** The names of the locks and elections that were granted since a moment. */

@@ -51,6 +51,7 @@ public final class ClusterUnderTest implements AutoCloseable {
     private static final int PROBES_PORT = 7_403;
 
     private final Stage stage;
+    private final String namespace;
     private final String name;
     private final History history = new History();
     private final PodLogs logs;
@@ -58,11 +59,12 @@ public final class ClusterUnderTest implements AutoCloseable {
     private final List<SharedIndexInformer<Pod>> others = new ArrayList<>();
 
     /** Prepares a cluster with this name; {@link #create} creates it. */
-    public ClusterUnderTest(Stage stage, String name, int voters) {
+    public ClusterUnderTest(Stage stage, String namespace, String name, int voters) {
         this.stage = stage;
+        this.namespace = namespace;
         this.name = name;
-        logs = new PodLogs(client(), stage.access(), stage.namespace(), APP, history);
-        watch = new ClusterMonitor(client(), stage.namespace(), name, voters, logs::follow);
+        logs = new PodLogs(client(), stage.access(), APP, history);
+        watch = new ClusterMonitor(client(), namespace, name, voters, logs::follow);
     }
 
     private KubernetesClient client() {
@@ -93,14 +95,16 @@ public final class ClusterUnderTest implements AutoCloseable {
                   voters: {replicas: %d}
                   sidecar:
                     resources: {requests: {cpu: 25m, memory: 96Mi}, limits: {memory: 256Mi}}
-                """.formatted(name, stage.namespace(), voters) + more.strip().indent(2)).create();
+                """.formatted(name, namespace, voters) + more.strip().indent(2)).create();
     }
 
-    /** Applies a manifest, and reads the logs of its pods with the label {@code app: workload}. */
-    public void applyWorkload(String manifest) {
+    /**
+     * Applies a manifest in a namespace, and reads the logs of its pods with the label {@code app: workload}.
+     */
+    public void applyWorkload(String space, String manifest) {
         client().load(new ByteArrayInputStream(manifest.getBytes(StandardCharsets.UTF_8)))
-                .inNamespace(stage.namespace()).create();
-        others.add(client().pods().inNamespace(stage.namespace()).withLabel("app", "workload")
+                .inNamespace(space).create();
+        others.add(client().pods().inNamespace(space).withLabel("app", "workload")
                 .inform(new Changes<>(logs::follow, logs::follow)));
     }
 
@@ -148,12 +152,17 @@ public final class ClusterUnderTest implements AutoCloseable {
 
     /** The processes of its pods, if they run on this machine. */
     public PodProcesses processes() {
-        return new PodProcesses(client(), stage.namespace(), stage.access());
+        return new PodProcesses(client(), namespace, stage.access());
     }
 
     /** The client for its CoordinationCluster. */
     public Resource<CoordinationCluster> resource() {
-        return client().resources(CoordinationCluster.class).inNamespace(stage.namespace()).withName(name);
+        return client().resources(CoordinationCluster.class).inNamespace(namespace).withName(name);
+    }
+
+    /** Its namespace. */
+    public String namespace() {
+        return namespace;
     }
 
     /** Its name. */
@@ -251,7 +260,7 @@ public final class ClusterUnderTest implements AutoCloseable {
 
     /** The names of its volume claims. */
     public List<String> claims() {
-        return client().persistentVolumeClaims().inNamespace(stage.namespace())
+        return client().persistentVolumeClaims().inNamespace(namespace)
                 .withLabel("synod.dev/cluster", name).list().getItems().stream()
                 .map(claim -> claim.getMetadata().getName()).toList();
     }
@@ -283,7 +292,7 @@ public final class ClusterUnderTest implements AutoCloseable {
 
     /** Its pods. */
     public List<Pod> pods() {
-        return client().pods().inNamespace(stage.namespace()).withLabel("synod.dev/cluster", name).list()
+        return client().pods().inNamespace(namespace).withLabel("synod.dev/cluster", name).list()
                 .getItems();
     }
 
@@ -345,7 +354,7 @@ public final class ClusterUnderTest implements AutoCloseable {
     }
 
     private int restarts(String pod, String container) {
-        Pod now = client().pods().inNamespace(stage.namespace()).withName(pod).require();
+        Pod now = client().pods().inNamespace(namespace).withName(pod).require();
         return PodView.status(now, container).orElseThrow().getRestartCount();
     }
 
@@ -369,17 +378,17 @@ public final class ClusterUnderTest implements AutoCloseable {
     public Map<String, String> versions() {
         Map<String, String> versions = new TreeMap<>();
         List<HasMetadata> all = new ArrayList<>();
-        String space = stage.namespace();
         Map<String, String> ours = Map.of("synod.dev/cluster", name);
         all.add(resource().require());
-        all.addAll(client().apps().statefulSets().inNamespace(space).withLabels(ours).list().getItems());
-        all.addAll(client().services().inNamespace(space).withLabels(ours).list().getItems());
-        all.addAll(client().configMaps().inNamespace(space).withLabels(ours).list().getItems());
-        all.addAll(client().secrets().inNamespace(space).withLabels(ours).list().getItems());
-        all.addAll(client().persistentVolumeClaims().inNamespace(space).withLabels(ours).list().getItems());
-        all.addAll(client().policy().v1().podDisruptionBudget().inNamespace(space).withLabels(ours).list()
+        all.addAll(client().apps().statefulSets().inNamespace(namespace).withLabels(ours).list().getItems());
+        all.addAll(client().services().inNamespace(namespace).withLabels(ours).list().getItems());
+        all.addAll(client().configMaps().inNamespace(namespace).withLabels(ours).list().getItems());
+        all.addAll(client().secrets().inNamespace(namespace).withLabels(ours).list().getItems());
+        all.addAll(
+                client().persistentVolumeClaims().inNamespace(namespace).withLabels(ours).list().getItems());
+        all.addAll(client().policy().v1().podDisruptionBudget().inNamespace(namespace).withLabels(ours).list()
                 .getItems());
-        all.addAll(client().network().v1().networkPolicies().inNamespace(space).withLabels(ours).list()
+        all.addAll(client().network().v1().networkPolicies().inNamespace(namespace).withLabels(ours).list()
                 .getItems());
         all.addAll(pods());
         all.forEach(each -> versions.put(each.getKind() + " " + each.getMetadata().getName(),
@@ -391,7 +400,7 @@ public final class ClusterUnderTest implements AutoCloseable {
 
     /** Deletes a pod. The operator is not involved. */
     public void deletePod(String pod, boolean atOnce) {
-        var resource = client().pods().inNamespace(stage.namespace()).withName(pod);
+        var resource = client().pods().inNamespace(namespace).withName(pod);
         String uid = uidOf(pod);
         watch.announcePod(uid);
         if (atOnce) {
@@ -403,7 +412,7 @@ public final class ClusterUnderTest implements AutoCloseable {
 
     /** The UID of a pod; empty if there is no such pod. */
     private String uidOf(String pod) {
-        Pod now = client().pods().inNamespace(stage.namespace()).withName(pod).get();
+        Pod now = client().pods().inNamespace(namespace).withName(pod).get();
         return now == null ? "" : now.getMetadata().getUid();
     }
 
@@ -419,7 +428,7 @@ public final class ClusterUnderTest implements AutoCloseable {
         RequestConfig once = new RequestConfigBuilder(client().getConfiguration().getRequestConfig())
                 .withRequestRetryBackoffLimit(0).build();
         boolean evicted = client().newClient(once).adapt(KubernetesClient.class).pods()
-                .inNamespace(stage.namespace()).withName(pod).evict();
+                .inNamespace(namespace).withName(pod).evict();
         if (!evicted) {
             watch.withdrawPod(uid);
         }
@@ -435,7 +444,7 @@ public final class ClusterUnderTest implements AutoCloseable {
     /** Deletes the volume of a pod, and the pod that holds it. */
     public void deleteVolume(String pod) {
         watch.announceClaim("synod-" + pod);
-        client().persistentVolumeClaims().inNamespace(stage.namespace()).withName("synod-" + pod).delete();
+        client().persistentVolumeClaims().inNamespace(namespace).withName("synod-" + pod).delete();
         deletePod(pod, false);
     }
 
@@ -473,7 +482,7 @@ public final class ClusterUnderTest implements AutoCloseable {
     }
 
     private Path token() throws IOException {
-        Secret secret = client().secrets().inNamespace(stage.namespace()).withName(name + "-token").require();
+        Secret secret = client().secrets().inNamespace(namespace).withName(name + "-token").require();
         String token = secret.getData().get("token");
         Path file = Files.createTempFile("synod-token-", "");
         file.toFile().deleteOnExit();
@@ -511,7 +520,7 @@ public final class ClusterUnderTest implements AutoCloseable {
         watch.close();
         others.forEach(SharedIndexInformer::close);
         deleteObject();
-        client().persistentVolumeClaims().inNamespace(stage.namespace()).withLabel("synod.dev/cluster", name)
+        client().persistentVolumeClaims().inNamespace(namespace).withLabel("synod.dev/cluster", name)
                 .delete();
     }
 

@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 
 /** The definition of CoordinationCluster. It is not in a namespace, so all scenarios share it. */
 public final class Definition {
@@ -56,8 +57,12 @@ public final class Definition {
                 {"metadata":{"annotations":{"%1$sname":null,"%1$snamespace":null}}}""".formatted(RELEASE));
     }
 
-    /** Deletes it if it exists. This would delete all clusters, so there must be none. */
+    /**
+     * Deletes it and that of bindings, if they exist. This would delete all clusters, so there must be none.
+     */
     public void delete() {
+        client.apiextensions().v1().customResourceDefinitions().withName("coordinationbindings.synod.dev")
+                .withTimeout(1, TimeUnit.MINUTES).delete();
         if (resource().get() == null) {
             return;
         }

@@ -27,7 +27,6 @@ final class PodLogs implements AutoCloseable {
 
     private final KubernetesClient client;
     private final PodAccess access;
-    private final String namespace;
     private final String container;
     private final History history;
     private final Set<String> followed = ConcurrentHashMap.newKeySet();
@@ -39,10 +38,9 @@ final class PodLogs implements AutoCloseable {
     private final List<String> faults = new CopyOnWriteArrayList<>();
     private volatile boolean closed;
 
-    PodLogs(KubernetesClient client, PodAccess access, String namespace, String container, History history) {
+    PodLogs(KubernetesClient client, PodAccess access, String container, History history) {
         this.client = client;
         this.access = access;
-        this.namespace = namespace;
         this.container = container;
         this.history = history;
     }
@@ -66,7 +64,7 @@ final class PodLogs implements AutoCloseable {
             neverBegun.add(uid);
         }
         if (followed.add(uid)) {
-            Thread.ofPlatform().daemon().name("log-of-" + name).start(() -> followOrTell(name, uid));
+            Thread.ofPlatform().daemon().name("log-of-" + name).start(() -> followOrTell(pod));
         }
     }
 
@@ -98,9 +96,10 @@ final class PodLogs implements AutoCloseable {
      * Follows a log and reports exceptions, because otherwise a part of the history could be missing
      * unnoticed.
      */
-    private void followOrTell(String name, String uid) {
+    private void followOrTell(Pod pod) {
+        String name = pod.getMetadata().getName();
         try {
-            follow(name, uid);
+            follow(pod.getMetadata().getNamespace(), name, pod.getMetadata().getUid());
         } catch (RuntimeException | Error fault) {
             faults.add("reading the log of " + name + " failed: " + fault);
             throw fault;
@@ -113,7 +112,7 @@ final class PodLogs implements AutoCloseable {
         }
     }
 
-    private void follow(String name, String uid) {
+    private void follow(String namespace, String name, String uid) {
         String before = "";
         while (!closed) {
             try {

@@ -47,7 +47,12 @@ public abstract class Scenario {
 
     /** Creates a cluster that is deleted after the last scenario of this class. */
     protected ClusterUnderTest cluster(String name, int voters) {
-        ClusterUnderTest cluster = new ClusterUnderTest(stage(), name, voters);
+        return cluster(stage().namespace(), name, voters);
+    }
+
+    /** The same in another namespace. */
+    protected ClusterUnderTest cluster(String namespace, String name, int voters) {
+        ClusterUnderTest cluster = new ClusterUnderTest(stage(), namespace, name, voters);
         clusters.add(cluster);
         return cluster;
     }
@@ -112,7 +117,7 @@ public abstract class Scenario {
         Path folder = stage().traces().resolve(getClass().getSimpleName() + "." + method);
         for (ClusterUnderTest cluster : clusters) {
             try {
-                Traces.leave(cluster, stage().client(), stage().namespace(), folder.resolve(cluster.name()));
+                Traces.leave(cluster, stage().client(), cluster.namespace(), folder.resolve(cluster.name()));
             } catch (Exception e) {
                 Progress.say("    cannot save traces of " + cluster.name() + ": " + e);
             }

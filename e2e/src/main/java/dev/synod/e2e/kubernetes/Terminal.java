@@ -48,7 +48,8 @@ public final class Terminal implements AutoCloseable {
         return result.out();
     }
 
-    private ProgramResult run(String line) {
+    /** Runs a command line that may fail, and waits for its end. */
+    public ProgramResult run(String line) {
         ProcessBuilder shell = new ProcessBuilder("bash", "-c", line).directory(TREE.toFile());
         Map<String, String> environment = shell.environment();
         environment.put("KUBECONFIG", home.resolve("kubeconfig").toString());

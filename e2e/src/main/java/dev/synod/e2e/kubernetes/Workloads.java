@@ -59,6 +59,23 @@ public final class Workloads {
                 """.formatted(pods, pods) + POD.formatted(seconds, RATE).indent(6);
     }
 
+    /** A Deployment with one pod, which gets its agent from the label with this binding. */
+    public static String labelled(String name, String binding) {
+        return """
+                apiVersion: apps/v1
+                kind: Deployment
+                metadata:
+                  name: %s
+                spec:
+                  selector:
+                    matchLabels: {app: workload}
+                  template:
+                    metadata:
+                      labels: {app: workload, synod.dev/inject: %s}
+                    spec:
+                """.formatted(name, binding) + POD.formatted("", RATE).indent(6);
+    }
+
     /** Adds an agent to the pods in a manifest with synodctl inject. */
     public static String besideAgent(String manifest, String cluster) {
         try {

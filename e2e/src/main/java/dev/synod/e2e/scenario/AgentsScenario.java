@@ -18,7 +18,8 @@ final class AgentsScenario extends Scenario {
         ClusterUnderTest cluster = cluster("served", 3);
         cluster.createAlone(3, "");
         cluster.awaitMembers(3);
-        cluster.applyWorkload(Workloads.besideAgent(Workloads.job(2, 30), "served"));
+        cluster.applyWorkload(stage().namespace(),
+                Workloads.besideAgent(Workloads.job(2, 30), "served"));
         cluster.awaitOperations(50);
         measureFromHere();
         cluster.deletePod(cluster.leader(), false);

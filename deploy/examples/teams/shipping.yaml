@@ -1,0 +1,52 @@
+# The part of the team shipping in docs/operate/many-teams.md: a binding to the cluster in platform.yaml, and an
+# application that gets its agent from a label.
+apiVersion: v1
+kind: Namespace
+metadata:
+  name: shipping
+  labels:
+    pod-security.kubernetes.io/enforce: restricted
+---
+apiVersion: synod.dev/v1alpha1
+kind: CoordinationBinding
+metadata:
+  name: shared
+  namespace: shipping
+spec:
+  cluster: {namespace: platform, name: shared}
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: worker
+  namespace: shipping
+spec:
+  selector:
+    matchLabels:
+      app: worker
+  template:
+    metadata:
+      labels:
+        app: worker
+        synod.dev/inject: shared
+    spec:
+      securityContext:
+        runAsNonRoot: true
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+        - name: app
+          image: synod/sidecar:0.3.0-SNAPSHOT
+          # Increments the number common/stock under the lock of that name.
+          command: [synodctl, demo, common/stock, --every=1s]
+          resources:
+            requests:
+              cpu: 50m
+              memory: 64Mi
+            limits:
+              memory: 256Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]

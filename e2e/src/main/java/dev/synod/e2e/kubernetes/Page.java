@@ -1,0 +1,33 @@
+package dev.synod.e2e.kubernetes;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** A page of the documentation whose commands a scenario runs. */
+public final class Page {
+    private final String text;
+
+    /** Reads the page. */
+    public Page(Path file) {
+        try {
+            text = Files.readString(file);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /**
+     * The first block of commands after a text, one per line and without comments. On the page they use the
+     * folder of a release; here they use the same files in the source tree.
+     */
+    public List<String> commandsAfter(String beginning) {
+        String part = text.substring(text.indexOf("```sh\n", text.indexOf("\n" + beginning)));
+        return part.substring(0, part.indexOf("\n```\n")).lines().skip(1)
+                .map(line -> line.replaceFirst(" +# .*", "").replace(" synod-0.3.0.tgz ", " charts/synod ")
+                        .replace(" examples/", " deploy/examples/"))
+                .toList();
+    }
+}
