@@ -1,5 +1,6 @@
 package dev.synod.operator.act;
 
+import dev.synod.operator.model.AgentCertificate;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -125,6 +126,26 @@ final class RequestedSecretsTest {
         }
         assertThat(requests()).as("requests whose answers are in use").isEmpty();
         assertThat(problems.first(DESIRED.names())).isEmpty();
+    }
+
+    @Test
+    void anAllowedNamespaceGetsACertificateOfTheIssuer() {
+        begin();
+        DesiredObjects shared = Clusters.desired("""
+                tls: {provider: CertManager, issuerRef: {name: orders-ca}}
+                agents: {allow: [{namespace: billing}]}""");
+        AgentCertificate wanted =
+                AgentCertificate.of(shared.names(), shared.spec().agents().allow().getFirst());
+        BindingKeeper bindings = new BindingKeeper(api.client);
+        keeper.keep(shared, "", (shown, trusted) -> unproven);
+        assertThat(bindings.issued(shared, wanted)).isNull();
+
+        answerAll(name -> true);
+        keeper.keep(shared, "", (shown, trusted) -> unproven);
+
+        assertThat(bindings.issued(shared, wanted)).extracting(ClusterSecrets::trusted)
+                .isEqualTo(issuer.authority());
+        assertThat(secret("orders-member-tls").getData()).containsKey("allowed-agents");
     }
 
     @Test
