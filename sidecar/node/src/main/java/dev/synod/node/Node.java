@@ -150,7 +150,7 @@ public final class Node implements Running {
             runtime.bulk().every(RULES_REFRESH, forApplications.access()::refresh);
             loop.scheduleWithFixedDelay(() -> {
                 links.review();
-                ports.review(end -> links.refuses(NamedMember.of(end)) || security.isRemovedAgent(end));
+                ports.review(security.reviewAgents().or(end -> links.refuses(NamedMember.of(end))));
             }, REVIEW.toNanos(), REVIEW.toNanos(), TimeUnit.NANOSECONDS);
             host.started().join();
             security.ensureSound();

@@ -1,5 +1,8 @@
 package dev.synod.node;
 
+import dev.synod.coordination.v1.GetLockRequest;
+import io.grpc.StatusRuntimeException;
+import io.grpc.Status;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 import static org.awaitility.Awaitility.await;
@@ -104,6 +107,16 @@ final class AllowedAgentsTest {
                 .getAcquired();
     }
 
+    private static Status.Code resultOfRead(ManagedChannel channel) {
+        try {
+            LockServiceGrpc.newBlockingStub(channel).withDeadlineAfter(100, TimeUnit.MILLISECONDS)
+                    .getLock(GetLockRequest.newBuilder().setName("nightly").build());
+            return Status.Code.OK;
+        } catch (StatusRuntimeException e) {
+            return e.getStatus().getCode();
+        }
+    }
+
     @Test
     void anAgentIsRefusedUntilItsNamespaceIsListedWithItsName() throws Exception {
         var authority = new Certificates(folder);
@@ -135,6 +148,8 @@ final class AllowedAgentsTest {
 
         await().atMost(Cluster.PATIENCE).pollInterval(Duration.ofMillis(50)).until(() -> {
             holder.renew();
+            assertThat(resultOfRead(ofHolder)).as("the cut looks like a lost connection")
+                    .isNotEqualTo(Status.Code.PERMISSION_DENIED);
             waiter.heartbeat(holder.sentNanos.size());
             return acquires(ofWaiter, waiter);
         });

@@ -24,13 +24,24 @@ final class AllowedAgents {
     private static final String FILE = "allowed-agents";
 
     private final Path file;
-    private volatile Set<String> allowed = Set.of();
+    private volatile Set<String> listed = Set.of();
+    private volatile Set<String> allowed;
     private boolean isUnreadable;
 
     /** Reads the file beside {@code authorities}. */
     AllowedAgents(Path authorities) {
         file = authorities.resolveSibling(FILE);
         refresh();
+        allowed = listed;
+    }
+
+    /**
+     * Puts the last content of the file into force. Close the connections of removed agents in the same task
+     * of the event loop. Otherwise single calls on them would be refused, and a client whose resignation was
+     * refused would stay the leader without knowing it.
+     */
+    void apply() {
+        allowed = listed;
     }
 
     /** Reads the file again. If that fails, the previous agents stay allowed. May block. */
@@ -38,8 +49,8 @@ final class AllowedAgents {
         try {
             Set<String> found = read();
             isUnreadable = false;
-            if (!found.equals(allowed)) {
-                allowed = found;
+            if (!found.equals(listed)) {
+                listed = found;
                 LOG.info("agents of {} other namespaces are allowed, as listed in {}", found.size(), file);
             }
         } catch (IOException e) {
@@ -57,7 +68,7 @@ final class AllowedAgents {
                     .collect(Collectors.toUnmodifiableSet());
         } catch (NoSuchFileException e) {
             // The kubelet replaces the folder behind the file, so one attempt may miss a file that exists.
-            return Files.exists(file) ? allowed : Set.of();
+            return Files.exists(file) ? listed : Set.of();
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.synod.node.tls;
 
+import java.util.function.Predicate;
 import dev.synod.node.core.ExitCode;
 import dev.synod.node.core.StartException;
 import io.grpc.ServerInterceptor;
@@ -278,8 +279,9 @@ final class FileSecurity implements PeerSecurity {
     }
 
     @Override
-    public boolean isRemovedAgent(SSLSession client) {
-        return agents.refusal(client) != null;
+    public Predicate<SSLSession> reviewAgents() {
+        agents.apply();
+        return client -> agents.refusal(client) != null;
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.synod.node.tls;
 
+import java.util.function.Predicate;
 import dev.synod.node.core.StartException;
 import dev.synod.storage.VolumeKeys;
 import io.grpc.ServerInterceptor;
@@ -68,9 +69,12 @@ public interface PeerSecurity {
         return null;
     }
 
-    /** Whether a client is an agent of a Kubernetes namespace that the cluster does not allow. */
-    default boolean isRemovedAgent(SSLSession client) {
-        return false;
+    /**
+     * Applies a change of the allowed Kubernetes namespaces, and returns which clients are agents of other
+     * ones. Call it on the event loop, and close their connections at once.
+     */
+    default Predicate<SSLSession> reviewAgents() {
+        return client -> false;
     }
 
     /**
