@@ -9,11 +9,13 @@ import dev.synod.e2e.kubernetes.Waiting;
 import dev.synod.e2e.kubernetes.Workloads;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Applications in separate pods, each with an agent. */
 final class AgentsScenario extends Scenario {
     @Test
+    @Tag(LONG)
     void aJobWithAgentsCompletesWhileTheLeadersPodIsDeleted() {
         ClusterUnderTest cluster = cluster("served", 3);
         cluster.createAlone(3, "");

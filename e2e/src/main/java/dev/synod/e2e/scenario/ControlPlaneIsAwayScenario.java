@@ -16,6 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -80,6 +81,7 @@ final class ControlPlaneIsAwayScenario extends Scenario {
 
     @Test
     @Order(2)
+    @Tag(LONG)
     void theLeaderFailsWithoutAnApiServerAndApplicationsContinue() throws InterruptedException {
         if (cluster.resource().get() == null) { // this scenario runs first
             cluster.create(3, "");

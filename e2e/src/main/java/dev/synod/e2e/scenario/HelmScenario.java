@@ -67,6 +67,7 @@ final class HelmScenario extends Scenario {
 
     @Test
     @Order(1)
+    @Tag(LONG)
     void theChartIsInstalledWithoutWarningsAndAClusterStarts() {
         assertThat(installed.warnings()).isEmpty();
         assertThat(release.pods()).hasSize(2);
@@ -76,6 +77,7 @@ final class HelmScenario extends Scenario {
 
     @Test
     @Order(2)
+    @Tag(LONG)
     void aManuallyAppliedDefinitionIsReportedAndCanBeAdopted() {
         assumeThat(definition.release()).as("the release that owns the definition").isEmpty();
         ProgramResult refused = release.tryInstall(List.of(), "crds.create=true");
@@ -88,6 +90,7 @@ final class HelmScenario extends Scenario {
 
     @Test
     @Order(3)
+    @Tag(LONG)
     void anUpgradeOfTheOperatorChangesNoPodAndNoImageOfMembers() {
         Map<String, String> before = lives();
         String pinned = cluster.status().image();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.synod.e2e.judge.Moment;
 import dev.synod.e2e.kubernetes.ClusterUnderTest;
 import dev.synod.e2e.kubernetes.Definition;
+import dev.synod.e2e.kubernetes.Metrics;
 import dev.synod.e2e.kubernetes.OwnCluster;
 import dev.synod.e2e.kubernetes.Page;
 import dev.synod.e2e.kubernetes.ProgramResult;
@@ -15,6 +16,7 @@ import dev.synod.e2e.kubernetes.Waiting;
 import dev.synod.e2e.kubernetes.Workloads;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +50,9 @@ final class ManyTeamsScenario extends Scenario {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     /** Longer than the TTL of a session. */
     private static final Duration AWAY = Duration.ofSeconds(FULL ? 120 : 15);
+    /** Enough for both teams to have a part in them. */
+    private static final int WRITES = 100;
+    private static final int PROBES_PORT = 7_403;
     private static final int DENIED = 77;
     private static final long ASSIGNED_USER = 1_000_660_000;
 
@@ -202,13 +207,19 @@ final class ManyTeamsScenario extends Scenario {
 
     @Test
     @Order(4)
-    void withoutTheApiServerTheLeaderFailsAndBothTeamsContinue() throws InterruptedException {
-        Runnable killLeader = cluster.processes().killer(cluster.leader(), ClusterUnderTest.SIDECAR);
+    void withoutTheApiServerTheLeaderFailsAndBothTeamsContinue() throws Exception {
+        String leader = cluster.leader();
+        Runnable killLeader = cluster.processes().killer(leader, ClusterUnderTest.SIDECAR);
+        String follower = cluster.pods().stream().filter(pod -> !pod.getMetadata().getName().equals(leader))
+                .findAny().orElseThrow().getStatus().getPodIP();
         Moment before = Moment.now();
         OwnCluster.stop("kube-apiserver");
         killLeader.run();
         Moment from = Moment.now();
+        long revision = revisionAt(follower);
         Thread.sleep(AWAY.toMillis()); // the scenario needs this time
+        Waiting.until("writes under a new leader", PATIENCE, () -> revisionAt(follower) > revision + WRITES,
+                () -> "too few");
         Moment to = Moment.now();
         OwnCluster.up();
         type("kubectl -n " + OPERATORS + " scale deployment/synod-operator --replicas=1");
@@ -291,6 +302,10 @@ final class ManyTeamsScenario extends Scenario {
         assertThat(cluster.podUids()).isEqualTo(members);
     }
 
+    private static long revisionAt(String member) throws IOException {
+        return Metrics.at(member, PROBES_PORT).sum("synod_state_revision"::equals);
+    }
+
     private void awaitEndOfTheOperator() {
         Waiting.until("the end of the operator", PATIENCE,
                 () -> client().pods().inNamespace(OPERATORS).list().getItems().isEmpty(), () -> "it runs");
@@ -299,7 +314,7 @@ final class ManyTeamsScenario extends Scenario {
     private void awaitOperations(String team, Moment since) {
         Waiting.until("operations of " + team, PATIENCE,
                 () -> cluster.history().acknowledged(team, since, Moment.now()) >= 5,
-                () -> run("kubectl -n " + team + " get pods,events").out());
+                () -> run("kubectl -n " + team + " get pods").out());
     }
 
     /** Creates a pod that ends at once. */

@@ -1,10 +1,10 @@
 package dev.synod.operator.act;
 
-import dev.synod.operator.model.AgentCertificate;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import dev.synod.operator.model.AgentCertificate;
 import dev.synod.operator.model.CertificateRequestObject;
 import dev.synod.operator.model.ClusterSecrets;
 import dev.synod.operator.model.Clusters;

@@ -1,8 +1,5 @@
 package dev.synod.node;
 
-import dev.synod.coordination.v1.GetLockRequest;
-import io.grpc.StatusRuntimeException;
-import io.grpc.Status;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 import static org.awaitility.Awaitility.await;
@@ -13,6 +10,7 @@ import dev.synod.coordination.v1.AttachSessionRequest;
 import dev.synod.coordination.v1.AttachSessionResponse;
 import dev.synod.coordination.v1.CreateSessionRequest;
 import dev.synod.coordination.v1.CreateSessionResponse;
+import dev.synod.coordination.v1.GetLockRequest;
 import dev.synod.coordination.v1.LockServiceGrpc;
 import dev.synod.coordination.v1.SessionServiceGrpc;
 import dev.synod.node.front.grpc.AttachedSession;
@@ -21,6 +19,8 @@ import dev.synod.node.settings.Setting;
 import dev.synod.node.tls.CertificateFiles;
 import dev.synod.node.tls.PeerRole;
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -1,6 +1,5 @@
 package dev.synod.node.tls;
 
-import java.util.function.Predicate;
 import dev.synod.node.core.ExitCode;
 import dev.synod.node.core.StartException;
 import io.grpc.ServerInterceptor;
@@ -26,6 +25,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;

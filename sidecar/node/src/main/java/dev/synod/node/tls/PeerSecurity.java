@@ -1,6 +1,5 @@
 package dev.synod.node.tls;
 
-import java.util.function.Predicate;
 import dev.synod.node.core.StartException;
 import dev.synod.storage.VolumeKeys;
 import io.grpc.ServerInterceptor;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
