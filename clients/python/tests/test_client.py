@@ -221,6 +221,35 @@ def test_a_missing_token_file_is_a_permission_error(synod):
         Client(token_file=os.devnull + "/none").lock("a").acquire()
 
 
+def test_a_client_that_is_not_closed_ends_its_session_after_its_last_hold(synod):
+    def sessions():
+        return [each["identity"] for each in synod._call("SessionService/ListSessions", {})["sessions"]]
+
+    with Client(identity="forgotten").lock("a"):
+        assert "forgotten" in sessions()
+    until(lambda: "forgotten" not in sessions())
+
+
+def test_a_signal_handler_can_release_while_it_interrupts_a_check(synod):
+    hold = synod.lock("a").acquire()
+    with synod._session._mutex:  # as inside `held`
+        hold.release()
+    synod.lock("a", wait=PATIENCE).acquire()
+
+
+def test_a_forked_child_does_not_lead_although_the_client_of_the_candidate_is_gone(synod):
+    run("""
+import os, time
+from synod_client import Client
+candidate = Client().candidate("e")
+while not candidate.is_leader:
+    time.sleep(0.01)
+if os.fork() == 0:
+    os._exit(candidate.is_leader)
+assert os.wait()[1] == 0 and candidate.is_leader
+""")
+
+
 FORK = """
 import os
 from synod_client import Client, LockTimeout

@@ -72,6 +72,10 @@ class Client:
         self._session = self._new_session()
         _clients.add(self)
 
+    def __del__(self) -> None:
+        if session := getattr(self, "_session", None):
+            session.orphaned = True
+
     def lock(self, name: str, *, wait: float | None = None, shared: bool = False, permits: int | None = None) -> Hold:
         """Returns a hold for `with`. It waits `wait` seconds: 0 tries once, None has no limit. It is not reentrant.
 
@@ -209,11 +213,12 @@ def _value(stored: Message) -> Value:
 
 
 def _after_fork() -> None:
+    inherited = list(Session.all)
     for client in list(_clients):
-        inherited = client._session
-        if not inherited.closed:
+        if not client._session.closed:
             client._session = client._new_session()
-        inherited.abandon()
+    for session in inherited:  # also those whose client is gone, because holds and candidates outlive it
+        session.abandon()
 
 
 _clients: weakref.WeakSet[Client] = weakref.WeakSet()

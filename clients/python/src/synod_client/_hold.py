@@ -117,9 +117,10 @@ class Hold:
             raise self._claim.error or SynodError(f"{self._claim.name!r} was released while waiting.", "CANCELLED")
 
     def _drop(self) -> bool:
+        """Returns whether the caller can wait for the confirmation."""
         if self._session:
             self._session.drop(self._claim)
-        return self._session is not None
+        return self._session is not None and self._session.can_wait()
 
 
 class Candidate:

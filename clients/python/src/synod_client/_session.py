@@ -5,10 +5,12 @@ import json
 import socket
 import threading
 import time
+import weakref
 from concurrent.futures import Future
 from contextlib import suppress
 from ipaddress import ip_address
 from pathlib import Path
+from typing import ClassVar
 
 from ._errors import LockLost, SynodError, Unavailable, closed, from_sidecar
 from ._guarantee import Guarantee
@@ -58,6 +60,8 @@ class Claim:
 
 
 class Session:
+    all: ClassVar["weakref.WeakSet[Session]"] = weakref.WeakSet()
+
     def __init__(self, sidecar: Sidecar, ttl: float, identity: str, namespace: str) -> None:
         self._sidecar, self._ttl = sidecar, ttl
         self._open = {"ttl": f"{ttl:.3f}s", "identity": identity, "namespace": namespace}
@@ -70,6 +74,8 @@ class Session:
         self._opened = False
         self._thread: threading.Thread | None = None
         self.closed = False
+        self.orphaned = False  # its client is gone, so it disconnects when it has no holds
+        Session.all.add(self)
 
     def add(self, claim: Claim) -> None:
         """Asks for a hold, without blocking."""
@@ -106,6 +112,10 @@ class Session:
             if self._opened:
                 self._send({"drop": {"id": claim.id}})
 
+    def can_wait(self) -> bool:
+        """False in a signal handler that interrupted a call, because the thread of the session waits for that call."""
+        return not self._mutex._is_owned()  # type: ignore[attr-defined]
+
     def close(self) -> None:
         with self._mutex:
             self.closed = True
@@ -113,7 +123,7 @@ class Session:
                 self._forget(claim, closed())
             self._send({"close": {}})
             thread = self._thread
-        if thread:
+        if thread and self.can_wait():
             thread.join(self._ping_seconds + 1)  # until the sidecar has closed the connection
 
     def abandon(self) -> None:
@@ -157,6 +167,9 @@ class Session:
                 if now >= next_ping:
                     if self.closed:
                         raise closed()
+                    if self.orphaned and not self._claims:
+                        self._send({"close": {}})
+                        raise self._sidecar.unavailable("the connection was idle")
                     next_ping = now + self._ping_seconds
                     self._send({"ping": {"sequence": self._guarantee.ping()}})
                     self._end_unanswered(now)
