@@ -4,6 +4,8 @@ import { closed, fromSidecar, LockLost, SynodError } from "./errors.js";
 import { Guarantee } from "./guarantee.js";
 import { messages, RETRY_MS } from "./sidecar.js";
 
+const SILENCE_MS = 10_000;
+
 function event() {
   let fire = () => {};
   /** @type {Promise<void>} */
@@ -141,9 +143,18 @@ export class Session {
     if (!this.#claims.size) socket.unref();
     this.#send({ open: { ...this.#open, socket: describe(socket) } });
     this.#ping();
-    const pings = setInterval(() => this.#ping(), this.#pingMs).unref();
+    // Counted in pings, so that a blocked event loop is not mistaken for a silent sidecar.
+    let silentMs = 0;
+    const pings = setInterval(() => {
+      silentMs += this.#pingMs;
+      if (silentMs > this.#ttlMs + SILENCE_MS) socket.destroy(new Error("timed out"));
+      else this.#ping();
+    }, this.#pingMs).unref();
     try {
-      for await (const message of messages(socket)) this.#receive(message);
+      for await (const message of messages(socket)) {
+        silentMs = 0;
+        this.#receive(message);
+      }
     } finally {
       clearInterval(pings);
     }

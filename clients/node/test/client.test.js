@@ -203,6 +203,22 @@ test("a write without an answer may have been applied", async (t) => {
   await assert.rejects(new Client({ endpoint }).put("k", "v"), { maybeApplied: true });
 });
 
+test("a connection that stays silent is closed", async (t) => {
+  t.mock.timers.enable({ apis: ["setInterval"] });
+  let ended = false;
+  const { endpoint } = await listen(t, (socket) => {
+    socket.on("error", () => {}).on("close", () => (ended = true));
+    socket.once("data", () => socket.write("HTTP/1.1 101 OK\r\nConnection: Upgrade\r\nUpgrade: synod-hold\r\n\r\n"));
+  });
+  const client = new Client({ endpoint, timeoutMs: 3_600_000 });
+  const refused = assert.rejects(client.lock("a"), { code: "CLIENT_CLOSED" });
+  await until(() => {
+    t.mock.timers.tick(5000);
+    return ended;
+  });
+  await Promise.all([client.close(), refused]);
+});
+
 test("a missing token file is named", async () => {
   await assert.rejects(sidecar.client({ tokenFile: "/dev/null/none" }).lock("a"), { message: /SYNOD_TOKEN_FILE/ });
 });
