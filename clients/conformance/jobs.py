@@ -9,6 +9,9 @@ from contextlib import suppress
 
 from cluster import require, start, until
 
+# A takeover costs one tick. This leaves time for a slow machine, and for a second instance that is still starting.
+GAP_TICKS_MAX = 30
+
 
 async def run(cluster, together, program, logs, ticks_between):
     """Returns a sentence with the figures of the run."""
@@ -42,8 +45,7 @@ async def run(cluster, together, program, logs, ticks_between):
         await together(lambda: None)
         # Half a tick and the grace period later, a scheduler that is late cannot take this tick for its own.
         await asyncio.sleep((0.5 - time.time()) % 1)
-        killed = runs()[-1][1]
-        os.kill(killed, signal.SIGKILL)
+        os.kill(runs()[-1][1], signal.SIGKILL)
         await ticks_in_a_row("after the holder was killed")
         await together(lambda: cluster.kill(cluster.leader))
         await ticks_in_a_row("after the leader was killed")
@@ -52,8 +54,9 @@ async def run(cluster, together, program, logs, ticks_between):
             with suppress(ProcessLookupError):
                 os.killpg(instance.pid, signal.SIGKILL)
             instance.wait()
-    ticks, processes, tokens = zip(*sorted(runs()), strict=True)
+    ticks, _, tokens = zip(*sorted(runs()), strict=True)
     require(len(set(ticks)) == len(ticks), f"a tick ran twice; see {file}")
     require(all(a <= b for a, b in itertools.pairwise(tokens)), f"a token decreased; see {file}")
-    require(processes[-1] != killed, f"no other process took over; see {file}")
+    gap = max(b - a - 1 for a, b in itertools.pairwise(ticks))
+    require(gap <= GAP_TICKS_MAX, f"{gap} ticks in a row were left out; see {file}")
     return f"{len(ticks)} ticks ran, {ticks[-1] - ticks[0] + 1 - len(ticks)} were left out"

@@ -16,6 +16,7 @@ from contest import Contest, Round
 from driver import Driver
 
 TEST_SECONDS_MAX = 600
+LONG_TESTS = {"java-boot3"}  # one instance of the job of Spring also uses this version
 BENCH_ROUNDS, BENCH_WARM_ROUNDS, BENCH_CYCLES, BENCH_RATIO_MAX = 9, 5, 200, 1.5
 
 
@@ -52,7 +53,7 @@ class Run:
             async with turns:
                 await self.report(program.name, run(program))
 
-        tests = list(map(in_turn, self._programs("tests")))
+        tests = [in_turn(each) for each in self._programs("tests") if self.options.full or each.name not in LONG_TESTS]
         if {"python", "node", "go"} <= {driver.language for driver in self.holders}:
             tests.append(self.report("three languages share a lock", example.run(self.cluster, self.work, self.logs)))
         await asyncio.gather(*tests)
