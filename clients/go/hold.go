@@ -35,7 +35,8 @@ type Hold struct {
 type HoldOption func(*pb.HoldRequest_Hold)
 
 // Wait limits the time in the queue; 0 tries once. After that, the error is [ErrLockTimeout]. Without this
-// option, only the context limits the wait.
+// option, only the context limits the wait. If the sidecar does not answer, the call fails after d and the
+// [Timeout] of the client, which counts as at least 1 s.
 func Wait(d time.Duration) HoldOption {
 	return func(h *pb.HoldRequest_Hold) { h.Wait = durationpb.New(max(d, 0)) }
 }
@@ -117,9 +118,17 @@ func (c *Client) hold(ctx context.Context, h *Hold, request *pb.HoldRequest_Hold
 		h.id, request.Id, s.holds[s.lastID] = s.lastID, s.lastID, h
 		s.send(&pb.HoldRequest{Message: &pb.HoldRequest_Hold_{Hold: request}})
 	})
+	var silence <-chan time.Time
+	// The sum is negative if it overflows.
+	if limit := request.Wait.AsDuration() + max(c.timeout, time.Second); request.Wait != nil && limit > 0 {
+		silence = time.After(limit)
+	}
 	select {
 	case <-h.granted:
 		return h, nil
+	case <-silence:
+		s.locked(func() { s.drop(h, ErrReleased) })
+		return nil, c.silent()
 	case <-h.ctx.Done():
 		return nil, context.Cause(h.ctx)
 	case <-ctx.Done():

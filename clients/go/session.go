@@ -50,6 +50,7 @@ func openSession(ctx context.Context, c *Client, token string) (*session, error)
 	}
 	s.expiry = time.AfterFunc(c.ttl, func() { s.locked(s.check) })
 	s.locked(s.ping)
+	go s.keepAlive()
 	go s.write()
 	go s.read()
 	return s, nil
@@ -84,16 +85,21 @@ func (s *session) isOpen() bool {
 	return s.err == nil && !s.isCut()
 }
 
+// keepAlive pings, and ends the session of a silent sidecar. It never sends, because Send may block.
+func (s *session) keepAlive() {
+	for pause(s.stream.Context(), s.pingInterval()) {
+		s.locked(s.ping)
+	}
+}
+
+func (s *session) pingInterval() time.Duration { return min(s.client.ttl/10, time.Second) }
+
 // write is the only sender, so that no caller waits for a sidecar that does not read.
 func (s *session) write() {
-	ticks := time.NewTicker(min(s.client.ttl/10, time.Second))
-	defer ticks.Stop()
 	for {
 		select {
 		case <-s.stream.Context().Done():
 			return
-		case <-ticks.C:
-			s.locked(s.ping)
 		case <-s.wake:
 		}
 		var requests []*pb.HoldRequest
@@ -140,7 +146,7 @@ func (s *session) ping() {
 	if s.err != nil {
 		return
 	}
-	if time.Duration(len(s.pings))*min(s.client.ttl/10, time.Second) > s.client.ttl+patience {
+	if time.Duration(len(s.pings))*s.pingInterval() > s.client.ttl+patience {
 		s.end(s.client.silent())
 		s.cancel()
 		return

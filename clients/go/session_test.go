@@ -3,9 +3,11 @@ package synod
 import (
 	"context"
 	"errors"
+	"net"
 	"testing"
 	"time"
 
+	"google.golang.org/grpc"
 	"google.golang.org/protobuf/types/known/durationpb"
 
 	pb "synod.dev/synod.git/clients/go/coordinationv1"
@@ -53,4 +55,54 @@ func TestAClosedSocketEndsTheGuaranteeAtOnce(t *testing.T) {
 	if s.socket.closed.Store(true); h.Held() {
 		t.Fatal("the hold is still held")
 	}
+}
+
+// hungClient returns a client whose sidecar opens the session, and then neither reads nor answers.
+func hungClient(t *testing.T, ttl time.Duration) (*Client, *session) {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	hang := func(_ any, stream grpc.ServerStream) error {
+		err := stream.SendMsg(&pb.HoldResponse{})
+		<-stream.Context().Done()
+		return err
+	}
+	server := grpc.NewServer(grpc.UnknownServiceHandler(hang), grpc.InitialWindowSize(1<<16))
+	go func() { _ = server.Serve(listener) }()
+	c := New(Endpoint(listener.Addr().String()), TokenFile(""), TTL(ttl), Timeout(time.Second))
+	t.Cleanup(func() { server.Stop(); _ = c.Close() })
+	s, err := c.open(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return c, s
+}
+
+func TestASilentSidecarEndsTheSessionWhileSendBlocks(t *testing.T) {
+	c, s := hungClient(t, time.Second)
+	large := &pb.HoldRequest{Message: &pb.HoldRequest_Hold_{Hold: &pb.HoldRequest_Hold{Value: make([]byte, 1<<20)}}}
+	s.locked(func() {
+		s.send(large)
+		s.send(large)
+		s.pings = make([]time.Time, (c.ttl+patience)/s.pingInterval()) // skips most of the silence
+	})
+	if pause(s.stream.Context(), time.Minute) || s.isOpen() {
+		t.Fatal("the session has not ended")
+	}
+}
+
+func TestAWaitAtASilentSidecarEndsAndDropsItsHold(t *testing.T) {
+	c, s := hungClient(t, time.Hour)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	var failure *Error
+	if _, err := c.Lock(ctx, "a", Wait(0)); !errors.As(err, &failure) || *failure != *c.silent() {
+		t.Fatalf("got %v, want the error for a silent sidecar", err)
+	}
+	s.locked(func() {
+		if s.holds[1].ctx.Err() == nil {
+			t.Error("the hold was not dropped")
+		}
+	})
 }
