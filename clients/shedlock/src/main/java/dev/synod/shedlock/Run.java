@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.TimeUnit;
-import net.javacrumbs.shedlock.core.AbstractSimpleLock;
+import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.support.LockException;
@@ -79,14 +79,19 @@ final class Run {
         return new Term(job);
     }
 
-    /** The part of a run until it ends or is extended. ShedLock wants a new object for each extension. */
-    private final class Term extends AbstractSimpleLock {
+    /**
+     * The part of a run until it ends or is extended. ShedLock wants a new object for each extension. Its
+     * {@code AbstractSimpleLock} would refuse the unlock after a failed extension, which ends the run.
+     */
+    private final class Term implements SimpleLock {
+        private final LockConfiguration job;
         private final long startNanos = System.nanoTime();
         /** True if {@code lockAtMostFor} has passed, false if the term has ended before that. */
         private final CompletableFuture<Boolean> timedOut = new CompletableFuture<>();
+        private volatile boolean hasEnded;
 
         Term(LockConfiguration job) {
-            super(job);
+            this.job = job;
             if (limited) {
                 Duration limit = job.getLockAtMostFor();
                 timedOut.completeOnTimeout(true, TimeUnit.NANOSECONDS.convert(limit), TimeUnit.NANOSECONDS)
@@ -103,26 +108,41 @@ final class Run {
         }
 
         @Override
-        protected void doUnlock() {
+        public void unlock() {
+            checkNotEnded();
+            hasEnded = true;
             timedOut.complete(false);
             started.remove(Run.this);
             handle.close();
         }
 
         @Override
-        protected Optional<SimpleLock> doExtend(LockConfiguration extended) {
+        public Optional<SimpleLock> extend(Duration atMostFor, Duration atLeastFor) {
+            checkNotEnded();
+            var extended = new LockConfiguration(ClockProvider.now(), job.getName(), atMostFor, atLeastFor);
             // The timer is stopped last, so that the limit still applies after an error.
             if (!isOver() && store(extended) && timedOut.complete(false)) {
+                hasEnded = true;
                 return Optional.of(new Term(extended));
             }
-            doUnlock(); // ShedLock refuses every further call for this object, including unlock
+            // The job still runs. So the run stays current, and its ensureHeld fails.
+            timedOut.complete(false);
+            handle.close();
             return Optional.empty();
+        }
+
+        private void checkNotEnded() {
+            if (hasEnded) {
+                throw new IllegalStateException("""
+                        the lock of the job %s was already unlocked or extended; after an extension, use the \
+                        lock that it returned""".formatted(job.getName()));
+            }
         }
 
         /** Reads the clock, because the timer may be late. */
         private boolean isOver() {
             Duration passed = Duration.ofNanos(System.nanoTime() - startNanos);
-            return !handle.isHeld() || limited && passed.compareTo(lockConfiguration.getLockAtMostFor()) >= 0;
+            return !handle.isHeld() || limited && passed.compareTo(job.getLockAtMostFor()) >= 0;
         }
 
         private boolean store(LockConfiguration extended) {

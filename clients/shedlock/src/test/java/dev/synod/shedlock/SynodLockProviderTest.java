@@ -114,6 +114,22 @@ final class SynodLockProviderTest {
 
         assertThat(lock.extend(HOUR, HOUR)).isEmpty();
         assertThat(b.values().get("shedlock/job")).isEmpty();
+        lock.unlock();
+    }
+
+    @Test
+    void afterAFailedExtensionTheJobSeesItsLostLockUntilItEnds() {
+        SimpleLock outer = first.lock(job("outer", HOUR, ZERO)).orElseThrow();
+        LockHandle ofOuter = SynodLockProvider.currentLock();
+        SimpleLock inner = first.lock(job("inner", HOUR, ZERO)).orElseThrow();
+        b.lock("shedlock/inner").breakLock("test");
+
+        assertThat(inner.extend(HOUR, HOUR)).isEmpty();
+
+        assertThatThrownBy(SynodLockProvider.currentLock()::ensureHeld).hasMessageContaining("inner");
+        inner.unlock();
+        assertThat(SynodLockProvider.currentLock()).isSameAs(ofOuter);
+        outer.unlock();
     }
 
     @Test
