@@ -19,9 +19,9 @@ public final class Names {
     /**
      * Returns a valid name for any text, such as {@code order:42}. A valid name of at most 160 characters is
      * returned as it is. Any other text gives its first 64 characters, with {@code _} for each one that is
-     * not allowed, then a dot, and the first 32 hexadecimal digits of the SHA-256 of its UTF-8. The same
-     * text gives the same name in every version. Different texts give different names, unless one text is
-     * itself the result for the other.
+     * not allowed, then a dot, and the first 32 hexadecimal digits of the SHA-256 of its UTF-8. The same text
+     * gives the same name in every version. Different texts give different names, unless one text is itself
+     * the result for the other.
      */
     public static String escape(String text) {
         if (!text.isEmpty() && text.length() <= ESCAPED_LENGTH_MAX && isPlain(text)) {

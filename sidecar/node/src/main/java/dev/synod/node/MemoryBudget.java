@@ -50,8 +50,10 @@ public final class MemoryBudget {
                 new HeapPart("waiting requests", member.waitingBytesMax() * 5 / 4,
                         "further requests fail with `OVERLOADED`"),
                 new HeapPart("answers and watches that clients have not read",
-                        CallLimits.HEAP_BYTES - taken(settings).sum(),
+                        CallLimits.HEAP_BYTES - CallLimits.HOLD_BYTES - taken(settings).sum(),
                         "further answers wait, or the call ends"),
+                new HeapPart("holds", CallLimits.HOLD_BYTES,
+                        "further holds end with `OVERLOADED`; watches borrow what is free"),
                 new HeapPart("frames for two slow peers", 2L * settings.count(Setting.PEER_QUEUE_BYTES),
                         "`--peer-queue-bytes` each"),
                 new HeapPart("connections", 6 * MIB, "the limit on their number")));

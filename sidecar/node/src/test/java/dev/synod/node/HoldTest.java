@@ -22,14 +22,18 @@ import dev.synod.node.front.grpc.Received;
 import dev.synod.node.settings.Setting;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -212,7 +216,7 @@ final class HoldTest {
             assertThat(client.ended(1)).startsWith(hold.getValue());
         }
         for (String line : List.of("{}", "[", "{'open':{}}", "{'hold':{'lock':'a'}}", "{'pang':{}}",
-                "{'ping':{'sequence':" + "9".repeat(2_000) + "}}", " ".repeat(8_200), "[".repeat(8_000))) {
+                "{'ping':{'sequence':" + "9".repeat(2_000) + "}}", " ".repeat(32_769), "[".repeat(32_000))) {
             HoldLines wrong = connect().open("wrong");
             wrong.send(line);
             assertThat(wrong.error()).as(line).startsWith("MALFORMED");
@@ -238,6 +242,8 @@ final class HoldTest {
         Files.writeString(token, "the-second");
         until(() -> connect("Authorization: Bearer the-second").status.contains("101"));
 
+        client.hold(2, "'lock':'b'");
+        assertThat(client.ended(2)).startsWith("UNAUTHENTICATED");
         client.hold(2, "'lock':'b','bearerToken':'wrong'");
         assertThat(client.ended(2)).startsWith("UNAUTHENTICATED");
         client.hold(2, "'lock':'b','bearerToken':'the-second'");
@@ -262,6 +268,112 @@ final class HoldTest {
         assertThat(client.ended(2)).startsWith("PERMISSION_DENIED");
         client.hold(3, "'lock':'jobs/a'");
         client.granted(3);
+    }
+
+    @Test
+    void theLargestValueAndTokenFitIntoALine() throws Exception {
+        HoldLines client = connect().open("web");
+        String hold = "'election':'a','value':'%s','bearerToken':'%s'";
+        String value = Base64.getEncoder().encodeToString(new byte[4_096]);
+
+        client.hold(1, hold.formatted(value, "t".repeat(16_385)));
+        assertThat(client.ended(1)).startsWith("REQUEST_TOO_LARGE");
+        client.hold(1, hold.formatted(value, "t".repeat(16_384)));
+        client.granted(1);
+    }
+
+    @Test
+    void partialLinesShareTheMemoryForRequests() throws Exception {
+        HoldLines small = connect().open("small");
+        List<HoldLines> stalled = new ArrayList<>();
+        for (int i = 0; i < 130; i++) { // the memory is enough for 128
+            stalled.add(connect());
+            stalled.getLast().socket.setSoTimeout(1);
+        }
+        for (HoldLines client : stalled) {
+            client.socket.getOutputStream().write(new byte[5_000]);
+        }
+        small.ping();
+
+        until(() -> stalled.stream().anyMatch(HoldTest::isClosed));
+        small.hold(1, "'lock':'a','bearerToken':'" + "t".repeat(16_000) + "'");
+        small.granted(1);
+    }
+
+    private static boolean isClosed(HoldLines client) {
+        try {
+            return client.hasEnded();
+        } catch (IOException e) {
+            return !(e instanceof SocketTimeoutException);
+        }
+    }
+
+    /** Takes locks, each with a large token of its own, and returns how many fit. */
+    private static int fill(HoldLines client) throws IOException {
+        for (int id = 1; id < 200; id++) {
+            client.hold(id, "'lock':'a','shared':true,'bearerToken':'" + id + "t".repeat(16_000) + "'");
+            JsonObject answer = client.next();
+            if (!answer.has("granted")) {
+                assertThat(answer.toString()).contains("OVERLOADED", "no memory for another hold");
+                return id - 1;
+            }
+        }
+        throw new AssertionError("no hold was refused");
+    }
+
+    @Test
+    void theHoldsOfAllStreamsShareALimitedMemory() throws Exception {
+        HoldLines greedy = connect().open("greedy");
+        int fitting = fill(greedy);
+        HoldLines other = connect().open("other");
+        assertThat(fill(other)).isEqualTo(1);
+
+        other.drop(1);
+        other.ended(1);
+        greedy.send("{'close':{}}");
+        assertThat(greedy.hasEnded()).isTrue();
+        assertThat(fill(other)).isEqualTo(fitting);
+    }
+
+    @Test
+    void anUnchangedTokenCountsOnce() throws Exception {
+        HoldLines client = connect().open("web");
+        for (int id = 1; id <= 150; id++) {
+            client.hold(id, "'lock':'a','shared':true,'bearerToken':'" + "t".repeat(16_000) + "'");
+            client.granted(id);
+        }
+    }
+
+    @Test
+    void theSidecarStopsReadingFromAClientThatDoesNotRead() throws Exception {
+        HoldLines stalled = connect().open("stalled");
+        HoldLines other = connect().open("other");
+        stalled.socket.setSendBufferSize(16 << 10);
+        int linesMax = 100_000;
+        var sent = new AtomicInteger();
+        var writer = new FutureTask<>(() -> {
+            while (sent.get() < linesMax) {
+                stalled.hold(sent.incrementAndGet(), " ".repeat(1_000) + "'shared':true"); // each is refused
+            }
+            return sent;
+        });
+        Thread.ofPlatform().daemon().start(writer);
+
+        until(() -> {
+            int before = sent.get();
+            for (int i = 0; i < 200; i++) {
+                other.ping();
+            }
+            return before > 0 && sent.get() == before;
+        });
+
+        assertThat(writer).isNotDone();
+        other.hold(1, "'lock':'a'");
+        other.granted(1);
+        int blocked = sent.get();
+        for (int id = 1; id <= blocked; id++) {
+            assertThat(stalled.ended(id)).startsWith("ARGUMENT_INVALID");
+        }
     }
 
     @Test

@@ -62,8 +62,7 @@ final class HttpWatchTest {
                 revision = put(sidecar, "a/" + i, 600_000);
             }
             HttpURLConnection watch = get(sidecar, "/v1/watch/a/?namespace=n");
-            var in = new BufferedReader(
-                    new InputStreamReader(watch.getInputStream(), StandardCharsets.UTF_8));
+            BufferedReader in = lines(watch);
             long change = put(sidecar, "a/new", 1);
 
             List<String> keys = new ArrayList<>();
@@ -90,5 +89,31 @@ final class HttpWatchTest {
             assertThat(get(sidecar, "/v1/hold").getResponseCode()).isEqualTo(400);
             watch.disconnect();
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aWatchThatIsNotReadEndsAndDelaysNoOther(Form form) throws Exception {
+        try (var sidecar = new WholeMember(form, folder, Map.of());
+                BufferedReader stalled = lines(get(sidecar, "/v1/watch/a?namespace=n"));
+                BufferedReader other = lines(get(sidecar, "/v1/watch/a?namespace=n"))) {
+            next(stalled);
+            next(other);
+            for (int i = 0; i < 24; i++) {
+                long revision = put(sidecar, "a", 500_000);
+                assertThat(next(other).get("revision").getAsLong()).isEqualTo(revision);
+            }
+
+            JsonObject line = next(stalled);
+            while (line.has("changes")) {
+                line = next(stalled);
+            }
+            assertThat(line.toString()).contains("SLOW_CONSUMER");
+        }
+    }
+
+    private static BufferedReader lines(HttpURLConnection watch) throws IOException {
+        watch.setReadTimeout((int) Cluster.PATIENCE.toMillis());
+        return new BufferedReader(new InputStreamReader(watch.getInputStream(), StandardCharsets.UTF_8));
     }
 }

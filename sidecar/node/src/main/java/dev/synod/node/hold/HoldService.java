@@ -1,6 +1,7 @@
 package dev.synod.node.hold;
 
 import dev.synod.coordination.v1.HoldServiceGrpc;
+import dev.synod.node.core.ByteBudget;
 import dev.synod.node.rpc.ApiSettings;
 import dev.synod.node.rpc.CommonApi;
 import dev.synod.node.rpc.LocalClient;
@@ -14,13 +15,15 @@ import java.util.concurrent.ScheduledExecutorService;
  * @param clients calls the other services
  * @param settings the limits, and how long a call may wait for a leader
  * @param eventLoop the event loop of the API
+ * @param memory the memory of all holds
  */
-public record HoldService(
-        LocalClient.Factory clients, ApiSettings settings, ScheduledExecutorService eventLoop) {
+public record HoldService(LocalClient.Factory clients, ApiSettings settings,
+        ScheduledExecutorService eventLoop, ByteBudget memory) {
     /** Returns the service, which works by calls to {@code services}. */
     public static ServerServiceDefinition of(List<ServerServiceDefinition> services, CommonApi api,
             ApiSettings settings, ScheduledExecutorService eventLoop) {
-        var service = new HoldService(new LocalClient.Factory(services, api), settings, eventLoop);
+        var service = new HoldService(new LocalClient.Factory(services, api), settings, eventLoop,
+                api.backlog().holds());
         return ServerServiceDefinition.builder(HoldServiceGrpc.getServiceDescriptor())
                 .addMethod(HoldServiceGrpc.getHoldMethod(),
                         (call, headers) -> new HoldStream(service, call, headers))

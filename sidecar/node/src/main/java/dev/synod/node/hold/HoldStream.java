@@ -1,6 +1,7 @@
 package dev.synod.node.hold;
 
 import com.google.protobuf.Duration;
+import com.google.protobuf.UnknownFieldSet;
 import dev.synod.coordination.v1.AttachSessionResponse;
 import dev.synod.coordination.v1.ClaimKind;
 import dev.synod.coordination.v1.ErrorReason;
@@ -24,8 +25,10 @@ import org.jspecify.annotations.Nullable;
  * answers for each hold wait in the memory.
  */
 final class HoldStream extends ServerCall.Listener<HoldRequest> {
-    /** Each hold keeps its request in the memory. */
+    /** Each hold keeps its request in the memory, without the token. */
     private static final int REQUEST_BYTES_MAX = 8_192;
+    /** As much as a token file may have. */
+    private static final int TOKEN_BYTES_MAX = 16 << 10;
     private static final int VALUE_BYTES_MAX = 4_096;
     /** Leaves space for a suffix in the name of a candidate. */
     private static final int IDENTITY_LENGTH_MAX = 200;
@@ -33,6 +36,7 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
     private final HoldService service;
     private final ServerCall<HoldRequest, HoldResponse> call;
     private final Metadata headers;
+    private final HoldMemory memory;
     /** The holds that have not ended for the client. */
     private final Map<Long, Hold> byId = new HashMap<>();
     /** The holds of which something may be left in the cluster. */
@@ -54,6 +58,7 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
         this.service = service;
         this.call = call;
         this.headers = headers;
+        this.memory = new HoldMemory(service.memory());
         call.sendHeaders(new Metadata());
         reading = true;
         call.request(1);
@@ -106,7 +111,7 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
 
     private void open(HoldRequest.Open open) {
         if (open.getSerializedSize() > REQUEST_BYTES_MAX) {
-            fail(tooLarge("open", open.getSerializedSize()));
+            fail(tooLarge("open", open.getSerializedSize(), REQUEST_BYTES_MAX));
             return;
         }
         session = new HoldSession(this, client(""), open, service.patienceNanos());
@@ -118,25 +123,39 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
                 token.isEmpty() ? null : "Bearer " + token);
     }
 
-    private void hold(HoldRequest.Hold request) {
-        long id = request.getId();
+    private void hold(HoldRequest.Hold received) {
+        long id = received.getId();
         if (id <= 0 || byId.containsKey(id)) {
             fail(Errors.malformed(
                     "the id of a hold is %s; use a number above 0 that no other hold has".formatted(id)));
             return;
         }
-        StatusRuntimeException refusal = refusal(request);
-        if (refusal != null) {
+        HoldRequest.Hold request = stored(received);
+        String token = received.getBearerToken();
+        StatusRuntimeException refusal = refusal(request, token);
+        LocalClient client = refusal == null ? memory.take(request, client(token), token.length()) : null;
+        if (client == null) {
+            refusal = Objects.requireNonNullElseGet(refusal, Errors::tooManyHolds);
             ended(id, refusal.getStatus(), Hold.reason(refusal));
             return;
         }
-        LocalClient client = client(request.getBearerToken());
         Hold hold = request.hasLock()
                 ? new LockHold(this, client, request, new Owner(null, "hold-" + ++owners))
                 : new ElectionHold(this, client, request, candidate(request.getElection()));
         byId.put(id, hold);
         byOwner.put(hold.owner, hold);
+        client.checkNextCall(); // the token may have been replaced since an earlier hold
         hold.claim();
+    }
+
+    /** The request without its token, and without unknown fields, which need far more than their bytes. */
+    private static HoldRequest.Hold stored(HoldRequest.Hold received) {
+        UnknownFieldSet none = UnknownFieldSet.getDefaultInstance();
+        HoldRequest.Hold.Builder request = received.toBuilder().clearBearerToken().setUnknownFields(none);
+        if (received.hasWait()) {
+            request.setWait(received.getWait().toBuilder().setUnknownFields(none));
+        }
+        return request.build();
     }
 
     /**
@@ -155,7 +174,7 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
     }
 
     /** The services check the names. */
-    private @Nullable StatusRuntimeException refusal(HoldRequest.Hold request) {
+    private @Nullable StatusRuntimeException refusal(HoldRequest.Hold request, String token) {
         int holdsMax = service.settings().limits().waitsMax();
         if (byOwner.size() >= holdsMax) {
             return Errors.connectionLimit("holds", holdsMax);
@@ -166,7 +185,10 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
                             VALUE_BYTES_MAX));
         }
         if (request.getSerializedSize() > REQUEST_BYTES_MAX) {
-            return tooLarge("hold", request.getSerializedSize());
+            return tooLarge("hold", request.getSerializedSize(), REQUEST_BYTES_MAX);
+        }
+        if (token.length() > TOKEN_BYTES_MAX) {
+            return tooLarge("bearer_token", token.length(), TOKEN_BYTES_MAX);
         }
         Duration wait = request.getWait();
         if (wait.getSeconds() < 0 || wait.getNanos() < 0) {
@@ -188,9 +210,9 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
         };
     }
 
-    private static StatusRuntimeException tooLarge(String field, int bytes) {
+    private static StatusRuntimeException tooLarge(String field, int bytes, int bytesMax) {
         return invalid(ErrorReason.ERROR_REASON_REQUEST_TOO_LARGE, field,
-                "has %s bytes; allowed: at most %s".formatted(bytes, REQUEST_BYTES_MAX));
+                "has %s bytes; allowed: at most %s".formatted(bytes, bytesMax));
     }
 
     private static StatusRuntimeException invalid(String field, String text) {
@@ -269,7 +291,9 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
 
     /** Nothing of a hold is left in the cluster. */
     void forget(Hold hold) {
-        byOwner.remove(hold.owner);
+        if (byOwner.remove(hold.owner, hold)) {
+            memory.giveBack(hold);
+        }
     }
 
     void fail(StatusRuntimeException why) {
@@ -300,6 +324,7 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
 
     private void stopHolds() {
         List.copyOf(byOwner.values()).forEach(Hold::stop);
+        byOwner.values().forEach(memory::giveBack);
         byOwner.clear();
         byId.clear();
     }

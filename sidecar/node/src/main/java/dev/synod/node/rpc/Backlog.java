@@ -56,6 +56,7 @@ public final class Backlog {
     private final IdentityHashMap<Object, Kept> kept = new IdentityHashMap<>();
     private final ByteBudget budget;
     private final ByteBudget.Share all = new ByteBudget.Share();
+    private final ByteBudget holds = ByteBudget.of(CallLimits.HOLD_BYTES);
     private @Nullable Worded last;
 
     /** An empty backlog. */
@@ -74,12 +75,22 @@ public final class Backlog {
         return budget.bytes();
     }
 
+    /** The memory of all holds. The backlog has that much less for large messages. */
+    public ByteBudget holds() {
+        return holds;
+    }
+
+    private boolean needsMemoryOfHolds(int size) {
+        return size > SMALL_BYTES_MAX && budget.bytes() > 0
+                && budget.bytes() + holds.bytes() + size > budget.largeBytesMax();
+    }
+
     /** Keeps a message for one more stream; returns false if there is no memory for it. */
     boolean keep(Object message) {
         Kept present = kept.get(message);
         if (present == null) {
             int size = Messages.bytes(message);
-            if (!budget.has(all, size)) {
+            if (!budget.has(all, size) || needsMemoryOfHolds(size)) {
                 return false;
             }
             present = new Kept(size);

@@ -32,11 +32,14 @@ public record CallLimits(
     /** The limit for the other calls of one connection, which are short. */
     private static final int SHORT_CALLS_MAX = 1_024;
 
-    /** The heap for answers, watches and requests at the ports for applications. */
+    /** The heap for answers, watches, holds and requests at the ports for applications. */
     public static final int HEAP_BYTES = 12 << 20;
 
     /** The part of it that the HTTP API gets. */
     public static final int HTTP_BYTES = HEAP_BYTES / 3;
+
+    /** The part of it that the holds of all streams of {@code Hold} get. Watches use it while it is free. */
+    public static final int HOLD_BYTES = 2 << 20;
 
     /** The limits of a process whose front ends take none of this memory. */
     public static final CallLimits DEFAULT = without(0);

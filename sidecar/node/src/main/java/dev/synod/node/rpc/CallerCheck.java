@@ -31,7 +31,7 @@ final class CallerCheck implements ServerInterceptor {
             return gate.enter(call, headers, next, connection, Caller.UNKNOWN);
         }
         LocalClient local = LocalClient.of(call.getAttributes());
-        Caller caller = local == null ? null : local.caller();
+        Caller caller = local == null ? null : local.callerOfNextCall();
         try {
             caller = caller != null ? caller : callers.of(trust, headers, connection.peer());
         } catch (StatusRuntimeException refusal) {

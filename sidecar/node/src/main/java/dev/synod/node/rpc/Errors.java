@@ -349,6 +349,14 @@ public final class Errors {
                 .with("current", Integer.toString(bound)).retryable().raise();
     }
 
+    /** There is no memory for another hold. */
+    public static StatusRuntimeException tooManyHolds() {
+        return new Problem(new Row(Status.Code.RESOURCE_EXHAUSTED, ErrorReason.ERROR_REASON_OVERLOADED), """
+                this sidecar has no memory for another hold; release some locks or leaderships, or wait for \
+                fewer at a time, and try again""")
+                .retryable().raise();
+    }
+
     /** There is no memory for the rest of a partly received request. */
     static StatusRuntimeException tooManyRequests() {
         return new Problem(new Row(Status.Code.RESOURCE_EXHAUSTED, ErrorReason.ERROR_REASON_OVERLOADED), """

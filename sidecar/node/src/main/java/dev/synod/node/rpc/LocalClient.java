@@ -29,6 +29,7 @@ public final class LocalClient {
     private final Attributes attributes;
     private final Metadata headers = new Metadata();
     private @Nullable Caller caller;
+    private boolean checksNextCall;
 
     /** Creates the clients of some services. */
     public static final class Factory {
@@ -77,14 +78,28 @@ public final class LocalClient {
         return call.get(ATTRIBUTE);
     }
 
-    /** Null before its first call was identified. */
+    /** Returns the client for the call that begins; null if the token must be checked. */
     @Nullable
-    Caller caller() {
-        return caller;
+    Caller callerOfNextCall() {
+        boolean checks = checksNextCall;
+        checksNextCall = false;
+        return checks ? null : caller;
     }
 
     void identified(Caller as) {
-        caller = as;
+        if (caller == null) {
+            caller = as;
+        }
+    }
+
+    /** Checks the token also for the next call. A refusal does not affect the calls after that one. */
+    public void checkNextCall() {
+        checksNextCall = true;
+    }
+
+    /** Whether both clients send the same token. */
+    public boolean hasTokenOf(LocalClient other) {
+        return Objects.equals(headers.get(AUTHORIZATION), other.headers.get(AUTHORIZATION));
     }
 
     /** Prepares a call, which does nothing until it is started. */

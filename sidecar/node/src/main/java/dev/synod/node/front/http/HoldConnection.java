@@ -13,8 +13,6 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.codec.LineBasedFrameDecoder;
-import io.netty.handler.codec.TooLongFrameException;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
@@ -32,16 +30,24 @@ import org.jspecify.annotations.Nullable;
 final class HoldConnection extends StreamConnection implements LocalStream.Receiver<HoldResponse> {
     static final String PROTOCOL = "synod-hold";
 
-    private static final int LINE_BYTES_MAX = 8_192;
+    /** Enough for the largest token and the largest value in one hold. */
+    private static final int LINE_BYTES_MAX = 32 << 10;
 
     private final LocalStream<HoldRequest, HoldResponse> stream;
     /** Lines that the stream has not asked for yet. Nothing is read while there are any. */
     private final ArrayDeque<String> waiting = new ArrayDeque<>();
+    private final BodyMemory memory;
+    /** The line that has not arrived completely. */
+    private ByteBuf partial = emptyLine();
+    /** Whether the memory for a long line was requested, and whether that request still waits. */
+    private boolean wantsMemory;
+    private boolean awaitsMemory;
     private boolean upgraded;
     private boolean passing;
 
-    HoldConnection(Api api, Channel channel, HttpCall request) {
+    HoldConnection(Api api, Channel channel, HttpCall request, BodyMemory memory) {
         super(api, channel, request.authorization());
+        this.memory = memory;
         stream = client.stream(HoldServiceGrpc.getHoldMethod(), this);
     }
 
@@ -57,17 +63,38 @@ final class HoldConnection extends StreamConnection implements LocalStream.Recei
                 .set(HttpHeaderNames.UPGRADE, PROTOCOL);
         channel.writeAndFlush(response);
         upgraded = true;
-        channel.pipeline().replace(HttpServerCodec.class, null,
-                new LineBasedFrameDecoder(LINE_BYTES_MAX, true, true));
+        channel.pipeline().remove(HttpServerCodec.class);
+    }
+
+    private static ByteBuf emptyLine() {
+        return Unpooled.buffer(0, LINE_BYTES_MAX);
     }
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        if (message instanceof ByteBuf line) {
-            waiting.add(line.toString(StandardCharsets.UTF_8));
+        if (message instanceof ByteBuf bytes) {
+            split(bytes);
         }
         super.channelRead(context, message);
         requested();
+    }
+
+    /** Netty's decoder for lines cannot be used: it reads on until a line is complete. */
+    private void split(ByteBuf bytes) {
+        while (bytes.isReadable()) {
+            int end = bytes.bytesBefore((byte) '\n');
+            int length = end < 0 ? bytes.readableBytes() : end;
+            if (length > partial.maxWritableBytes()) {
+                fail("a line is too long; allowed: at most %s bytes".formatted(LINE_BYTES_MAX));
+                return;
+            }
+            partial.writeBytes(bytes, length);
+            if (end >= 0) {
+                bytes.skipBytes(1);
+                waiting.add(partial.toString(StandardCharsets.UTF_8));
+                partial = emptyLine();
+            }
+        }
     }
 
     @Override
@@ -77,12 +104,36 @@ final class HoldConnection extends StreamConnection implements LocalStream.Recei
         }
         passing = true;
         while (stream.wantsRequest() && !waiting.isEmpty()) {
+            memory.clientIsNext(true);
             pass(waiting.remove());
         }
         passing = false;
         if (channel.isActive()) {
-            channel.config().setAutoRead(waiting.isEmpty());
+            adjustMemory();
+            readOn();
         }
+    }
+
+    /** A long line is read only when the budget of all connections has memory for the longest one. */
+    private void adjustMemory() {
+        int bytes = partial.readableBytes() + waiting.stream().mapToInt(String::length).sum();
+        if (bytes > BodyMemory.SMALL_BYTES && !wantsMemory) {
+            wantsMemory = true;
+            awaitsMemory = true;
+            memory.await(LINE_BYTES_MAX, () -> {
+                awaitsMemory = false;
+                memory.clientIsNext(true);
+                readOn();
+            });
+        } else if (bytes <= BodyMemory.SMALL_BYTES && wantsMemory) {
+            wantsMemory = false;
+            awaitsMemory = false;
+            memory.leave();
+        }
+    }
+
+    private void readOn() {
+        channel.config().setAutoRead(waiting.isEmpty() && !awaitsMemory);
     }
 
     private void pass(String line) {
@@ -138,14 +189,6 @@ final class HoldConnection extends StreamConnection implements LocalStream.Recei
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         stream.cancel();
-    }
-
-    @Override
-    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        if (cause instanceof TooLongFrameException) {
-            fail("a line is too long; allowed: at most %s bytes".formatted(LINE_BYTES_MAX));
-        } else {
-            super.exceptionCaught(context, cause);
-        }
+        memory.leave();
     }
 }

@@ -201,7 +201,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             }
             if (route == Route.HOLD
                     && request.headers().contains(HttpHeaderNames.UPGRADE, HoldConnection.PROTOCOL, true)) {
-                return handOver(context, new HoldConnection(streams, context.channel(), asked));
+                return handOver(context, new HoldConnection(streams, context.channel(), asked, share));
             }
         }
         return routes.answer(asked);

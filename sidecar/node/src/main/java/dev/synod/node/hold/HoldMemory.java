@@ -1,0 +1,73 @@
+package dev.synod.node.hold;
+
+import dev.synod.coordination.v1.HoldRequest;
+import dev.synod.node.core.ByteBudget;
+import dev.synod.node.rpc.LocalClient;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The memory of the holds of one stream. Consecutive holds with the same token share a client, which counts
+ * once. The last eighth of the budget is for streams with few holds, so that one stream cannot block others.
+ */
+final class HoldMemory {
+    /** Estimates for the objects of a hold without its request, and of a client without its token. */
+    private static final int HOLD_BYTES = 400;
+    private static final int CLIENT_BYTES = 512;
+    private static final int FEW_BYTES = 16 << 10;
+
+    private final ByteBudget budget;
+    private final ByteBudget.Share share = new ByteBudget.Share();
+    private final Map<LocalClient, Use> uses = new HashMap<>(2);
+    private @Nullable LocalClient last;
+
+    /** The size of a client, and the number of its holds. */
+    private static final class Use {
+        private final int bytes;
+        private int holds;
+
+        Use(int bytes) {
+            this.bytes = bytes;
+        }
+    }
+
+    HoldMemory(ByteBudget budget) {
+        this.budget = budget;
+    }
+
+    /** Takes the memory for a hold, and returns the client that it must use; null if there is no memory. */
+    @Nullable
+    LocalClient take(HoldRequest.Hold request, LocalClient fresh, int tokenBytes) {
+        LocalClient client = last != null && last.hasTokenOf(fresh) ? last : fresh;
+        Use use = uses.getOrDefault(client, new Use(CLIENT_BYTES + tokenBytes));
+        int bytes = bytes(request, use);
+        long bytesMax = share.bytes() < FEW_BYTES ? budget.largeBytesMax() : budget.largeBytesMax() / 8 * 7;
+        if (budget.bytes() + bytes > bytesMax) {
+            return null;
+        }
+        budget.take(share, bytes);
+        use.holds++;
+        uses.put(client, use);
+        last = client;
+        return client;
+    }
+
+    void giveBack(Hold hold) {
+        Use use = Objects.requireNonNull(uses.get(hold.client));
+        use.holds--;
+        budget.giveBack(share, bytes(hold.request, use));
+        if (use.holds == 0) {
+            uses.remove(hold.client);
+            if (hold.client.equals(last)) {
+                last = null;
+            }
+        }
+    }
+
+    /** The bytes that a hold adds to the other holds of its client. */
+    private static int bytes(HoldRequest.Hold request, Use others) {
+        return HOLD_BYTES + request.getSerializedSize() + (others.holds == 0 ? others.bytes : 0);
+    }
+}
