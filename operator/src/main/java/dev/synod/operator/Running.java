@@ -151,7 +151,7 @@ final class Running {
         if (lease != null) {
             lease.start();
         }
-        Bindings bindings = new Bindings(client, config.settings(), config.watched(),
+        Bindings bindings = new Bindings(client, config.settings(), webhook != null, config.watched(),
                 reconciler::secretsChecked, InstantSource.system());
         bindings.start(lease == null ? () -> true : lease::holds);
         return new Running(client, members, operator, probes, registry, lease, reconciler, bindings, phase,

@@ -101,7 +101,7 @@ final class BindingsOnApiServerTest {
                 metadata: {name: %s, namespace: %s}
                 spec:
                   cluster: {namespace: %s, name: %1$s}
-                  agent: {resources: {limits: {cpu: 0.5, odd: [1]}}}""".formatted(name, namespace, ofCluster))
+                  agent: {resources: {limits: {cpu: 0.5}}}""".formatted(name, namespace, ofCluster))
                 .create();
         return client.resources(CoordinationBinding.class).inNamespace(namespace).withName(name);
     }
@@ -131,13 +131,17 @@ final class BindingsOnApiServerTest {
         String unknown = awaitStatus(binding, "does not exist or does not allow").problem();
 
         applyCluster("orders", TEAM);
-        assertThat(awaitStatus(binding, "synod.dev/inject: orders").conditions())
+        assertThat(awaitStatus(binding, "use synodctl inject --binding orders").conditions())
                 .allMatch(condition -> condition.isTrue(condition.type())).hasSize(2);
         assertThat(secret(TEAM, "orders-binding").hasOwnerReferenceFor(binding.get())).isTrue();
         assertThat(client.configMaps().inNamespace(TEAM).withName("orders-binding").require().getData())
                 .containsEntry("SYNOD_MEMBERS", "orders-peers." + PLATFORM + ".svc:7401")
                 .containsEntry("SYNOD_NAMESPACE", "default");
         assertThat(namespacesInThePolicy("orders")).containsExactly(TEAM);
+
+        binding.patch(PatchContext.of(PatchType.JSON_MERGE), """
+                {"spec": {"agent": {"resources": {"limits": {"odd": [1]}}}}}""");
+        assertThat(awaitStatus(binding, "the odd limit of the agent is '[1]'").agent()).isNull();
 
         applyCluster("orders", "other");
         assertThat(awaitStatus(binding, unknown).agent()).isNull();
@@ -149,7 +153,7 @@ final class BindingsOnApiServerTest {
     void aBindingFollowsAClusterThatIsCreatedAgainWithAnotherAuthority() {
         applyCluster("again", TEAM);
         Resource<CoordinationBinding> binding = bind(TEAM, "again", PLATFORM);
-        awaitStatus(binding, "synod.dev/inject");
+        awaitStatus(binding, "--binding again");
         Secret before = secret(TEAM, "again-binding");
 
         client.resources(CoordinationCluster.class).inNamespace(PLATFORM).withName("again").delete();
@@ -159,7 +163,7 @@ final class BindingsOnApiServerTest {
         }
         applyCluster("again", TEAM);
 
-        awaitStatus(binding, "synod.dev/inject");
+        awaitStatus(binding, "--binding again");
         Secret after = secret(TEAM, "again-binding");
         assertThat(after.getMetadata().getUid()).isEqualTo(before.getMetadata().getUid());
         assertThat(ClusterSecrets.trusted(after)).isNotEqualTo(ClusterSecrets.trusted(before))

@@ -105,7 +105,7 @@ final class AgentSecrets {
         return Stream.concat(
                 Stream.concat(asked.stream(), since.stream()).distinct()
                         .map(agent -> AgentCertificate.ofRules(names, agent, asked.contains(agent))),
-                desired.spec().agents().allow().stream().map(entry -> AgentCertificate.of(names, entry)))
+                desired.agents().allow().stream().map(entry -> AgentCertificate.of(names, entry)))
                 .toList();
     }
 }

@@ -1,5 +1,6 @@
 package dev.synod.operator.act;
 
+import dev.synod.crd.Agents;
 import dev.synod.operator.model.CertificateSecrets;
 import dev.synod.operator.model.DesiredObjects;
 import dev.synod.operator.model.Names;
@@ -7,6 +8,9 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,19 +26,41 @@ final class AllowedAgentsKeeper {
         this.client = client;
     }
 
+    /** See {@link SecretKeeper#withoutNewAgents}. */
+    Agents withoutNew(DesiredObjects desired) {
+        List<Agents.Allowed> asked = desired.agents().allow();
+        if (asked.isEmpty()) {
+            return desired.agents();
+        }
+        Names names = desired.names();
+        Secret stored = read(names, names.memberTls());
+        if (stored == null) {
+            // The list is lost, but only namespaces that were in it have got a certificate.
+            return new Agents(asked.stream()
+                    .filter(entry -> read(names, names.clientIn(entry.namespace())) != null).toList());
+        }
+        Map<String, String> listed = CertificateSecrets.allowedAgents(stored);
+        return new Agents(asked.stream().map(Agents.Allowed::namespace).filter(listed::containsKey)
+                .map(namespace -> new Agents.Allowed(namespace, listed.get(namespace))).toList());
+    }
+
+    private @Nullable Secret read(Names names, String name) {
+        return client.secrets().inNamespace(names.namespace()).withName(name).get();
+    }
+
     /** Does nothing if the Secret is missing, because it is created with the list. */
     void keep(DesiredObjects desired) {
         Names names = desired.names();
-        Secret stored = client.secrets().inNamespace(names.namespace()).withName(names.memberTls()).get();
+        Secret stored = read(names, names.memberTls());
         if (stored == null) {
             return;
         }
         Ownership.check(desired, stored);
-        Secret wanted = CertificateSecrets.withAllowedAgents(stored, desired.spec().agents());
+        Secret wanted = CertificateSecrets.withAllowedAgents(stored, desired.agents());
         if (!wanted.getData().equals(stored.getData())) {
             hurry(desired, client.resource(wanted).update().getMetadata().getResourceVersion());
             LOG.info("{}/{}: the members allow the agents of {} other namespaces", names.namespace(),
-                    names.cluster(), desired.spec().agents().allow().size());
+                    names.cluster(), desired.agents().allow().size());
         }
     }
 

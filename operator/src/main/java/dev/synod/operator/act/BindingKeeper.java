@@ -1,5 +1,6 @@
 package dev.synod.operator.act;
 
+import dev.synod.crd.Agents;
 import dev.synod.crd.CoordinationBinding;
 import dev.synod.crd.CoordinationBindingStatus;
 import dev.synod.crd.Labels;
@@ -7,6 +8,7 @@ import dev.synod.operator.model.AgentCertificate;
 import dev.synod.operator.model.BindingObjects;
 import dev.synod.operator.model.CertificateSecrets;
 import dev.synod.operator.model.DesiredObjects;
+import dev.synod.operator.model.Names;
 import dev.synod.operator.tls.Credentials;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
@@ -32,11 +34,20 @@ public final class BindingKeeper {
         this.client = client;
     }
 
-    /** The Secret of the cluster with exactly this certificate; null if it is not issued yet. */
-    public @Nullable Secret issued(DesiredObjects cluster, AgentCertificate wanted) {
-        Secret stored =
-                client.secrets().inNamespace(cluster.names().namespace()).withName(wanted.secret()).get();
-        if (stored == null) {
+    /** See {@link AgentImage#of}. */
+    public String image(Names cluster, String desired) {
+        return AgentImage.of(client, cluster, desired);
+    }
+
+    /** The Secret with the certificate for an entry; null until it is issued and the members accept it. */
+    public @Nullable Secret issued(DesiredObjects cluster, Agents.Allowed entry) {
+        Names names = cluster.names();
+        AgentCertificate wanted = AgentCertificate.of(names, entry);
+        Secret stored = client.secrets().inNamespace(names.namespace()).withName(wanted.secret()).get();
+        Secret ofMembers = client.secrets().inNamespace(names.namespace()).withName(names.memberTls()).get();
+        String listed =
+                ofMembers == null ? null : CertificateSecrets.allowedAgents(ofMembers).get(entry.namespace());
+        if (stored == null || !entry.agent().equals(listed)) {
             return null;
         }
         try {

@@ -99,7 +99,7 @@ public final class SecretKeeper {
         Kept before = kept.get(names);
         List<String> named = AccessObjects.agents(desired.spec());
         if (before != null && before.agents().equals(named)
-                && before.allowed().equals(desired.spec().agents())
+                && before.allowed().equals(desired.agents())
                 && before.owner().equals(desired.owner().getUid())
                 && before.request().equals(request) && now.isBefore(before.until())) {
             return before.keys();
@@ -119,9 +119,14 @@ public final class SecretKeeper {
             throw missing(names.operatorTls());
         }
         Instant until = now.plus(LOOK_AGAIN);
-        kept.put(names, new Kept(desired.owner().getUid(), request, named, desired.spec().agents(), keys,
+        kept.put(names, new Kept(desired.owner().getUid(), request, named, desired.agents(), keys,
                 looked.authorities(), now, until.isBefore(looked.next()) ? until : looked.next()));
         return keys;
+    }
+
+    /** Returns the same with only those namespaces that the members accept already, under the same names. */
+    public DesiredObjects withoutNewAgents(DesiredObjects desired) {
+        return desired.allowing(new AllowedAgentsKeeper(client).withoutNew(desired));
     }
 
     /**

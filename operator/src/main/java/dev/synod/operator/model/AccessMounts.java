@@ -1,6 +1,7 @@
 package dev.synod.operator.model;
 
 import io.fabric8.kubernetes.api.model.KeyToPath;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.VolumeMount;
@@ -53,6 +54,11 @@ final class AccessMounts {
             mounts.add(SidecarContainer.mount(TOKENS_VOLUME, TOKENS_FOLDER, true));
         }
         return mounts;
+    }
+
+    /** Whether the member in a pod reads the rules. */
+    static boolean hasRules(PodSpec pod) {
+        return pod.getVolumes().stream().anyMatch(volume -> volume.getName().equals(RULES_VOLUME));
     }
 
     /** The volume with the token of a container. */

@@ -45,11 +45,29 @@ public final class AccessObjects {
                 (port.mode() == null ? access.mode() : port.mode()) == Access.Mode.Audit);
     }
 
+    /** Whether a member in one of these pods would ignore the rules of the spec until it is restarted. */
+    public static boolean isIgnored(CoordinationClusterSpec spec, Stream<PodSpec> pods) {
+        return policy(spec).exists() && !pods.allMatch(AccessMounts::hasRules);
+    }
+
+    /** The containers of the template that have all rights despite the rules, because of a mount. */
+    public static List<String> administrators(CoordinationClusterSpec spec) {
+        if (spec.template() == null || !policy(spec).exists()) {
+            return List.of();
+        }
+        PodSpec pod = spec.template().spec();
+        return Stream.concat(pod.getInitContainers().stream(), pod.getContainers().stream())
+                .filter(container -> container.getVolumeMounts().stream()
+                        .anyMatch(mount -> SidecarContainer.TOKEN_VOLUME.equals(mount.getName())))
+                .map(Container::getName).toList();
+    }
+
     /**
-     * Whether a member is known to refuse a file with modes or paths. The level of its formats does not show
-     * this, because release 0.2.0 has the same.
+     * Whether a member is known to be of a release before 0.3.0, which refuses a file with modes or paths,
+     * and the certificates of bindings. The level of its formats does not show this, because release 0.2.0
+     * has the same.
      */
-    public static boolean knowsNoModesOrPaths(CoordinationClusterStatus.Member member) {
+    public static boolean isTooOld(CoordinationClusterStatus.Member member) {
         return member.version() != null && member.version().matches("0\\.[12]\\..*");
     }
 

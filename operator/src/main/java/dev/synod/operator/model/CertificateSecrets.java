@@ -136,7 +136,7 @@ public final class CertificateSecrets {
         Secret secret = annotated(ClusterSecrets.tls(desired, name, credentials.own(), credentials.trusted()),
                 Map.of(WRITTEN, credentials.written().toString()));
         return name.equals(desired.names().memberTls())
-                ? withAllowedAgents(secret, desired.spec().agents())
+                ? withAllowedAgents(secret, desired.agents())
                 : secret;
     }
 
@@ -146,6 +146,14 @@ public final class CertificateSecrets {
         String lines = agents.allow().stream().map(entry -> entry.namespace() + " " + entry.agent() + "\n")
                 .sorted().collect(Collectors.joining());
         return (lines.isEmpty() ? secret : secret.addToData(ALLOWED_AGENTS, encoded(lines))).build();
+    }
+
+    /** The namespaces that the Secret of the members lists, each with the name of its agents. */
+    public static Map<String, String> allowedAgents(Secret ofMembers) {
+        Map<String, String> allowed = new TreeMap<>();
+        text(ofMembers, ALLOWED_AGENTS).lines().map(line -> line.split(" ", 2))
+                .filter(words -> words.length == 2).forEach(words -> allowed.put(words[0], words[1]));
+        return allowed;
     }
 
     private static Secret annotated(Secret secret, Map<String, String> annotations) {

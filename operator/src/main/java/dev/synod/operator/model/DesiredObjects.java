@@ -1,5 +1,6 @@
 package dev.synod.operator.model;
 
+import dev.synod.crd.Agents;
 import dev.synod.crd.Annotations;
 import dev.synod.crd.CoordinationCluster;
 import dev.synod.crd.CoordinationClusterSpec;
@@ -31,10 +32,11 @@ import java.util.TreeMap;
  * @param noted size in bytes of the state for which members need memory, as recorded for the cluster; empty
  *     before the cluster is created, and then the spec counts
  * @param settings the settings of the operator
+ * @param agents the namespaces that get certificates and that the members accept
  */
 public record DesiredObjects(
         Names names, OwnerReference owner, CoordinationClusterSpec spec, String image, String restart,
-        OptionalLong noted, OperatorSettings settings) {
+        OptionalLong noted, OperatorSettings settings, Agents agents) {
     /**
      * Creates the input for a cluster.
      *
@@ -54,17 +56,22 @@ public record DesiredObjects(
                 : annotations.getOrDefault(Annotations.RESTART, "");
         return new DesiredObjects(Names.of(cluster), owner, cluster.getSpec(),
                 asked == null ? pinnedImage.orElse(settings.sidecarImage()) : asked, restart,
-                OptionalLong.empty(), settings);
+                OptionalLong.empty(), settings, cluster.getSpec().agents());
     }
 
     /** Returns the same with memory for a state of this size, whatever the spec contains. */
     public DesiredObjects provisionedFor(OptionalLong stateBytes) {
-        return new DesiredObjects(names, owner, spec, image, restart, stateBytes, settings);
+        return new DesiredObjects(names, owner, spec, image, restart, stateBytes, settings, agents);
     }
 
     /** Returns the same with another image of the sidecar than in the spec. */
     public DesiredObjects keeping(String other) {
-        return new DesiredObjects(names, owner, spec, other, restart, noted, settings);
+        return new DesiredObjects(names, owner, spec, other, restart, noted, settings, agents);
+    }
+
+    /** Returns the same with other namespaces than in {@code spec.agents.allow}. */
+    public DesiredObjects allowing(Agents other) {
+        return new DesiredObjects(names, owner, spec, image, restart, noted, settings, other);
     }
 
     /** Size of the state in the spec, rounded up to whole mebibytes. */

@@ -27,8 +27,10 @@ import org.jspecify.annotations.Nullable;
  * Builds the member's container. docs/operate/configuration.md, docs/internals/node.md and
  * docs/internals/image.md describe its settings.
  */
-final class SidecarContainer {
-    static final String NAME = "synod";
+public final class SidecarContainer {
+    /** The name of the container. */
+    public static final String NAME = "synod";
+
     static final String TOKEN_FOLDER = "/var/run/synod/token";
     /** Name of the file in that folder. */
     static final String TOKEN_NAME = "token";

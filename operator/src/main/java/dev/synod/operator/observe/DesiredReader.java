@@ -109,7 +109,7 @@ public final class DesiredReader {
 
     private static IllegalArgumentException wrong(String name, String value, String allowed) {
         return new IllegalArgumentException("""
-                the annotation %s is '%s'; allowed: %s. Nothing is changed until it is corrected"""
+                the annotation %s is '%s'; allowed: %s. No pod is changed until it is corrected"""
                 .formatted(name, value, allowed));
     }
 }

@@ -3,6 +3,7 @@ package dev.synod.operator.observe;
 import dev.synod.crd.Annotations;
 import dev.synod.crd.CoordinationClusterSpec;
 import dev.synod.crd.Labels;
+import dev.synod.operator.model.AccessObjects;
 import dev.synod.operator.model.Names;
 import dev.synod.operator.plan.Slot;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -57,5 +58,13 @@ public final class IneffectiveSettings {
             }
         }
         return Optional.empty();
+    }
+
+    /** A warning if the access rules do not limit a container. */
+    public static Optional<String> bypassedRules(CoordinationClusterSpec spec) {
+        return AccessObjects.administrators(spec).stream().findFirst().map(container -> """
+                the container %s mounts the volume synod-token, so it has all rights despite spec.access. \
+                Remove that mount: the container gets its own token in SYNOD_TOKEN_FILE"""
+                .formatted(container));
     }
 }

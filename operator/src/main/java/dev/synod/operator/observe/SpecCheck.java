@@ -125,7 +125,7 @@ public final class SpecCheck {
             return false;
         }
         var responding = cluster.getStatus().members().stream().filter(it -> it.version() != null).toList();
-        return !responding.isEmpty() && responding.stream().allMatch(AccessObjects::knowsNoModesOrPaths);
+        return !responding.isEmpty() && responding.stream().allMatch(AccessObjects::isTooOld);
     }
 
     /** Settings that are applied although they are risky; one sentence each. */

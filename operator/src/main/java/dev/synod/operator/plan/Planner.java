@@ -49,7 +49,7 @@ public final class Planner {
     public static Decision next(Desired desired, Upgrade upgrade, Observed observed) {
         if (desired.paused()) {
             return new Decision.Settled(Reason.Paused, """
-                    nothing is changed while the annotation synod.dev/paused is true; remove it to \
+                    no pod is changed while the annotation synod.dev/paused is true; remove it to \
                     continue""");
         }
         Decision level = upgrade.first(desired, observed);

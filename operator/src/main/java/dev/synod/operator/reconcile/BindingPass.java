@@ -12,11 +12,13 @@ import dev.synod.crd.CoordinationClusterStatus.Truth;
 import dev.synod.crd.Sidecar;
 import dev.synod.operator.act.BindingKeeper;
 import dev.synod.operator.act.Obstacle;
-import dev.synod.operator.model.AgentCertificate;
+import dev.synod.operator.model.AccessObjects;
 import dev.synod.operator.model.DesiredObjects;
 import dev.synod.operator.model.Names;
 import dev.synod.operator.model.OperatorSettings;
 import dev.synod.operator.status.PassResult;
+import dev.synod.spec.inject.Agent.Resources;
+import dev.synod.spec.inject.InjectionException;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Instant;
@@ -32,9 +34,6 @@ import org.jspecify.annotations.Nullable;
  * restored. The members refuse the certificate of a removed namespace.
  */
 final class BindingPass {
-    /** The versions of members that do not know the certificates of bindings. */
-    private static final String TOO_OLD = "0\\.[12]\\..*";
-
     private final CoordinationBinding binding;
     private final Instant now;
     /** The cluster as NAMESPACE/NAME. */
@@ -58,10 +57,11 @@ final class BindingPass {
      * Runs the pass.
      *
      * @param cluster null if it does not exist
+     * @param hasWebhook whether the label gives a pod its agent
      * @throws KubernetesClientException if the next attempt may succeed; the status then stays as it is
      */
     CoordinationBindingStatus run(@Nullable CoordinationCluster cluster, BindingKeeper keeper,
-            OperatorSettings settings) {
+            OperatorSettings settings, boolean hasWebhook) {
         String namespace = binding.getMetadata().getNamespace();
         Agents.Allowed entry =
                 cluster == null ? null : cluster.getSpec().agents().allowed(namespace).orElse(null);
@@ -75,16 +75,14 @@ final class BindingPass {
         Condition allowed = condition(CoordinationBindingStatus.ALLOWED, Truth.True, "Allowed",
                 "the cluster %s allows this namespace as agent:%s".formatted(named, entry.agent()));
         try {
-            Agent agent = agent(cluster, entry);
-            Secret issued = keeper.issued(DesiredObjects.of(cluster, Optional.empty(), settings),
-                    AgentCertificate.of(Names.of(cluster), entry));
+            Agent agent = agent(cluster, entry, keeper);
+            Secret issued = keeper.issued(DesiredObjects.of(cluster, Optional.empty(), settings), entry);
             if (issued == null) {
                 throw pending();
             }
             keeper.keep(binding, agent, issued);
-            return status(allowed, Truth.True, "Ready",
-                    "pods get an agent with the label synod.dev/inject: " + binding.getMetadata().getName(),
-                    agent);
+            checkResources(); // last, because running pods still need their certificate renewed
+            return status(allowed, Truth.True, "Ready", usage(hasWebhook), agent);
         } catch (Obstacle | KubernetesClientException e) {
             if (e instanceof KubernetesClientException answer
                     && (!ExpectedFailures.isRefusal(answer) || ExpectedFailures.isMissingRight(answer))) {
@@ -95,15 +93,31 @@ final class BindingPass {
         }
     }
 
-    private Agent agent(CoordinationCluster cluster, Agents.Allowed entry) {
+    private void checkResources() {
+        CoordinationBindingSpec.Resources asked = binding.getSpec().agent().resources();
+        try {
+            new Resources(asked.requests(), asked.limits()).check();
+        } catch (InjectionException e) {
+            throw new Obstacle("InvalidSpec", "spec.agent.resources: " + e.getMessage());
+        }
+    }
+
+    private String usage(boolean hasWebhook) {
+        String name = binding.getMetadata().getName();
+        return hasWebhook ? "pods get an agent with the label synod.dev/inject: " + name : """
+                the operator has no webhook, so the label synod.dev/inject has no effect: use synodctl \
+                inject --binding %s, or set webhook.enabled=true in its chart""".formatted(name);
+    }
+
+    private Agent agent(CoordinationCluster cluster, Agents.Allowed entry, BindingKeeper keeper) {
         CoordinationClusterStatus status = cluster.getStatus();
         String image = status == null ? null : status.image();
         String shared = status == null ? null : status.agentNamespace();
         if (status == null || image == null || shared == null) {
             throw pending();
         }
-        Optional<String> tooOld = status.members().stream().map(CoordinationClusterStatus.Member::version)
-                .filter(version -> version != null && version.matches(TOO_OLD)).findFirst();
+        Optional<String> tooOld = status.members().stream().filter(AccessObjects::isTooOld)
+                .map(CoordinationClusterStatus.Member::version).findFirst();
         if (tooOld.isPresent()) {
             throw new Obstacle("ClusterTooOld", """
                     members of the cluster %s have the version %s, but bindings need 0.3.0 or later: ask \
@@ -111,10 +125,7 @@ final class BindingPass {
                     .formatted(named, tooOld.get()));
         }
         Sidecar.Ports ports = cluster.getSpec().sidecar().ports();
-        // Agents follow when all members run an image, so a wrong spec.image does not stop the pods of teams.
-        Agent before = binding.getStatus() == null ? null : binding.getStatus().agent();
-        boolean isProven = status.conditions().stream().anyMatch(condition -> condition.isTrue("Ready"));
-        return new Agent(entry.agent(), before == null || isProven ? image : before.image(),
+        return new Agent(entry.agent(), keeper.image(Names.of(cluster), image),
                 Names.of(cluster).members(ports.peers()),
                 Objects.requireNonNullElse(binding.getSpec().agent().synodNamespace(), shared),
                 new CoordinationBindingStatus.Ports(ports.api(), ports.http(), ports.probes(),

@@ -48,6 +48,7 @@ public final class Bindings implements AutoCloseable {
     private final KubernetesClient client;
     private final BindingKeeper keeper;
     private final OperatorSettings settings;
+    private final boolean hasWebhook;
     private final Set<String> scopes;
     private final Function<Names, Instant> secretsChecked;
     private final InstantSource clock;
@@ -64,14 +65,16 @@ public final class Bindings implements AutoCloseable {
     /**
      * Creates the loop, which does nothing before {@link #start}.
      *
+     * @param hasWebhook whether the label gives a pod its agent
      * @param watched namespaces; empty for all
      * @param secretsChecked when the certificates of a cluster were last checked, and perhaps renewed
      */
-    public Bindings(KubernetesClient client, OperatorSettings settings, Set<String> watched,
-            Function<Names, Instant> secretsChecked, InstantSource clock) {
+    public Bindings(KubernetesClient client, OperatorSettings settings, boolean hasWebhook,
+            Set<String> watched, Function<Names, Instant> secretsChecked, InstantSource clock) {
         this.client = client;
         this.keeper = new BindingKeeper(client);
         this.settings = settings;
+        this.hasWebhook = hasWebhook;
         this.scopes = watched.isEmpty() ? Set.of(ALL) : Set.copyOf(watched);
         this.secretsChecked = secretsChecked;
         this.clock = clock;
@@ -121,8 +124,9 @@ public final class Bindings implements AutoCloseable {
             Passed last = passed.get(binding.getMetadata().getUid());
             if (last == null || !last.inputs().equals(inputs) || !now.isBefore(last.again())) {
                 BindingPass pass = new BindingPass(binding, now);
-                CoordinationBindingStatus status =
-                        scopes.contains(scope) ? pass.run(cluster, keeper, settings) : pass.unwatched();
+                CoordinationBindingStatus status = scopes.contains(scope)
+                        ? pass.run(cluster, keeper, settings, hasWebhook)
+                        : pass.unwatched();
                 report(binding, status);
                 last = new Passed(inputs, now.plus(status.agent() == null ? NOT_READY_AGAIN : READY_AGAIN));
             }

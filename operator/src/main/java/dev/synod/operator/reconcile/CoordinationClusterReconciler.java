@@ -382,6 +382,8 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
         Names names = Names.of(cluster);
         IneffectiveSettings.spreadWithoutSelector(names, cluster.getSpec())
                 .ifPresent(warning -> events.warning(cluster, "SpreadSelectsNoPod", "Check", warning));
+        IneffectiveSettings.bypassedRules(cluster.getSpec())
+                .ifPresent(warning -> events.warning(cluster, "RulesBypassed", "Check", warning));
         Optional.ofNullable(result.objects()).flatMap(it -> IneffectiveSettings.rolloutRestart(names, it))
                 .ifPresent(warning -> events.warning(cluster, "RestartIgnored", "Check", warning));
     }

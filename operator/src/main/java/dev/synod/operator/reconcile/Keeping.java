@@ -4,6 +4,7 @@ import dev.synod.crd.CoordinationCluster;
 import dev.synod.crd.Tls;
 import dev.synod.operator.act.SecretKeeper;
 import dev.synod.operator.members.MemberAdmin;
+import dev.synod.operator.model.AccessObjects;
 import dev.synod.operator.model.DesiredObjects;
 import dev.synod.operator.observe.DesiredReader;
 import dev.synod.operator.observe.ObservedObjects;
@@ -78,7 +79,10 @@ final class Keeping {
         }
         String agentNamespace = read.mayChange() ? attempt(() -> keepObjects(objects)) : null;
         boolean renews = read.mayChange() || mustLast(objects);
-        SecretKeeper.Keys renewed = renews ? attempt(this::keepSecrets) : null;
+        // A new team would have all rights at a member that does not have the rules of the spec yet.
+        boolean addsAgents = agentNamespace != null
+                && !AccessObjects.isIgnored(desired.spec(), objects.memberPods(desired.names()));
+        SecretKeeper.Keys renewed = renews ? attempt(() -> keepSecrets(addsAgents)) : null;
         SecretKeeper.Keys keys =
                 renewed == null ? attempt(() -> tools.secrets().read(desired.names())) : renewed;
         return new Kept(keys, renews ? tools.secrets().authorities(desired.names()) : null, agentNamespace,
@@ -93,9 +97,9 @@ final class Keeping {
                 cluster.getStatus() == null ? null : cluster.getStatus().agentNamespace());
     }
 
-    private SecretKeeper.Keys keepSecrets() {
-        return tools.secrets().keep(desired, read.mayChange() ? DesiredReader.renewal(cluster) : "",
-                this::unproven);
+    private SecretKeeper.Keys keepSecrets(boolean addsAgents) {
+        return tools.secrets().keep(addsAgents ? desired : tools.secrets().withoutNewAgents(desired),
+                read.mayChange() ? DesiredReader.renewal(cluster) : "", this::unproven);
     }
 
     /**

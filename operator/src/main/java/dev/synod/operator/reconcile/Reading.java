@@ -80,7 +80,7 @@ record Reading(
                 : unreadable;
         if (!problems.isEmpty()) {
             return new Reading(desiredObjects, objects, true, null, new Obstacle("InvalidSpec",
-                    String.join("; ", problems) + ". Nothing is changed until this is corrected"));
+                    String.join("; ", problems) + ". No pod is changed until this is corrected"));
         }
         try {
             Goal goal = new Goal(DesiredReader.of(cluster, desiredObjects), upgrade);

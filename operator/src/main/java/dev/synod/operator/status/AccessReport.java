@@ -17,7 +17,7 @@ final class AccessReport {
     /** @param isApplied whether all pods run with this generation of the spec */
     static Fact of(CoordinationClusterSpec spec, List<Member> members, boolean isApplied) {
         AccessPolicy policy = AccessObjects.policy(spec);
-        List<String> old = members.stream().filter(AccessObjects::knowsNoModesOrPaths).map(Member::name)
+        List<String> old = members.stream().filter(AccessObjects::isTooOld).map(Member::name)
                 .toList();
         if (policy.hasModesOrPaths() && !old.isEmpty()) {
             return new Fact(Truth.False, "ImageTooOld", """

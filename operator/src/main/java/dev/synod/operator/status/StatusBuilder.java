@@ -266,7 +266,7 @@ public final class StatusBuilder {
     }
 
     private static String whilePaused(PassResult.Paused paused) {
-        return "nothing is changed while the annotation synod.dev/paused is true; remove it to continue: "
+        return "no pod is changed while the annotation synod.dev/paused is true; remove it to continue: "
                 + paused.otherwise().message();
     }
 
@@ -274,12 +274,12 @@ public final class StatusBuilder {
     private Fact paused() {
         if (paused.isEmpty()) {
             return new Fact(Truth.Unknown, "InvalidRequest", """
-                    the annotation synod.dev/paused is neither true nor false; nothing is changed until it \
+                    the annotation synod.dev/paused is neither true nor false; no pod is changed until it \
                     is corrected""");
         }
         return paused.get()
                 ? new Fact(Truth.True, Reason.Paused.name(),
-                        "nothing is changed while synod.dev/paused is true")
+                        "no pod is changed while synod.dev/paused is true")
                 : new Fact(Truth.False, "NotPaused", "the operator applies changes");
     }
 

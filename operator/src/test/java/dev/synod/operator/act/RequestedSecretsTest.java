@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import dev.synod.operator.model.AgentCertificate;
 import dev.synod.operator.model.CertificateRequestObject;
 import dev.synod.operator.model.ClusterSecrets;
 import dev.synod.operator.model.Clusters;
@@ -134,8 +133,7 @@ final class RequestedSecretsTest {
         DesiredObjects shared = Clusters.desired("""
                 tls: {provider: CertManager, issuerRef: {name: orders-ca}}
                 agents: {allow: [{namespace: billing}]}""");
-        AgentCertificate wanted =
-                AgentCertificate.of(shared.names(), shared.spec().agents().allow().getFirst());
+        var wanted = shared.agents().allow().getFirst();
         BindingKeeper bindings = new BindingKeeper(api.client);
         keeper.keep(shared, "", (shown, trusted) -> unproven);
         assertThat(bindings.issued(shared, wanted)).isNull();

@@ -4,18 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.synod.crd.CoordinationBinding;
+import dev.synod.crd.CoordinationBindingSpec;
 import dev.synod.crd.CoordinationBindingStatus;
 import dev.synod.crd.CoordinationCluster;
-import dev.synod.crd.CoordinationClusterStatus;
 import dev.synod.operator.act.BindingKeeper;
 import dev.synod.operator.act.CertificateProblems;
 import dev.synod.operator.act.CertificateRequests;
 import dev.synod.operator.act.ScriptedApi;
 import dev.synod.operator.act.SecretKeeper;
+import dev.synod.operator.model.BootstrapRecord;
 import dev.synod.operator.model.ClusterSecrets;
 import dev.synod.operator.model.Clusters;
 import dev.synod.operator.model.DesiredObjects;
 import dev.synod.operator.model.OperatorSettings;
+import dev.synod.operator.plan.Latch;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
@@ -27,11 +29,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a binding in the namespace billing gets from the cluster shop/orders. */
 final class BindingPassTest {
@@ -72,7 +77,7 @@ final class BindingPassTest {
     }
 
     private CoordinationBindingStatus pass(@Nullable CoordinationCluster cluster) {
-        return new BindingPass(binding, now).run(cluster, new BindingKeeper(api.client), SETTINGS);
+        return new BindingPass(binding, now).run(cluster, new BindingKeeper(api.client), SETTINGS, true);
     }
 
     private Secret secret(String namespace, String name) {
@@ -99,6 +104,7 @@ final class BindingPassTest {
                 .getSubjectAlternativeNames()).extracting(name -> String.valueOf(name.get(1)))
                 .containsExactly("urn:synod:role:agent:billing", "urn:synod:client:bills");
         assertThat(listOfMembers()).isEqualTo("billing bills\n");
+        assertThat(status.problem()).isEqualTo("pods get an agent with the label synod.dev/inject: locks");
     }
 
     @Test
@@ -171,19 +177,49 @@ final class BindingPassTest {
     }
 
     @Test
-    void agentsGetANewImageOnlyWhenTheClusterIsReadyWithIt() {
+    void agentsGetTheLastImageThatAllMembersRan() {
         CoordinationCluster cluster = kept("{namespace: billing}");
-        binding.setStatus(pass(cluster));
+        DesiredObjects desired = DesiredObjects.of(cluster, Optional.empty(), SETTINGS);
+        String path = "/api/v1/namespaces/shop/configmaps/orders-bootstrap";
+        var created = new BootstrapRecord(new Latch(UUID.randomUUID(), List.of(UUID.randomUUID()), true),
+                "default:1", 1);
 
-        Map.of("False", "synod/sidecar:1", "True", "synod/sidecar:2").forEach((ready, image) -> {
-            cluster.setStatus(Serialization.unmarshal("""
-                    image: synod/sidecar:2
-                    agentNamespace: shared
-                    conditions: [{type: Ready, status: "%s"}]""".formatted(ready),
-                    CoordinationClusterStatus.class));
-            assertThat(pass(cluster).agent()).extracting(CoordinationBindingStatus.Agent::image)
-                    .isEqualTo(image);
-        });
+        api.has(path, created.toConfigMap(desired));
+        assertThat(image(cluster)).as("no member ran the default").isEqualTo("synod/sidecar:1");
+        api.has("/api/v1/namespaces/shop/pods/orders-0", new PodBuilder().withNewMetadata()
+                .withName("orders-0").withLabels(desired.selector()).endMetadata().withNewSpec()
+                .addNewContainer().withName("synod").withImage("default:1").endContainer().endSpec().build());
+        assertThat(image(cluster)).isEqualTo("default:1");
+        api.has(path, created.pinned("proven:1", 3).toConfigMap(desired));
+        assertThat(image(cluster)).isEqualTo("proven:1");
+    }
+
+    private String image(CoordinationCluster cluster) {
+        return Objects.requireNonNull(pass(cluster).agent()).image();
+    }
+
+    @Test
+    void aNamespaceThatIsAllowedAgainWaitsForTheListOfTheMembers() {
+        CoordinationCluster cluster = kept("{namespace: billing}");
+        kept("");
+
+        assertThat(pass(cluster).conditions().getLast().reason()).isEqualTo("ClusterPending");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"limits: {memory: 32Mi}", "limits: {odd: [1]}",
+        "requests: {cpu: 2}, limits: {cpu: 1}"})
+    void resourcesThatNoPodCanGetAreReportedAndTheCertificateIsStillWritten(String resources) {
+        binding.setSpec(Serialization.unmarshal(
+                "cluster: {namespace: shop, name: orders}\nagent: {resources: {" + resources + "}}",
+                CoordinationBindingSpec.class));
+
+        CoordinationBindingStatus status = pass(kept("{namespace: billing}"));
+
+        assertThat(status.agent()).isNull();
+        assertThat(status.conditions().getLast().reason()).isEqualTo("InvalidSpec");
+        assertThat(status.problem()).startsWith("spec.agent.resources: the ");
+        assertThat(secret("billing", "locks-binding")).isNotNull();
     }
 
     @Test

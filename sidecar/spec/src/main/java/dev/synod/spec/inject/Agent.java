@@ -17,6 +17,11 @@ import java.util.stream.IntStream;
  */
 public record Agent(Source source, String image, Ports ports, String synodNamespace, Resources resources,
         List<String> arguments) {
+    /** Returns the same with another image. */
+    public Agent withImage(String other) {
+        return new Agent(source, other, ports, synodNamespace, resources, arguments);
+    }
+
     /** How an agent finds its cluster. All objects are in the namespace of the pod. */
     public sealed interface Source {
         /** The name of the cluster or of the binding. */
@@ -93,5 +98,10 @@ public record Agent(Source source, String image, Ports ports, String synodNamesp
     public record Resources(Map<String, String> requests, Map<String, String> limits) {
         /** Keeps all defaults. */
         public static final Resources NONE = new Resources(Map.of(), Map.of());
+
+        /** Throws if a pod without annotations would be refused with these quantities. */
+        public void check() throws InjectionException {
+            new PodAnnotations(Fields.of()).resize(Fields.of(), this);
+        }
     }
 }
