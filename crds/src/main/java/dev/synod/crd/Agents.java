@@ -50,7 +50,9 @@ public record Agents(
                     spec.agents.allow[].name must be set for a namespace of more than 40 characters, and for \
                     the namespace default, whose agents would get the rights of agent:default""",
             // The API server does not know the length of self.namespace, because CEL reserves that word.
-            messageExpression = "'given: ' + (self.namespace == 'default' ? 'default' : 'a longer one')")
+            messageExpression = """
+                    'given: ' + (self.namespace == 'default' ? 'default' : \
+                    'a namespace of more than 40 characters')""")
     public record Allowed(
             @JsonPropertyDescription("Namespace of Kubernetes.") @Required @Pattern(LABEL) @Size(min = 1,
                     max = 63) String namespace,

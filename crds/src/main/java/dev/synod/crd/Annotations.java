@@ -2,7 +2,7 @@ package dev.synod.crd;
 
 /** Annotations with which a person requests something from the operator. */
 public final class Annotations {
-    /** {@code true}: the operator changes nothing, and only renews certificates. */
+    /** {@code true}: the operator only renews certificates, keeps volumes, and removes allowed namespaces. */
     public static final String PAUSED = "synod.dev/paused";
     /** Any new value, such as a time: every pod restarts once, one after the other. */
     public static final String RESTART = "synod.dev/restart";

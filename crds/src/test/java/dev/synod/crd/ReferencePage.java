@@ -47,6 +47,7 @@ final class ReferencePage {
         | Annotation | Value | What happens |
         |---|---|---|
         | `%s` | `true` | the operator only renews certificates, applies `retention: Retain` and \
+        removals from `spec.agents.allow`, and \
         updates the status |
         | `%s` | any new text, such as a time | the operator restarts all pods one by one, the leader last |
         | `%s` | UUID of a member | a new member with an empty volume replaces this member \

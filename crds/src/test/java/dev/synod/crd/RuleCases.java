@@ -373,7 +373,7 @@ public final class RuleCases {
                 allowed("agents are named after their namespace", allow.formatted("billing")),
                 allowed("agents may have another name", allow.formatted(tooLong + ", name: billing")),
                 refused("a long namespace is no name", allow.formatted(tooLong), "spec.agents.allow[].name",
-                        "a longer one", "40 characters"),
+                        "a namespace of more than 40 characters", "40 characters"),
                 refused("no namespace becomes agent:default by accident", allow.formatted("default"),
                         "spec.agents.allow[].name", "default", "agent:default"),
                 refused("bindings need certificates from the operator",

@@ -190,7 +190,8 @@ spec:
                           \ for a namespace of more than 40 characters, and for the\
                           \ namespace default, whose agents would get the rights of\
                           \ agent:default (\" + 'given: ' + (self.namespace == 'default'\
-                          \ ? 'default' : 'a longer one') + \")\""
+                          \ ? 'default' : 'a namespace of more than 40 characters')\
+                          \ + \")\""
                         reason: "FieldValueRequired"
                         rule: "has(self.name) || size(self.namespace) <= 40 && self.namespace\
                           \ != 'default'"
