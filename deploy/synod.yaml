@@ -33,7 +33,7 @@ spec:
     - ports:
         - port: probes
           protocol: TCP
-    # Open to all, for the same reason.
+    # Open to all by default, for the same reason.
     - ports:
         - port: webhook
           protocol: TCP

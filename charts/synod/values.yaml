@@ -87,6 +87,8 @@ networkPolicy:
   enabled: true
   # -- Sources that may connect to the port for probes and metrics, as in a NetworkPolicy. If empty, all. Probes of the kubelet always work.
   from: []
+  # -- Sources that may connect to the port of the webhook, as in a NetworkPolicy. If empty, all. They must include the API server.
+  webhookFrom: []
 
 podMonitor:
   operator:

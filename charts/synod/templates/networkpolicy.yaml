@@ -21,9 +21,13 @@ spec:
         {{- toYaml . | nindent 8 }}
       {{- end }}
     {{- if include "synod.webhook.enabled" . }}
-    # Open to all, for the same reason.
+    # Open to all by default, for the same reason.
     - ports:
         - port: webhook
           protocol: TCP
+      {{- with .Values.networkPolicy.webhookFrom }}
+      from:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
     {{- end }}
 {{- end }}

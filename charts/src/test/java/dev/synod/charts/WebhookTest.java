@@ -30,6 +30,16 @@ final class WebhookTest {
                 .isEmpty() && rule.getPorts().getFirst().getPort().equals(port.getTargetPort()));
     }
 
+    @Test
+    void theSourcesOfTheWebhookCanBeRestricted() {
+        Rendered rendered = Chart.rendered("--set", "networkPolicy.webhookFrom[0].ipBlock.cidr=192.0.2.0/28");
+        assertThat(rendered.the(NetworkPolicy.class).getSpec().getIngress())
+                .filteredOn(rule -> !rule.getFrom().isEmpty()).singleElement().satisfies(rule -> {
+                    assertThat(rule.getPorts().getFirst().getPort().getStrVal()).isEqualTo("webhook");
+                    assertThat(rule.getFrom().getFirst().getIpBlock().getCidr()).isEqualTo("192.0.2.0/28");
+                });
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"webhook.enabled=false", "watch.namespaces={shop}", "rbac.create=false"})
     void aReleaseWithLimitedPermissionsHasNoWebhookByDefault(String value) {

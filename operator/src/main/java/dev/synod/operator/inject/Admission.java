@@ -11,7 +11,6 @@ import dev.synod.crd.Labels;
 import dev.synod.spec.inject.AgentPod;
 import dev.synod.spec.inject.InjectionException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.util.List;
 import java.util.Map;
@@ -23,10 +22,11 @@ import java.util.Optional;
  * its user would have to look for the events of a ReplicaSet. Thread-safe.
  */
 final class Admission {
+    static final int REVIEW_BYTES_MAX = 2 << 20;
+
     /** The limits keep a review within about 10 MiB of the heap. Usual pods need a hundredth of them. */
     private static final ObjectMapper JSON = new ObjectMapper(JsonFactory.builder().streamReadConstraints(
-            StreamReadConstraints.builder().maxDocumentLength(2 << 20).maxTokenCount(100_000).build())
-            .build());
+            StreamReadConstraints.builder().maxTokenCount(100_000).build()).build());
 
     private final AgentLookup agents;
 
@@ -39,7 +39,7 @@ final class Admission {
      *
      * @throws IOException if it is not a review, or too large
      */
-    byte[] answer(InputStream review) throws IOException {
+    byte[] answer(byte[] review) throws IOException {
         JsonNode request = JSON.readTree(review).path("request");
         if (!request.path("uid").isTextual() || !request.path("object").isObject()) {
             throw new IOException("the body is not an AdmissionReview with a request for an object");

@@ -6,6 +6,7 @@ import dev.synod.crd.CoordinationBindingStatus;
 import dev.synod.crd.CoordinationCluster;
 import dev.synod.crd.CoordinationClusterStatus;
 import dev.synod.crd.Sidecar;
+import dev.synod.operator.act.AgentImage;
 import dev.synod.operator.model.Names;
 import dev.synod.spec.inject.Agent;
 import dev.synod.spec.inject.AgentPod;
@@ -18,7 +19,12 @@ import java.util.Objects;
 
 /**
  * Finds the agent that a label asks for. It reads from the API server and not from a cache, because a pod
- * often follows its binding at once. It never reads another namespace, so its messages reveal nothing.
+ * often follows its binding at once.
+ *
+ * <p>It reads only the namespace that the review names. But the webhook does not authenticate its callers, so
+ * everybody who reaches its port can name any watched namespace. They learn whether a binding or cluster with
+ * a name exists there, why it is not ready, and the settings of its agents, but never the content of a
+ * Secret. The chart value {@code networkPolicy.webhookFrom} restricts who reaches the port.
  */
 public final class AgentLookup {
     private final KubernetesClient client;
@@ -33,14 +39,18 @@ public final class AgentLookup {
                 var binding =
                         client.resources(CoordinationBinding.class).inNamespace(namespace).withName(name)
                                 .get();
-                if (binding != null) {
-                    return of(binding);
-                }
                 var cluster =
                         client.resources(CoordinationCluster.class).inNamespace(namespace).withName(name)
                                 .get();
+                if (binding != null) {
+                    if (cluster != null) {
+                        checkSame(binding.getSpec().cluster(), Names.of(cluster));
+                    }
+                    return of(binding);
+                }
                 if (cluster != null) {
-                    return of(cluster);
+                    Agent agent = of(cluster);
+                    return agent.withImage(AgentImage.of(client, Names.of(cluster), agent.image()));
                 }
             }
         } catch (KubernetesClientException e) {
@@ -51,6 +61,17 @@ public final class AgentLookup {
                 the label %s is '%s', but namespace %s has no CoordinationBinding and no CoordinationCluster \
                 with this name; create one, or correct the label""".formatted(AgentPod.INJECT, name,
                 namespace));
+    }
+
+    /** Otherwise a new binding would move new pods to another cluster, and two pods could hold one lock. */
+    private static void checkSame(CoordinationBindingSpec.Cluster bound, Names local)
+            throws InjectionException {
+        if (!local.equals(new Names(bound.name(), bound.namespace()))) {
+            throw new InjectionException("""
+                    the label %s is ambiguous, because %s is both a CoordinationCluster and a \
+                    CoordinationBinding for the cluster %s/%s; create the binding under another name"""
+                    .formatted(AgentPod.INJECT, local.cluster(), bound.namespace(), bound.name()));
+        }
     }
 
     /** The agent for the pods that name a binding. */
@@ -78,7 +99,7 @@ public final class AgentLookup {
                 "", new Agent.Resources(asked.resources().requests(), asked.resources().limits()), arguments);
     }
 
-    /** The agent for the pods that name a cluster. */
+    /** The agent for the pods that name a cluster, with the desired image of that cluster. */
     public static Agent of(CoordinationCluster cluster) throws InjectionException {
         Names names = Names.of(cluster);
         CoordinationClusterStatus status = cluster.getStatus();

@@ -5,7 +5,9 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import dev.synod.operator.tls.WebhookCertificate;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +32,9 @@ public final class Webhook implements AutoCloseable {
     private static final int BACKLOG = 128;
     /** Limits the heap that reviews need. */
     private static final int REVIEWS_MAX = 4;
+    /** For the bodies of all connections together. */
+    private static final int RECEIVED_BYTES_MAX = 8 << 20;
+    private static final int PART_BYTES = 4 << 10;
     /** The timeout in the chart, after which the API server no longer waits for an answer. */
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
@@ -38,6 +44,7 @@ public final class Webhook implements AutoCloseable {
     private final WebhookTrust trust;
     private final Admission admission;
     private final Semaphore reviews = new Semaphore(REVIEWS_MAX, true);
+    private final Semaphore freeBytes = new Semaphore(RECEIVED_BYTES_MAX);
     private final CountDownLatch closed = new CountDownLatch(1);
 
     /**
@@ -94,38 +101,61 @@ public final class Webhook implements AutoCloseable {
         }
     }
 
+    /** A client that sends or reads slowly holds only the bytes that it has sent, and no permit. */
     private void serve(HttpExchange exchange) throws IOException {
+        ByteArrayOutputStream review = new ByteArrayOutputStream();
         try (exchange) {
-            if (!reviews.tryAcquire(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+            int code = HttpURLConnection.HTTP_OK;
+            byte[] body;
+            try {
+                body = receive(exchange.getRequestBody(), review) ? answer(review) : null;
+            } catch (IOException e) {
+                code = HttpURLConnection.HTTP_BAD_REQUEST;
+                body = ("the review cannot be read: " + e.getMessage()).getBytes(StandardCharsets.UTF_8);
+            }
+            if (body == null) {
                 exchange.sendResponseHeaders(HttpURLConnection.HTTP_UNAVAILABLE, -1);
                 return;
             }
-            try {
-                answer(exchange);
-            } finally {
-                reviews.release();
-            }
+            exchange.getResponseHeaders().set("Content-Type",
+                    code == HttpURLConnection.HTTP_OK ? "application/json" : "text/plain; charset=utf-8");
+            exchange.sendResponseHeaders(code, body.length);
+            exchange.getResponseBody().write(body);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        } finally {
+            freeBytes.release(review.size());
         }
     }
 
-    private void answer(HttpExchange exchange) throws IOException {
-        int code = HttpURLConnection.HTTP_OK;
-        byte[] body;
+    /** Takes each byte that it adds to {@code review} from the free ones; false if they run out. */
+    private boolean receive(InputStream body, ByteArrayOutputStream review) throws IOException {
+        byte[] part = new byte[PART_BYTES];
+        for (int length = body.read(part); length >= 0; length = body.read(part)) {
+            if (review.size() + length > Admission.REVIEW_BYTES_MAX) {
+                throw new IOException("it has more than " + Admission.REVIEW_BYTES_MAX + " bytes");
+            }
+            if (!freeBytes.tryAcquire(length)) {
+                return false;
+            }
+            review.write(part, 0, length);
+        }
+        return true;
+    }
+
+    /** Returns null if other reviews take too long. */
+    private byte @Nullable [] answer(ByteArrayOutputStream review) throws IOException, InterruptedException {
+        if (!reviews.tryAcquire(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+            return null;
+        }
         try {
-            body = admission.answer(exchange.getRequestBody());
-        } catch (IOException e) {
-            code = HttpURLConnection.HTTP_BAD_REQUEST;
-            body = ("the review cannot be read: " + e.getMessage()).getBytes(StandardCharsets.UTF_8);
+            return admission.answer(review.toByteArray());
         } catch (RuntimeException e) { // the server would only close the connection
             LOG.error("the webhook cannot answer a review", e);
             throw e;
+        } finally {
+            reviews.release();
         }
-        exchange.getResponseHeaders().set("Content-Type",
-                code == HttpURLConnection.HTTP_OK ? "application/json" : "text/plain; charset=utf-8");
-        exchange.sendResponseHeaders(code, body.length);
-        exchange.getResponseBody().write(body);
     }
 
     /** Why the API server cannot call this process yet; empty if it can. */

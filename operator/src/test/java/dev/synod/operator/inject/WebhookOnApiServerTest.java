@@ -11,14 +11,22 @@ import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.utils.Serialization;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,6 +34,8 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -83,6 +93,11 @@ final class WebhookOnApiServerTest {
         create("CoordinationBinding", "refused", spec, Map.of("conditions", List.of(Map.of("type", "Ready",
                 "status", "False", "reason", "NotAllowed", "message", "ask the platform team",
                 "lastTransitionTime", "2030-01-01T00:00:00Z"))));
+        create("CoordinationCluster", "both", "{}", Map.of("image", "sidecar:1"));
+        create("CoordinationBinding", "both", spec, Map.of());
+        create("CoordinationCluster", "same", "{}", Map.of("image", "sidecar:1"));
+        create("CoordinationBinding", "same", "{cluster: {namespace: " + NAMESPACE + ", name: same}}",
+                Map.of());
         create("CoordinationBinding", "team", spec,
                 Map.of("agent", Map.of("name", "team", "image", "shared:1",
                         "members", "orders-peers.platform.svc:7401", "synodNamespace", "team",
@@ -194,11 +209,77 @@ final class WebhookOnApiServerTest {
     }
 
     @Test
+    void anAgentGetsTheLastImageThatAllMembersRan() {
+        create("CoordinationCluster", "rolling", "{}",
+                Map.of("clusterId", UUID.randomUUID(), "image", "wrong:1"));
+        kubectl("""
+                apiVersion: v1
+                kind: ConfigMap
+                metadata: {name: rolling-bootstrap}
+                data: {clusterId: %s, initialVoters: "", initialised: "true", image: "proven:1"}
+                """.formatted(UUID.randomUUID()), "create", "-f", "-");
+        assertThat(tried(pod("rolling")).out()).contains("proven:1").doesNotContain("wrong:1");
+    }
+
+    @Test
+    void stalledConnectionsDoNotDelayAPod() throws Exception {
+        SSLContext tls = trustingTheWebhook();
+        List<Socket> stalled = new ArrayList<>();
+        try {
+            for (int i = 0; i < 8; i++) {
+                stalled.add(tls.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(),
+                        webhook.port()));
+                stalled.getLast().getOutputStream().write(
+                        "POST / HTTP/1.1\r\nContent-Length: 100\r\n\r\n{".getBytes(StandardCharsets.UTF_8));
+            }
+            assertThat(tried(pod("minimal")).out()).contains("--form=agent");
+        } finally {
+            for (Socket socket : stalled) {
+                socket.close();
+            }
+        }
+    }
+
+    @Test
+    void aReviewHasAtMostTwoMebibytesWhichAreFreeAgainAfterIt() throws Exception {
+        SSLContext tls = trustingTheWebhook();
+        String review = "{\"request\": {\"uid\": \"1\", \"object\": {}}}";
+        for (int extra : List.of(1, 0, 0, 0, 0, 0)) {
+            int length = Admission.REVIEW_BYTES_MAX + extra;
+            try (Socket socket =
+                    tls.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), webhook.port())) {
+                socket.getOutputStream().write(("POST / HTTP/1.1\r\nContent-Length: " + length + "\r\n\r\n"
+                        + " ".repeat(length - review.length()) + review).getBytes(StandardCharsets.UTF_8));
+                assertThat(socket.getInputStream().readNBytes(12)).asString(StandardCharsets.UTF_8)
+                        .isEqualTo(extra == 0 ? "HTTP/1.1 200" : "HTTP/1.1 400");
+            }
+        }
+    }
+
+    private static SSLContext trustingTheWebhook() throws GeneralSecurityException, IOException {
+        String bundle = client.admissionRegistration().v1().mutatingWebhookConfigurations().withName(NAME)
+                .require().getWebhooks().getFirst().getClientConfig().getCaBundle();
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
+        for (var authority : CertificateFactory.getInstance("X.509")
+                .generateCertificates(new ByteArrayInputStream(Base64.getDecoder().decode(bundle)))) {
+            store.setCertificateEntry("authority-" + store.size(), authority);
+        }
+        TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+        trust.init(store);
+        SSLContext tls = SSLContext.getInstance("TLS");
+        tls.init(null, trust.getTrustManagers(), null);
+        return tls;
+    }
+
+    @Test
     void aPodIsRefusedWithOneSentence() {
         Map.of(pod("order"), "is 'order', but namespace " + NAMESPACE + " has no CoordinationBinding",
                 pod(""), "is '', but namespace",
                 pod("unseen"), "CoordinationCluster unseen is not set up yet",
                 pod("refused"), "CoordinationBinding refused is not ready: ask the platform team",
+                pod("both"), "both a CoordinationCluster and a CoordinationBinding for the cluster platform/",
+                pod("same"), "CoordinationBinding same is not ready",
                 pod("minimal") + "  hostNetwork: true", "a pod with hostNetwork cannot have an agent",
                 pod("minimal").replace("name: p,", "name: p, annotations: {synod.dev/wait: leader},"),
                 "the annotation synod.dev/wait is 'leader'; allowed: member or none")
