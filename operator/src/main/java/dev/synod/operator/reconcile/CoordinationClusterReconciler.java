@@ -129,7 +129,7 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
                 new MemberIssuer(members, new MemberCertificates(random), problems, clock),
                 new MemberRequests(members, requests, problems, clock),
                 new ObjectKeeper(client, random),
-                new Steps(client, members, UUID::randomUUID), members, settings, leads);
+                new Steps(client, members, UUID::randomUUID), members, settings, leads, System::nanoTime);
         this.successors = new Successors(reader);
         this.events = new ClusterEvents(client, clock, instance);
         this.clock = clock;

@@ -35,6 +35,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -73,11 +74,12 @@ final class Pass {
      * @param members connections to the members of all clusters
      * @param settings the settings of the operator
      * @param leads whether this operator may act now
+     * @param nanos the monotonic clock
      */
     record Tools(
             ApiReader reader, Recheck recheck, SecretKeeper secrets, CertificateProblems problems,
             MemberIssuer issuer, MemberRequests requests, ObjectKeeper objects, Steps steps,
-            MemberAdmin members, OperatorSettings settings, BooleanSupplier leads) {}
+            MemberAdmin members, OperatorSettings settings, BooleanSupplier leads, LongSupplier nanos) {}
 
     /**
      * The result of a pass.
@@ -117,7 +119,7 @@ final class Pass {
     }
 
     Result run() {
-        long begun = System.nanoTime();
+        long begun = tools.nanos().getAsLong();
         Reading read = Reading.of(cluster, tools.reader(), tools.settings());
         Kept kept = Keeping.keep(tools, cluster, read);
         Observation seen = observe(read, kept);
@@ -215,7 +217,7 @@ final class Pass {
 
     /** Takes the step, or returns why it has to wait. */
     private Decision take(Decision.Act act, StepInput input, long begun) {
-        Duration age = Duration.ofNanos(System.nanoTime() - begun);
+        Duration age = Duration.ofNanos(tools.nanos().getAsLong() - begun);
         if (age.compareTo(OBSERVATION_AGE_MAX) > 0) {
             return new Decision.Await(act.reason(), "%s (delayed, because it was decided %d s ago)"
                     .formatted(act.message(), age.toSeconds()));

@@ -117,7 +117,7 @@ final class KeepingTest {
                 new MemberIssuer(members, new MemberCertificates(random), problems, () -> now),
                 new MemberRequests(members, requests, problems, () -> now),
                 new ObjectKeeper(api.client, random), new Steps(api.client, members, UUID::randomUUID),
-                members, SETTINGS, () -> true);
+                members, SETTINGS, () -> true, () -> 0);
         assertThat(Keeping.keep(tools, cluster, Reading.of(cluster, reader, SETTINGS)).failures()).isEmpty();
         return CertificateSecrets.allowedAgents(
                 api.client.secrets().inNamespace("shop").withName("orders-member-tls").require());

@@ -51,6 +51,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -68,6 +70,7 @@ final class PassTest {
     private ScriptedApi api;
     private MemberAdmin members;
     private boolean leads = true;
+    private LongSupplier nanos = () -> 0;
     private Instant now = Instant.parse("2026-11-23T12:00:00Z");
 
     @BeforeEach
@@ -111,6 +114,14 @@ final class PassTest {
         api.breaksOff();
         assertThat(outcome(api, cluster(3))).isInstanceOfSatisfying(PassResult.Failed.class,
                 failed -> assertThat(failed.message()).contains("the API server"));
+    }
+
+    @Test
+    void noStepIsTakenLongAfterItsObservation() {
+        AtomicLong clock = new AtomicLong();
+        nanos = () -> clock.addAndGet(Pass.OBSERVATION_AGE_MAX.toNanos() + 1);
+        assertThat(decision(cluster(3)).message()).contains("because it was decided 8 s ago");
+        assertThat(api.stored()).doesNotContainKey(RECORD);
     }
 
     @Test
@@ -520,7 +531,7 @@ final class PassTest {
                 new MemberRequests(members, requests, problems, () -> now),
                 new ObjectKeeper(server.client, new SecureRandom()),
                 new Steps(server.client, members, UUID::randomUUID), members,
-                SETTINGS, () -> leads), cluster).run().outcome();
+                SETTINGS, () -> leads, nanos), cluster).run().outcome();
         server.has(CLUSTER, null);
         return outcome;
     }
