@@ -34,7 +34,7 @@ public final class Floods {
      *
      * @param arguments the distribution, an empty working folder, the cgroups for {@link Members},
      *     {@code --agent} if an agent gets the floods, and names of floods, or none for all, or
-     *     {@code --agents N} for {@link ManyAgents} instead; or only {@code --list}
+     *     {@code --agents N TTL} for {@link ManyAgents} instead; or only {@code --list}
      */
     public static void main(String[] arguments) throws Exception {
         if (arguments.length == 1 && arguments[0].equals("--list")) {
@@ -47,7 +47,8 @@ public final class Floods {
             Certificate certificate = Certificate.make(work);
             var members = new Members(Distribution.in(arguments[0]), work, certificate, arguments[2], false);
             Runtime.getRuntime().addShutdownHook(new Thread(members::close));
-            boolean stood = new ManyAgents(members).measure(Integer.parseInt(names.getLast()), certificate);
+            boolean stood = new ManyAgents(members, Duration.ofSeconds(Integer.parseInt(names.get(2))))
+                    .measure(Integer.parseInt(names.get(1)), certificate);
             System.out.printf("%n%d passed, %d failed%n", stood ? 1 : 0, stood ? 0 : 1);
             System.exit(stood ? 0 : 1);
         }

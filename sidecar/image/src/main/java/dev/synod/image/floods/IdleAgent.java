@@ -36,14 +36,12 @@ import org.jspecify.annotations.Nullable;
  * of the agent; other threads may read the results.
  */
 final class IdleAgent {
-    /** The default of sessions. */
-    static final Duration TTL = Duration.ofSeconds(10);
-
     private static final long HEARTBEAT_MILLIS = 1_000;
     private static final long RETRY_MILLIS = 200;
 
     private final Agent agent;
     private final EventLoop loop;
+    private final Duration ttl;
     private long sequence;
     private volatile long attachedNanos;
     private volatile long guaranteedUntilNanos;
@@ -52,9 +50,10 @@ final class IdleAgent {
     private volatile @Nullable String loss;
 
     /** @param security its own, because agents cannot resume each other's TLS sessions */
-    IdleAgent(AgentSettings members, PeerSecurity security, EventLoop loop) {
+    IdleAgent(AgentSettings members, PeerSecurity security, EventLoop loop, Duration ttl) {
         this.agent = new Agent(ApiSettings.of("floods", "agent", null), members, security::client, loop);
         this.loop = loop;
+        this.ttl = ttl;
         createLater();
     }
 
@@ -69,7 +68,7 @@ final class IdleAgent {
 
     /** Whether the cluster has renewed the session after this time. */
     boolean isRenewedAfter(long nanos) {
-        return guaranteedUntilNanos - TTL.toNanos() - nanos > 0;
+        return guaranteedUntilNanos - ttl.toNanos() - nanos > 0;
     }
 
     /** The shortest time for which the session was still guaranteed. */
@@ -92,7 +91,7 @@ final class IdleAgent {
                                 createLater();
                             }
                         }).sendLast(CreateSessionRequest.newBuilder()
-                                .setTtl(Durations.fromNanos(TTL.toNanos())).build());
+                                .setTtl(Durations.fromNanos(ttl.toNanos())).build());
             } else {
                 createLater();
             }

@@ -31,13 +31,15 @@ final class ManyAgents {
     private static final Duration LOOK = Duration.ofMillis(20);
 
     private final Members members;
+    private final Duration ttl;
     private final List<IdleAgent> agents = new ArrayList<>();
     private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(
             Runtime.getRuntime().availableProcessors(), new DefaultThreadFactory("agents", true),
             NioIoHandler.newFactory());
 
-    ManyAgents(Members members) {
+    ManyAgents(Members members, Duration ttl) {
         this.members = members;
+        this.ttl = ttl;
     }
 
     /** Prints the figures, and returns whether no session was lost and no other member ended. */
@@ -75,7 +77,7 @@ final class ManyAgents {
                 .toList());
         while (agents.size() < count) {
             await("agents to have a session", STARTING_MAX - 1, IdleAgent::hasSession);
-            agents.add(new IdleAgent(addresses, PeerSecurity.of(files), loops.next()));
+            agents.add(new IdleAgent(addresses, PeerSecurity.of(files), loops.next(), ttl));
         }
         await("agents to have a session", 0, IdleAgent::hasSession);
     }
