@@ -151,7 +151,7 @@ public final class DevCommand implements Callable<Integer> {
             throw new CommandException(ExitStatus.USAGE,
                     "--for-test takes no other options and no command; for another cluster, use -f instead");
         }
-        new SidecarForTests(spec.commandLine().getOut(), spec.commandLine().getErr()).run();
+        new SidecarForTests(spec).run();
         return ExitStatus.OK.status();
     }
 

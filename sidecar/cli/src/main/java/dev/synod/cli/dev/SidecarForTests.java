@@ -3,16 +3,16 @@ package dev.synod.cli.dev;
 import com.google.gson.JsonObject;
 import dev.synod.cli.command.CommandException;
 import dev.synod.cli.command.ExitStatus;
-import dev.synod.cli.output.Notices;
+import dev.synod.cli.output.Output;
 import dev.synod.node.LoopbackMember;
 import dev.synod.node.core.ExitCode;
 import dev.synod.node.core.StartException;
 import dev.synod.node.settings.Setting;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.PrintWriter;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 
 /**
  * One member for the tests of an application. It runs in this process and ends with the standard input, so a
@@ -22,13 +22,11 @@ final class SidecarForTests {
     private static final Duration START_MAX = Duration.ofSeconds(60);
     private static final long POLL_MILLIS = 5;
 
-    private final PrintWriter out;
-    private final PrintWriter err;
+    private final CommandSpec command;
     private volatile @Nullable LoopbackMember member;
 
-    SidecarForTests(PrintWriter out, PrintWriter err) {
-        this.out = out;
-        this.err = err;
+    SidecarForTests(CommandSpec command) {
+        this.command = command;
     }
 
     /** Returns at the end of the standard input. The member stops when the process exits. */
@@ -41,8 +39,7 @@ final class SidecarForTests {
         var addresses = new JsonObject();
         addresses.addProperty("endpoint", started.address(Setting.LISTEN_NATIVE));
         addresses.addProperty("httpEndpoint", started.address(Setting.LISTEN_HTTP));
-        out.println(addresses);
-        out.flush();
+        Output.text(command, addresses + "\n");
         System.in.transferTo(OutputStream.nullOutputStream());
     }
 
@@ -69,7 +66,8 @@ final class SidecarForTests {
     }
 
     private void halt(ExitCode code, String message, @Nullable Throwable cause) {
-        Notices.say(err, "the member has failed: " + message + (cause == null ? "" : ": " + cause));
+        Output.note(command,
+                "synodctl: the member has failed: " + message + (cause == null ? "" : ": " + cause));
         Runtime.getRuntime().halt(code.status());
     }
 
@@ -81,7 +79,7 @@ final class SidecarForTests {
         try {
             state.close();
         } catch (IOException e) {
-            Notices.say(err, "the data cannot be deleted: " + e.getMessage());
+            Output.note(command, "synodctl: the data cannot be deleted: " + e.getMessage());
         }
     }
 }
