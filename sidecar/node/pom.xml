@@ -79,7 +79,7 @@
             <groupId>org.slf4j</groupId>
             <artifactId>slf4j-api</artifactId>
         </dependency>
-        <!-- JSON of the HTTP door; health and reflection bring it, and its Gson, anyway. -->
+        <!-- JSON of the HTTP API; health and reflection bring it, and its Gson, anyway. -->
         <dependency>
             <groupId>com.google.protobuf</groupId>
             <artifactId>protobuf-java-util</artifactId>
