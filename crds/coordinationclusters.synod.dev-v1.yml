@@ -322,6 +322,11 @@ spec:
                   reason: "FieldValueInvalid"
                   rule: "!has(self.firstRevision) || type(self.firstRevision) == string\
                     \ || self.firstRevision >= 1 && self.firstRevision <= 8999999999999999"
+              hibernate:
+                description: "If true, all pods are stopped, also those of the application\
+                  \ in template. The volumes are kept, and certificates are still\
+                  \ renewed. A change of the voters is completed first."
+                type: "boolean"
               image:
                 description: "Image of the sidecar. If not set, the cluster uses the\
                   \ image of the operator's release at the time when the cluster is\
@@ -450,6 +455,29 @@ spec:
                     maxLength: 253
                     minLength: 1
                     type: "string"
+                  spread:
+                    description: "Whether the voters must run on different nodes or\
+                      \ in different zones. A change restarts the voters one by one,\
+                      \ but moves no volume."
+                    properties:
+                      nodes:
+                        default: "Preferred"
+                        description: "With Required, no two voters run on the same\
+                          \ node, and a voter stays Pending if no other node is free."
+                        enum:
+                        - "Preferred"
+                        - "Required"
+                        type: "string"
+                      zones:
+                        default: "Preferred"
+                        description: "With Required, the voters are spread evenly\
+                          \ over at least three zones, and a voter stays Pending if\
+                          \ that is not possible."
+                        enum:
+                        - "Preferred"
+                        - "Required"
+                        type: "string"
+                    type: "object"
                   tolerations:
                     default: []
                     description: "Tolerations, as in a pod."
@@ -1481,6 +1509,9 @@ spec:
                     name:
                       description: "Name of the pod."
                       type: "string"
+                    node:
+                      description: "Node of the pod."
+                      type: "string"
                     role:
                       description: "Role of the member in the configuration of the\
                         \ cluster."
@@ -1491,6 +1522,9 @@ spec:
                       type: "string"
                     version:
                       description: "Version of the sidecar."
+                      type: "string"
+                    zone:
+                      description: "Zone of that node, if the operator knows it."
                       type: "string"
                   required:
                   - "health"

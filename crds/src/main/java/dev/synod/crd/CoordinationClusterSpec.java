@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param bootstrap how a new cluster starts; without a default for the same reason
  * @param pods settings for all pods; without a default for the same reason
  * @param agents agents in other namespaces; without a default for the same reason
+ * @param hibernate whether all pods are stopped; without a default for the same reason
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @ValidationRule(
@@ -110,11 +111,15 @@ public record CoordinationClusterSpec(
                 without an application. Values set here replace those in template.""") Pods pods,
         @JsonPropertyDescription("""
                 Agents in other namespaces. If not set, only pods in the namespace of the cluster can use \
-                it.""") Agents agents) {
+                it.""") Agents agents,
+        @JsonPropertyDescription("""
+                If true, all pods are stopped, also those of the application in template. The volumes are \
+                kept, and certificates are still renewed. A change of the voters is completed \
+                first.""") @JsonInclude(JsonInclude.Include.NON_DEFAULT) Boolean hibernate) {
     /** The defaults for an empty spec. */
     public static final CoordinationClusterSpec DEFAULT =
             new CoordinationClusterSpec(null, null, null, null, null, null, null, null, null, null, null,
-                    null, null, null);
+                    null, null, null, null);
 
     /** Replaces null, which Jackson passes for missing fields, by the defaults. */
     @SuppressWarnings("NullAway") // Jackson passes null
@@ -123,7 +128,7 @@ public record CoordinationClusterSpec(
             @Nullable Storage storage, @Nullable PodTemplate template, @Nullable Sidecar sidecar,
             @Nullable Tls tls, @Nullable Tuning tuning, @Nullable Scheduling scheduling,
             @Nullable Upgrade upgrade, @Nullable Access access, @Nullable Bootstrap bootstrap,
-            @Nullable Pods pods, @Nullable Agents agents) {
+            @Nullable Pods pods, @Nullable Agents agents, @Nullable Boolean hibernate) {
         this.voters = voters == null ? new Voters(null) : voters;
         this.observers = observers == null ? new Observers(null) : observers;
         this.image = image;
@@ -138,5 +143,6 @@ public record CoordinationClusterSpec(
         this.bootstrap = bootstrap == null ? Bootstrap.DEFAULT : bootstrap;
         this.pods = pods == null ? Pods.DEFAULT : pods;
         this.agents = agents == null ? Agents.DEFAULT : agents;
+        this.hibernate = hibernate != null && hibernate;
     }
 }

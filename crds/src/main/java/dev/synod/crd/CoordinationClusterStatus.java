@@ -179,6 +179,8 @@ public record CoordinationClusterStatus(
      * @param health the health of the member, as it reports it
      * @param version the version of the program; null if the member does not respond
      * @param message problem of the member; null if there is none
+     * @param node the node of the pod; null if it has none
+     * @param zone the zone of that node; null if it is not known
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Member(
@@ -190,7 +192,9 @@ public record CoordinationClusterStatus(
             @JsonPropertyDescription("Health of the member, as it reports it.") @Required Health health,
             @JsonPropertyDescription("Version of the sidecar.") @Nullable String version,
             @JsonPropertyDescription("""
-                    Problem of the member or its pod, and what to do.""") @Nullable String message) {}
+                    Problem of the member or its pod, and what to do.""") @Nullable String message,
+            @JsonPropertyDescription("Node of the pod.") @Nullable String node,
+            @JsonPropertyDescription("Zone of that node, if the operator knows it.") @Nullable String zone) {}
 
     /** Role of a member in the configuration. The names are those in the API. */
     public enum Role {

@@ -80,6 +80,7 @@ final class CrdSchemaTest {
                         "spec.storage.encryptionKeySecret",
                         "spec.sidecar.ports.zookeeper", "spec.tuning.polling",
                         "spec.scheduling.affinity", "spec.scheduling.topologySpreadConstraints",
+                        "spec.scheduling.spread", "spec.hibernate",
                         "spec.scheduling.priorityClassName", "spec.upgrade", "spec.upgrade.level",
                         "spec.access", "spec.access.rules[].clients", "spec.access.rules[].verbs",
                         "spec.access.mode", "spec.access.zookeeper", "spec.access.zookeeper.mode",

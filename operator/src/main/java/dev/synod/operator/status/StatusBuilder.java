@@ -376,7 +376,7 @@ public final class StatusBuilder {
             return new CoordinationClusterStatus.Member(name,
                     report.id() == null ? null : report.id().toString(), role(report.seat(), name),
                     health(report.state()), report.version().isEmpty() ? null : report.version(),
-                    said == null ? null : PodNames.in(String.join("; ", said), desired.names()));
+                    said == null ? null : PodNames.in(String.join("; ", said), desired.names()), null, null);
         }).toList();
     }
 

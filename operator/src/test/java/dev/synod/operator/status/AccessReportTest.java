@@ -17,7 +17,8 @@ final class AccessReportTest {
         String spec = "{access: {%s}, sidecar: {ports: {%s}}}"
                 .formatted(access.replace("RULES", "rules: [{clients: ['*'], verbs: [read]}]"), ports);
         return AccessReport.of(Clusters.desired(spec).spec(),
-                List.of(new Member("orders-0", null, Role.Voter, Health.Healthy, version, null)), isApplied);
+                List.of(new Member("orders-0", null, Role.Voter, Health.Healthy, version, null, null, null)),
+                isApplied);
     }
 
     @ParameterizedTest

@@ -217,6 +217,8 @@ spec:
                   reason: "FieldValueInvalid"
                   rule: "!has(self.firstRevision) || type(self.firstRevision) == string\
                     \ || self.firstRevision >= 1 && self.firstRevision <= 8999999999999999"
+              hibernate:
+                type: "boolean"
               image:
                 maxLength: 512
                 minLength: 1
@@ -315,6 +317,21 @@ spec:
                     maxLength: 253
                     minLength: 1
                     type: "string"
+                  spread:
+                    properties:
+                      nodes:
+                        default: "Preferred"
+                        enum:
+                        - "Preferred"
+                        - "Required"
+                        type: "string"
+                      zones:
+                        default: "Preferred"
+                        enum:
+                        - "Preferred"
+                        - "Required"
+                        type: "string"
+                    type: "object"
                   tolerations:
                     default: []
                     items:
