@@ -2,6 +2,7 @@ package dev.synod.architecture;
 
 import static dev.synod.architecture.Layer.AGENT;
 import static dev.synod.architecture.Layer.MEMBER;
+import static dev.synod.architecture.Layer.PAGES;
 import static dev.synod.architecture.Layer.PAXOS;
 import static dev.synod.architecture.Layer.SIMULATION;
 import static dev.synod.architecture.Layer.STATE;
@@ -18,8 +19,9 @@ import java.util.List;
 final class Bans {
 
     private static final EnumSet<Layer> EVERYWHERE =
-            EnumSet.of(PAXOS, TREE, STATE, STORAGE, MEMBER, AGENT, SIMULATION);
-    private static final EnumSet<Layer> WHAT_DECIDES = EnumSet.of(PAXOS, TREE, STATE, STORAGE, MEMBER, AGENT);
+            EnumSet.of(PAXOS, PAGES, TREE, STATE, STORAGE, MEMBER, AGENT, SIMULATION);
+    private static final EnumSet<Layer> WHAT_DECIDES =
+            EnumSet.of(PAXOS, PAGES, TREE, STATE, STORAGE, MEMBER, AGENT);
 
     /**
      * The command line of the simulator, and the class that distributes a walk over several threads. They
@@ -100,8 +102,9 @@ final class Bans {
             Ban.in(WHAT_DECIDES, "java.util.stream.Collectors", HASHED).of("toSet", "toMap", "groupingBy"),
 
             // The world outside.
-            Ban.in(EnumSet.of(PAXOS, TREE, STATE, MEMBER, AGENT), "java.io.*", NO_IO),
-            Ban.in(EnumSet.of(PAXOS, TREE, STATE, MEMBER, AGENT), "java.nio.*", NO_IO).except(LITTLE_ENDIAN),
+            Ban.in(EnumSet.of(PAXOS, PAGES, TREE, STATE, MEMBER, AGENT), "java.io.*", NO_IO),
+            Ban.in(EnumSet.of(PAXOS, PAGES, TREE, STATE, MEMBER, AGENT), "java.nio.*", NO_IO)
+                    .except(LITTLE_ENDIAN),
             Ban.in(EVERYWHERE, "java.net.*", NO_IO).except(MUTANT_COMPILER),
             Ban.in(EnumSet.of(STORAGE), "java.nio.file.*", DISK_PORT).except(REAL_DISK),
             Ban.in(EnumSet.of(STORAGE), "java.nio.channels.*", DISK_PORT).except(REAL_DISK),

@@ -10,10 +10,11 @@ import java.util.concurrent.ConcurrentHashMap;
 /** The deterministic layers of the sidecar, lowest first, each with the other packages that it may use. */
 enum Layer {
     PAXOS("dev.synod.paxos", "java.lang..", "java.util", "java.util.function", "java.util.zip", "java.nio"),
-    STATE("dev.synod.state", "dev.synod.paxos", "java.lang..", "java.util", "java.util.function",
-            "java.security"), // SHA-256: keys of sessions
-    TREE("dev.synod.state.tree", "dev.synod.paxos", "dev.synod.state", "java.lang..", "java.util",
-            "java.util.function"),
+    PAGES("dev.synod.state.pages", "dev.synod.paxos", "java.lang..", "java.util"),
+    STATE("dev.synod.state", "dev.synod.paxos", "dev.synod.state.pages", "java.lang..", "java.util",
+            "java.util.function", "java.security"), // SHA-256: keys of sessions
+    TREE("dev.synod.state.tree", "dev.synod.paxos", "dev.synod.state", "dev.synod.state.pages",
+            "java.lang..", "java.util", "java.util.function"),
     STORE_REGISTRY("dev.synod.state.registry", "dev.synod.state..", "java.lang.."),
     STORAGE("dev.synod.storage", "dev.synod.paxos", "java..", "javax.crypto.."),
     MEMBER("dev.synod.member", "dev.synod.paxos", "dev.synod.state", "dev.synod.state.registry",

@@ -42,7 +42,7 @@ public record InitialState(int level, long revision) {
      * @param revision greater than the revisions of its values, nodes and tokens
      */
     public static StateSnapshot snapshotAt(StateMachine state, long revision) {
-        Element.Header old = state.capture().header();
+        Element.Header old = state.header();
         state.restore(new Element.Header(old.clusterId(), old.index(), revision, revision, old.nextSession(),
                 old.term(), old.level(), old.stateBytesMax(), old.firstWithKey()));
         return state.capture();

@@ -1,5 +1,6 @@
 package dev.synod.state;
 
+import dev.synod.state.pages.PagePool;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -13,11 +14,20 @@ final class Ledger {
     private static final long FIRST_REVISION = 1;
 
     private final Tally tally = new Tally();
+    private final PagePool pages;
     private long index;
     private long revision = FIRST_REVISION;
     private int level = Level.FIRST;
     private long stateBytesMax = Limits.STATE_BYTES_MAX;
     private List<StateEvent> events = new ArrayList<>();
+
+    Ledger(PagePool pages) {
+        this.pages = pages;
+    }
+
+    PagePool pages() {
+        return pages;
+    }
 
     /** Index of the current or last applied command. */
     long index() {

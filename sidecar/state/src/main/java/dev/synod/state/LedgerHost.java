@@ -1,10 +1,16 @@
 package dev.synod.state;
 
 import dev.synod.paxos.ByteWriter;
+import dev.synod.state.pages.PagePool;
 import org.jspecify.annotations.Nullable;
 
 /** Gives stores their limited access to the ledger and the sessions. */
 record LedgerHost(Ledger ledger, Sessions sessions) implements StoreHost {
+    @Override
+    public PagePool pages() {
+        return ledger.pages();
+    }
+
     @Override
     public int level() {
         return ledger.level();

@@ -3,6 +3,7 @@ package dev.synod.state;
 import dev.synod.paxos.ByteReader;
 import dev.synod.paxos.ByteWriter;
 import dev.synod.paxos.MalformedException;
+import dev.synod.state.pages.PagePool;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -27,8 +28,13 @@ public final class Restore {
 
     /** Begins to restore a state with these stores. */
     public Restore(Stores stores) {
+        this(stores, new PagePool());
+    }
+
+    /** Begins to restore a state whose pages come from {@code pages}, which no other state may use. */
+    public Restore(Stores stores, PagePool pages) {
         this.stores = stores;
-        state = new StateMachine(new UUID(0, 0), stores);
+        state = new StateMachine(new UUID(0, 0), stores, pages);
     }
 
     /**

@@ -5,6 +5,7 @@ import dev.synod.paxos.Bytes;
 import dev.synod.paxos.Entry;
 import dev.synod.paxos.MalformedException;
 import dev.synod.paxos.Payload;
+import dev.synod.state.pages.PagePool;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -18,11 +19,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Not thread-safe. Reads change nothing, and their results are immutable.
  */
 public final class StateMachine {
-    private final Ledger ledger = new Ledger();
+    private final Ledger ledger;
     private final Sessions sessions;
     private final Replies replies;
     private final Locks locks;
-    private final Elections elections = new Elections(ledger);
+    private final Elections elections;
     private final Values values;
     private final Stores storeTypes;
     private final List<Store> stores;
@@ -33,7 +34,14 @@ public final class StateMachine {
 
     /** Creates the state of a cluster before its first entry: empty, at revision 1. */
     public StateMachine(UUID clusterId, Stores storeTypes) {
+        this(clusterId, storeTypes, new PagePool());
+    }
+
+    /** Creates an empty state whose pages come from {@code pages}, which no other state may use. */
+    public StateMachine(UUID clusterId, Stores storeTypes, PagePool pages) {
         this.clusterId = clusterId;
+        ledger = new Ledger(pages);
+        elections = new Elections(ledger);
         sessions = new Sessions(ledger);
         replies = new Replies(ledger, sessions);
         locks = new Locks(ledger);
@@ -422,10 +430,10 @@ public final class StateMachine {
 
     /**
      * Captures the current state, which can then be written while further commands are applied. This only
-     * copies references to immutable elements, and takes some milliseconds for a state of 16 MiB.
+     * copies references to pages and to immutable elements. Close the snapshot if it is not read to its end.
      */
     public StateSnapshot capture() {
-        List<Element> elements = new ArrayList<>();
+        var elements = new SnapshotParts();
         sessions.forEach(elements::add);
         replies.forEach(elements::add);
         locks.forEachHolder(elements::add);
@@ -433,11 +441,16 @@ public final class StateMachine {
         elections.forEachLeader(elements::add);
         elections.forEachCandidate(elements::add);
         values.forEach(elements::add);
-        stores.forEach(store -> store.capture(element -> elements.add(new Element.OfStore(element))));
+        stores.forEach(store -> store.capture(elements));
         return new StateSnapshot(header(), elements, bytes(), digest());
     }
 
-    private Element.Header header() {
+    /** Leaves the free pages of the state to the garbage collector, when their memory is needed elsewhere. */
+    public void trimMemory() {
+        ledger.pages().trim();
+    }
+
+    Element.Header header() {
         return new Element.Header(clusterId, ledger.index(), ledger.revision(), values.compacted(),
                 sessions.next(), sessions.term(), ledger.level(), ledger.stateBytesMax(),
                 sessions.firstWithKey());

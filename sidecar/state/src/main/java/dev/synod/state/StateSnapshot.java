@@ -3,7 +3,6 @@ package dev.synod.state;
 import dev.synod.paxos.ByteWriter;
 import dev.synod.paxos.Bytes;
 import java.util.Iterator;
-import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -14,10 +13,11 @@ import java.util.function.Consumer;
  * all elements in the order of their places, and an end with their number and the digest. {@link Restore}
  * reads it.
  *
- * <p>It refers to immutable elements of the state, so later commands do not change it. Not thread-safe, but
- * it may be used by another thread than the state machine.
+ * <p>It refers to immutable elements and to pages that the state copies before it changes them, so later
+ * commands do not change it. The pages return to the state after the last chunk, or with {@link #close()}.
+ * Any thread may call it.
  */
-public final class StateSnapshot {
+public final class StateSnapshot implements AutoCloseable {
     /**
      * Minimum size of all chunks except the last. A chunk exceeds it by less than the size of the largest
      * element.
@@ -28,22 +28,19 @@ public final class StateSnapshot {
     static final int END = 0xFF;
 
     private final Element.Header header;
-    private final List<Element> elements;
+    private final SnapshotParts elements;
     private final long elementBytes;
     private final long digest;
-    private int written = -1;
+    private boolean begun;
     private boolean ended;
+    private boolean closed;
 
     /** @param elementBytes total size of all encoded elements */
-    StateSnapshot(Element.Header header, List<Element> elements, long elementBytes, long digest) {
+    StateSnapshot(Element.Header header, SnapshotParts elements, long elementBytes, long digest) {
         this.header = header;
         this.elements = elements;
         this.elementBytes = elementBytes;
         this.digest = digest;
-    }
-
-    Element.Header header() {
-        return header;
     }
 
     /** The index of the last entry that the state contains. */
@@ -60,22 +57,22 @@ public final class StateSnapshot {
     public long lengthBytes() {
         var first = new ByteWriter(128);
         ElementCodec.write(first, header);
-        long frames = elements.size() + 2L;
+        long frames = elements.count() + 2;
         return frames * Integer.BYTES + first.size() + elementBytes + 1 + 2 * Long.BYTES;
     }
 
-    /** Whether there are more chunks. */
-    public boolean hasNext() {
+    /** Whether the last chunk is still to come. It stays true for a snapshot that was closed before that. */
+    public synchronized boolean hasNext() {
         return !ended;
     }
 
     /**
      * Returns the next chunk of the stream.
      *
-     * @throws IllegalStateException if there are no more chunks
+     * @throws IllegalStateException if there are no more chunks, or if the snapshot is closed
      */
-    public Bytes next() {
-        if (ended) {
+    public synchronized Bytes next() {
+        if (ended || closed) {
             throw new IllegalStateException("the snapshot at " + index() + " has no more chunks");
         }
         var writer = new ByteWriter(CHUNK_BYTES + 1_024);
@@ -83,6 +80,13 @@ public final class StateSnapshot {
             writeFrame(writer);
         }
         return Bytes.of(writer.toArray());
+    }
+
+    /** Gives up the remaining chunks, so that the state can reuse their pages. Further calls do nothing. */
+    @Override
+    public synchronized void close() {
+        closed = true;
+        elements.close();
     }
 
     /** Passes all remaining chunks to {@code sink}. */
@@ -110,17 +114,17 @@ public final class StateSnapshot {
     private void writeFrame(ByteWriter writer) {
         int at = writer.size();
         writer.writeInt(0);
-        if (written < 0) {
+        if (!begun) {
             ElementCodec.write(writer, header);
-        } else if (written < elements.size()) {
-            ElementCodec.write(writer, elements.get(written));
+            begun = true;
+        } else if (elements.hasNext()) {
+            elements.writeNext(writer);
         } else {
             writer.writeByte(END);
-            writer.writeLong(elements.size());
+            writer.writeLong(elements.count());
             writer.writeLong(digest);
             ended = true;
         }
-        written++;
         writer.setInt(at, writer.size() - at - Integer.BYTES);
     }
 }

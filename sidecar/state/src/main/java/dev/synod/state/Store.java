@@ -1,7 +1,5 @@
 package dev.synod.state;
 
-import java.util.function.Consumer;
-
 /**
  * The data of one protocol in the replicated state. A store shares the revision, the sessions, the size limit
  * and the digest with the rest of the state, through a {@link StoreHost}. Like the rest, it must be
@@ -27,8 +25,8 @@ public interface Store {
     /** Deletes everything that belongs to a session. Called before its locks are granted again. */
     void end(long session);
 
-    /** Passes all elements to {@code sink}, in the order of their places. */
-    void capture(Consumer<StoreElement> sink);
+    /** Adds all elements to {@code parts}, in the order of their places. */
+    void capture(SnapshotParts parts);
 
     /**
      * Adds an element of a snapshot.

@@ -1,12 +1,16 @@
 package dev.synod.state;
 
 import dev.synod.paxos.ByteWriter;
+import dev.synod.state.pages.PagePool;
 import org.jspecify.annotations.Nullable;
 
 /** The common data of the state, as a {@link Store} uses it: level, revision, sessions, size and digest. */
 public interface StoreHost {
     /** The level of the formats that all members share. */
     int level();
+
+    /** The pool for the pages of the store. */
+    PagePool pages();
 
     /** Finds a session; null if it does not exist or has ended. */
     @Nullable

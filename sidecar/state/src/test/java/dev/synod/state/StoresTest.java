@@ -13,7 +13,6 @@ import dev.synod.state.tree.Tree;
 import dev.synod.state.tree.TreeStore;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /** A second store works beside the registered one, without any change to the state machine. */
@@ -139,8 +138,8 @@ final class StoresTest {
         }
 
         @Override
-        public void capture(Consumer<StoreElement> sink) {
-            hashes.keySet().forEach(session -> sink.accept(new Mark(session)));
+        public void capture(SnapshotParts parts) {
+            hashes.keySet().forEach(session -> parts.add(new Mark(session)));
         }
 
         @Override

@@ -3,12 +3,12 @@ package dev.synod.state.tree;
 import dev.synod.state.Refusal;
 import dev.synod.state.Reply;
 import dev.synod.state.Session;
+import dev.synod.state.SnapshotParts;
 import dev.synod.state.Store;
 import dev.synod.state.StoreCommand;
 import dev.synod.state.StoreElement;
 import dev.synod.state.StoreHost;
 import dev.synod.state.StoreType;
-import java.util.function.Consumer;
 
 /** The tree of nodes as a store of the state: it carries out the {@link TreeCommand}s. */
 public final class TreeStore implements Store {
@@ -117,8 +117,8 @@ public final class TreeStore implements Store {
     }
 
     @Override
-    public void capture(Consumer<StoreElement> sink) {
-        tree.forEach(sink::accept);
+    public void capture(SnapshotParts parts) {
+        tree.forEach(parts::add);
     }
 
     @Override

@@ -7,6 +7,7 @@ import dev.synod.state.Level;
 import dev.synod.state.Session;
 import dev.synod.state.StateEvent;
 import dev.synod.state.StoreHost;
+import dev.synod.state.pages.PagePool;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -14,11 +15,17 @@ import org.jspecify.annotations.Nullable;
 /** A state that holds nothing but a tree. */
 final class PlainHost implements StoreHost {
     final List<TreeEvent> events = new ArrayList<>();
+    final PagePool pages = new PagePool(PagePool.PAGE_BYTES_MIN, true);
     long revision = 1;
     long hashes;
     long bytes;
     long memoryBytes;
     long bytesMax = Long.MAX_VALUE;
+
+    @Override
+    public PagePool pages() {
+        return pages;
+    }
 
     @Override
     public int level() {
