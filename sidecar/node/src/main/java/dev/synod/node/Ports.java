@@ -17,6 +17,7 @@ import dev.synod.node.rpc.ServedApi.Trust;
 import dev.synod.node.settings.Kind;
 import dev.synod.node.settings.Setting;
 import dev.synod.node.settings.Settings;
+import dev.synod.node.socket.FairReads;
 import dev.synod.node.socket.Sockets;
 import dev.synod.node.socket.SpareBuffers;
 import dev.synod.node.tls.PeerRole;
@@ -80,8 +81,7 @@ public final class Ports implements AutoCloseable {
      * buffer, and each keeps the whole buffer in memory until the request is complete.
      */
     private static final int READ_BYTES_MAX = 16_384;
-    /** Reads from one connection before others are served; members get more than applications. */
-    private static final int APPLICATION_READS = 1;
+    /** Reads from the connection of a member or an agent before others are served. */
     private static final int PEER_READS = 64;
     /**
      * New connections of members and agents that wait to be accepted. Their TLS handshakes take less time
@@ -191,7 +191,7 @@ public final class Ports implements AutoCloseable {
         ServerInterceptor members = security.allowPeers(EnumSet.of(PeerRole.MEMBER));
         ServerInterceptor agents = security.allowPeers(EnumSet.of(PeerRole.AGENT, PeerRole.MEMBER));
         serve(Setting.LISTEN_PEERS, peers, security.server(), server -> {
-            keepAlive(oneByOne(inTurns(server, PEER_READS))).maxInboundMessageSize(PEER_MESSAGE_BYTES_MAX)
+            keepAlive(oneByOne(inTurns(server))).maxInboundMessageSize(PEER_MESSAGE_BYTES_MAX)
                     .addService(checked(ReadableRequests.of(links.service().bindService()), members));
             offers.forAgents
                     .forEach(service -> server.addService(checked(ReadableRequests.of(service), agents)));
@@ -213,9 +213,14 @@ public final class Ports implements AutoCloseable {
      * Limits reads in a row, so that a flood on some connections does not delay frames and renewals on
      * others. With epoll, the limit does not apply to the last data of a client that has closed its end.
      */
-    private static NettyServerBuilder inTurns(NettyServerBuilder server, int reads) {
+    private static NettyServerBuilder inTurns(NettyServerBuilder server) {
         return server.withChildOption(ChannelOption.RECVBUF_ALLOCATOR,
-                new AdaptiveRecvByteBufAllocator(64, 2_048, READ_BYTES_MAX).maxMessagesPerRead(reads));
+                new AdaptiveRecvByteBufAllocator(64, 2_048, READ_BYTES_MAX).maxMessagesPerRead(PEER_READS));
+    }
+
+    /** The same for applications, which get less than members and agents. */
+    private static NettyServerBuilder fairly(NettyServerBuilder server) {
+        return server.withChildOption(ChannelOption.RECVBUF_ALLOCATOR, new FairReads(READ_BYTES_MAX));
     }
 
     /**
@@ -240,7 +245,7 @@ public final class Ports implements AutoCloseable {
                 case Offers.GrpcPort(Setting file) when file.kind() instanceof Kind.File ->
                         serve(Path.of(settings.text(file)), api);
                 case Offers.GrpcPort(Setting address) -> serve(address, applications, null,
-                        server -> api.serveBy(inTurns(server, APPLICATION_READS), Trust.TOKEN));
+                        server -> api.serveBy(fairly(server), Trust.TOKEN));
                 case Offers.TcpPort tcp -> listen(tcp);
             }
         }
@@ -311,7 +316,7 @@ public final class Ports implements AutoCloseable {
             Files.deleteIfExists(path); // left by a killed process; a running one locks the volume
             NettyServerBuilder builder = builder(
                     UnixDomainSocketAddress.of(path), applications, NioServerDomainSocketChannel::new);
-            api.serveBy(inTurns(builder, APPLICATION_READS), Trust.TOKEN);
+            api.serveBy(fairly(builder), Trust.TOKEN);
             servers.add(builder.build().start());
             socket = path;
             Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-rw----"));

@@ -1,0 +1,60 @@
+package dev.synod.node.socket;
+
+import io.netty.channel.ChannelConfig;
+import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
+import java.util.function.LongSupplier;
+
+/**
+ * Reads a connection once in each turn of the event loop, and only as much as the loop handles in about 2 ms.
+ * A limit in bytes is not enough: one frame of HTTP/2 holds fifty small requests, and with a flood of those
+ * on many connections a turn would take a second. A renewal needs several turns.
+ */
+public final class FairReads extends DefaultMaxMessagesRecvByteBufAllocator {
+    static final long SLICE_NANOS = 2_000_000;
+    static final int BYTES_MIN = 512;
+
+    private static final int GROWTH = 4;
+
+    private final int bytesMax;
+    private final LongSupplier clock;
+
+    /** @param bytesMax the most bytes in one read */
+    public FairReads(int bytesMax) {
+        this(bytesMax, System::nanoTime);
+    }
+
+    FairReads(int bytesMax, LongSupplier clock) {
+        super(1);
+        this.bytesMax = bytesMax;
+        this.clock = clock;
+    }
+
+    @Override
+    public MaxMessageHandle newHandle() {
+        return new MaxMessageHandle() {
+            private int bytes = GROWTH * BYTES_MIN;
+            private long beganNanos;
+
+            @Override
+            public int guess() {
+                return bytes;
+            }
+
+            @Override
+            public void reset(ChannelConfig config) {
+                super.reset(config);
+                beganNanos = clock.getAsLong();
+            }
+
+            @Override
+            public void readComplete() {
+                long tookNanos = clock.getAsLong() - beganNanos;
+                if (tookNanos > SLICE_NANOS || totalBytesRead() < bytes / GROWTH) {
+                    bytes = Math.max(bytes / 2, BYTES_MIN);
+                } else if (totalBytesRead() >= bytes) {
+                    bytes = Math.min(bytes * (tookNanos * GROWTH < SLICE_NANOS ? GROWTH : 2), bytesMax);
+                }
+            }
+        };
+    }
+}
