@@ -26,7 +26,7 @@ import org.junit.jupiter.api.TestMethodOrder;
  * next one.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Order(1)
+@Order(3)
 final class LifeOfAClusterScenario extends Scenario {
     /** An idle operator looks at a cluster every ten seconds. */
     private static final int IDLE_PASSES = FULL ? 6 : 2;
@@ -150,6 +150,7 @@ final class LifeOfAClusterScenario extends Scenario {
 
     @Test
     @Order(8)
+    @Tag(LONG)
     void theClusterIsScaledToFiveAndBackToThree() {
         cluster.voters(5);
         figure("3 to 5", cluster.awaitReady(5));

@@ -191,6 +191,7 @@ final class ManyTeamsScenario extends Scenario {
 
     @Test
     @Order(3)
+    @Tag(LONG)
     void withoutTheOperatorOnlyPodsWithTheLabelAreRefused() {
         Moment before = Moment.now();
         type("kubectl -n " + OPERATORS + " scale deployment/synod-operator --replicas=0");
@@ -207,6 +208,7 @@ final class ManyTeamsScenario extends Scenario {
 
     @Test
     @Order(4)
+    @Tag(LONG)
     void withoutTheApiServerTheLeaderFailsAndBothTeamsContinue() throws Exception {
         String leader = cluster.leader();
         Runnable killLeader = cluster.processes().killer(leader, ClusterUnderTest.SIDECAR);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /** Two of three volumes are lost permanently. The volumes are encrypted. */
-@Order(5)
+@Order(1)
 final class QuorumIsLostScenario extends Scenario {
     private static final Duration UNTOUCHED = Duration.ofSeconds(FULL ? 600 : 30);
     private static final String KEY = "lost-key";

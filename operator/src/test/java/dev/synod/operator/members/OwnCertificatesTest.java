@@ -46,7 +46,6 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 @Tag("whole")
-@Tag("long")
 @Timeout(300)
 final class OwnCertificatesTest {
     private static final Slot FIRST = Slot.voter(0);

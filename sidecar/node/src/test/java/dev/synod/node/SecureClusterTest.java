@@ -35,7 +35,6 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 @Tag("whole")
-@Tag("long")
 @Timeout(180)
 final class SecureClusterTest {
     @TempDir Path folder;

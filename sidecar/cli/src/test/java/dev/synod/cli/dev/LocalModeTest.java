@@ -37,7 +37,6 @@ import picocli.CommandLine;
 
 /** A voter and an observer on this machine, an application beside an agent, and data that do not fit. */
 @Tag("whole")
-@Tag("long")
 @Timeout(180)
 final class LocalModeTest {
     private static final String FILE = """

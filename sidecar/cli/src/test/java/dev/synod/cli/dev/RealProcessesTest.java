@@ -27,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
  * answers that the applications received.
  */
 @Tag("whole")
-@Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class RealProcessesTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
