@@ -32,6 +32,11 @@ public final class PartHost {
         return member.state();
     }
 
+    /** See {@link Member#ready()}. */
+    public boolean ready() {
+        return member.ready();
+    }
+
     /** See {@link Member#established()}. */
     public boolean established() {
         return member.established();
