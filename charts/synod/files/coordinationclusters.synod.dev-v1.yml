@@ -298,6 +298,121 @@ spec:
                     - "namespace"
                     x-kubernetes-list-type: "map"
                 type: "object"
+              backup:
+                description: "Scheduled backups to a bucket or a claim, from which\
+                  \ bootstrap.restore also reads. If not set, the operator takes no\
+                  \ backups."
+                properties:
+                  encryptionKeySecret:
+                    description: "Name of a Secret whose entry \"key\" contains the\
+                      \ key that encrypts the backups: 32 bytes in Base64, as printed\
+                      \ by openssl rand -base64 32. If not set, backups are not encrypted."
+                    maxLength: 253
+                    minLength: 1
+                    type: "string"
+                  keep:
+                    default: 48
+                    description: "How many backups of this cluster are kept. Older\
+                      \ ones are deleted after a new one was read back and verified.\
+                      \ Backups of earlier clusters are never deleted."
+                    maximum: 10000.0
+                    minimum: 1.0
+                    type: "integer"
+                  maxAge:
+                    default: "25h"
+                    description: "The condition BackupFresh is False if the newest\
+                      \ backup is older than this. Choose more than the interval of\
+                      \ the schedule."
+                    maxLength: 20
+                    type: "string"
+                  persistentVolumeClaim:
+                    description: "Name of an existing claim in the namespace of the\
+                      \ cluster, for the backups. It is lost with the namespace."
+                    maxLength: 253
+                    minLength: 1
+                    type: "string"
+                  s3:
+                    description: "A bucket of Amazon S3 or of a compatible store,\
+                      \ for the backups."
+                    properties:
+                      bucket:
+                        description: "Name of an existing bucket."
+                        maxLength: 255
+                        minLength: 3
+                        pattern: "^[A-Za-z0-9._-]+$"
+                        type: "string"
+                      caConfigMap:
+                        description: "Name of a ConfigMap whose entry ca.crt contains\
+                          \ the certificate authorities of the endpoint. If not set,\
+                          \ the public ones are trusted."
+                        maxLength: 253
+                        minLength: 1
+                        type: "string"
+                      credentialsSecret:
+                        description: "Name of a Secret with the entries AWS_ACCESS_KEY_ID\
+                          \ and AWS_SECRET_ACCESS_KEY. If not set, the identity of\
+                          \ the pod is used."
+                        maxLength: 253
+                        minLength: 1
+                        type: "string"
+                      endpoint:
+                        description: "URL of the store, such as https://s3.example.com.\
+                          \ If not set, Amazon S3 is used."
+                        maxLength: 512
+                        pattern: "^https?://[^ @$]+$"
+                        type: "string"
+                      prefix:
+                        description: "Folder in the bucket. Backups are stored as\
+                          \ PREFIX/NAME/CLUSTER-ID/FILE. If not set, the namespace\
+                          \ of the cluster is used. Clusters with the same name need\
+                          \ different prefixes."
+                        maxLength: 512
+                        pattern: "^[A-Za-z0-9._/=-]*$"
+                        type: "string"
+                      region:
+                        default: "us-east-1"
+                        description: "Region of the bucket."
+                        maxLength: 64
+                        pattern: "^[A-Za-z0-9_-]+$"
+                        type: "string"
+                    required:
+                    - "bucket"
+                    type: "object"
+                  schedule:
+                    default: "15 * * * *"
+                    description: "When backups are taken, in the format of a CronJob,\
+                      \ in UTC."
+                    maxLength: 128
+                    type: "string"
+                  serviceAccountName:
+                    description: "ServiceAccount of the pods that back up and restore,\
+                      \ for workload identity. It needs no permissions in Kubernetes."
+                    maxLength: 253
+                    minLength: 1
+                    type: "string"
+                type: "object"
+                x-kubernetes-validations:
+                - message: "spec.backup must have either s3 or persistentVolumeClaim"
+                  messageExpression: "\"spec.backup must have either s3 or persistentVolumeClaim\
+                    \ (\" + 'given: ' + (has(self.s3) ? 'both' : 'neither') + \")\""
+                  reason: "FieldValueInvalid"
+                  rule: "has(self.s3) != has(self.persistentVolumeClaim)"
+                - fieldPath: ".maxAge"
+                  message: "spec.backup.maxAge must be at least 1m, written as 90m\
+                    \ or 25h"
+                  messageExpression: "\"spec.backup.maxAge must be at least 1m, written\
+                    \ as 90m or 25h (\" + 'given: ' + self.maxAge + \")\""
+                  reason: "FieldValueInvalid"
+                  rule: "self.maxAge.matches('^(0|(([0-9]+([.][0-9]*)?|[.][0-9]+)(ns|us|ms|s|m|h))+)$')\
+                    \ && duration(self.maxAge) >= duration('1m')"
+                - fieldPath: ".schedule"
+                  message: "spec.backup.schedule must have the five fields of cron,\
+                    \ such as 15 * * * *, or be @daily"
+                  messageExpression: "\"spec.backup.schedule must have the five fields\
+                    \ of cron, such as 15 * * * *, or be @daily (\" + 'given: ' +\
+                    \ self.schedule + \")\""
+                  reason: "FieldValueInvalid"
+                  rule: "self.schedule.matches('^(@[a-z]+|[0-9*/,-]+ [0-9*/,-]+( [0-9A-Za-z*?/,-]+){3})$')"
               bootstrap:
                 description: "How a new cluster starts. A change has no effect on\
                   \ a cluster that runs."
@@ -311,6 +426,40 @@ spec:
                       \ starts at 1. If set, no cluster is created with such an image."
                     pattern: "^(Time|[1-9][0-9]{0,14}|[1-8][0-9]{15})$"
                     x-kubernetes-int-or-string: true
+                  restore:
+                    description: "Creates the cluster from a backup in the store of\
+                      \ spec.backup. This has no effect if volumes of the cluster\
+                      \ exist, so it can stay in the manifest."
+                    properties:
+                      backup:
+                        default: "Latest"
+                        description: "Latest for the newest backup of a cluster with\
+                          \ this name, or the name of a backup, as in status.backup.lastName."
+                        maxLength: 512
+                        pattern: "^[A-Za-z0-9][A-Za-z0-9._/-]*$"
+                        type: "string"
+                      ifMissing:
+                        default: "Fail"
+                        description: "What to do if the store answers and has no backup\
+                          \ of a cluster with this name: Fail waits for one, Empty\
+                          \ creates an empty cluster. An error never creates an empty\
+                          \ cluster."
+                        enum:
+                        - "Empty"
+                        - "Fail"
+                        type: "string"
+                    type: "object"
+                    x-kubernetes-validations:
+                    - fieldPath: ".ifMissing"
+                      message: "spec.bootstrap.restore.ifMissing must be Fail with\
+                        \ the name of a backup, so that a wrong name does not create\
+                        \ an empty cluster"
+                      messageExpression: "\"spec.bootstrap.restore.ifMissing must\
+                        \ be Fail with the name of a backup, so that a wrong name\
+                        \ does not create an empty cluster (\" + 'given: Empty' +\
+                        \ \")\""
+                      reason: "FieldValueInvalid"
+                      rule: "self.backup == 'Latest' || self.ifMissing == 'Fail'"
                 type: "object"
                 x-kubernetes-validations:
                 - fieldPath: ".firstRevision"
@@ -1412,6 +1561,13 @@ spec:
               reason: "FieldValueInvalid"
               rule: "!has(self.agents) || size(self.agents.allow) == 0 || self.tls.provider\
                 \ != 'Secret'"
+            - fieldPath: ".backup"
+              message: "spec.backup must be set with spec.bootstrap.restore, because\
+                \ it names the store"
+              messageExpression: "\"spec.backup must be set with spec.bootstrap.restore,\
+                \ because it names the store (\" + 'given: no spec.backup' + \")\""
+              reason: "FieldValueRequired"
+              rule: "!has(self.bootstrap) || !has(self.bootstrap.restore) || has(self.backup)"
           status:
             default:
               observedGeneration: -1
@@ -1421,6 +1577,40 @@ spec:
                 description: "Synod namespace that applications behind agents get\
                   \ when they start."
                 type: "string"
+              backup:
+                description: "The backups, if spec.backup is set."
+                properties:
+                  lastName:
+                    description: "Name of that backup, as spec.bootstrap.restore.backup\
+                      \ accepts it."
+                    type: "string"
+                  lastSuccessTime:
+                    description: "Time at which the newest backup was complete and\
+                      \ verified."
+                    type: "string"
+                  request:
+                    description: "The backup that the annotation synod.dev/backup-now\
+                      \ requests."
+                    properties:
+                      id:
+                        description: "Value of the annotation."
+                        type: "string"
+                      message:
+                        description: "Name of the backup, or why it failed or waits."
+                        type: "string"
+                      state:
+                        description: "Whether the backup has ended, and how."
+                        enum:
+                        - "Failed"
+                        - "Running"
+                        - "Succeeded"
+                        type: "string"
+                    required:
+                    - "id"
+                    - "message"
+                    - "state"
+                    type: "object"
+                type: "object"
               checkedAt:
                 description: "Time at which the operator last wrote this status. It\
                   \ does so at least every ten minutes, so a much older status is\

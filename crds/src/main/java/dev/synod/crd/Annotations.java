@@ -21,6 +21,11 @@ public final class Annotations {
      * is done when the Secret of the authority contains the text.
      */
     public static final String RENEW_CERTIFICATES = "synod.dev/renew-certificates";
+    /**
+     * Any new text, such as a time: one backup is taken now. This is done when {@code status.backup.request}
+     * has the text and has ended.
+     */
+    public static final String BACKUP_NOW = "synod.dev/backup-now";
 
     private Annotations() {}
 }

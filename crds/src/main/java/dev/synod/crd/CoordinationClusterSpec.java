@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param pods settings for all pods; without a default for the same reason
  * @param agents agents in other namespaces; without a default for the same reason
  * @param hibernate whether all pods are stopped; without a default for the same reason
+ * @param backup scheduled backups; null for none
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @ValidationRule(
@@ -70,6 +71,10 @@ import org.jspecify.annotations.Nullable;
                 spec.agents.allow must be empty while you provide the certificates, because the operator \
                 then cannot issue those of bindings""",
         messageExpression = "'given: spec.tls.provider Secret'")
+@ValidationRule(value = "!has(self.bootstrap) || !has(self.bootstrap.restore) || has(self.backup)",
+        fieldPath = ".backup", reason = "FieldValueRequired",
+        message = "spec.backup must be set with spec.bootstrap.restore, because it names the store",
+        messageExpression = "'given: no spec.backup'")
 public record CoordinationClusterSpec(
         @JsonPropertyDescription("""
                 The members that vote. A majority of them must be available.""") @Default("{}") Voters voters,
@@ -115,11 +120,14 @@ public record CoordinationClusterSpec(
         @JsonPropertyDescription("""
                 If true, all pods are stopped, also those of the application in template. The volumes are \
                 kept, and certificates are still renewed. A change of the voters is completed \
-                first.""") @JsonInclude(JsonInclude.Include.NON_DEFAULT) Boolean hibernate) {
+                first.""") @JsonInclude(JsonInclude.Include.NON_DEFAULT) Boolean hibernate,
+        @JsonPropertyDescription("""
+                Scheduled backups to a bucket or a claim, from which bootstrap.restore also reads. If not \
+                set, the operator takes no backups.""") @Nullable Backup backup) {
     /** The defaults for an empty spec. */
     public static final CoordinationClusterSpec DEFAULT =
             new CoordinationClusterSpec(null, null, null, null, null, null, null, null, null, null, null,
-                    null, null, null, null);
+                    null, null, null, null, null);
 
     /** Replaces null, which Jackson passes for missing fields, by the defaults. */
     @SuppressWarnings("NullAway") // Jackson passes null
@@ -128,7 +136,8 @@ public record CoordinationClusterSpec(
             @Nullable Storage storage, @Nullable PodTemplate template, @Nullable Sidecar sidecar,
             @Nullable Tls tls, @Nullable Tuning tuning, @Nullable Scheduling scheduling,
             @Nullable Upgrade upgrade, @Nullable Access access, @Nullable Bootstrap bootstrap,
-            @Nullable Pods pods, @Nullable Agents agents, @Nullable Boolean hibernate) {
+            @Nullable Pods pods, @Nullable Agents agents, @Nullable Boolean hibernate,
+            @Nullable Backup backup) {
         this.voters = voters == null ? new Voters(null) : voters;
         this.observers = observers == null ? new Observers(null) : observers;
         this.image = image;
@@ -144,5 +153,6 @@ public record CoordinationClusterSpec(
         this.pods = pods == null ? Pods.DEFAULT : pods;
         this.agents = agents == null ? Agents.DEFAULT : agents;
         this.hibernate = hibernate != null && hibernate;
+        this.backup = backup;
     }
 }

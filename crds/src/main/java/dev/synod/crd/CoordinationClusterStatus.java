@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param members one for each pod
  * @param agentNamespace the Synod namespace behind agents; null before it is known
  * @param checkedAt when the operator last confirmed this status, RFC 3339; null before the first pass
+ * @param backup null without backups in the spec
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record CoordinationClusterStatus(
@@ -60,13 +61,14 @@ public record CoordinationClusterStatus(
                 start.""") @Nullable String agentNamespace,
         @JsonPropertyDescription("""
                 Time at which the operator last wrote this status. It does so at least every ten minutes, so \
-                a much older status is no longer maintained.""") @Nullable String checkedAt) {
+                a much older status is no longer maintained.""") @Nullable String checkedAt,
+        @JsonPropertyDescription("The backups, if spec.backup is set.") @Nullable BackupStatus backup) {
     public CoordinationClusterStatus(@Nullable Long observedGeneration, @Nullable String clusterId,
             @Nullable String image, @Nullable String voters, @Nullable String leader, @Nullable Integer epoch,
             @Nullable Integer observerReplicas, @Nullable String observerSelector, @Nullable State state,
             @Nullable Upgrade upgrade,
             @Nullable List<Condition> conditions, @Nullable List<Member> members,
-            @Nullable String agentNamespace, @Nullable String checkedAt) {
+            @Nullable String agentNamespace, @Nullable String checkedAt, @Nullable BackupStatus backup) {
         this.observedGeneration = observedGeneration;
         this.clusterId = clusterId;
         this.image = image;
@@ -81,13 +83,14 @@ public record CoordinationClusterStatus(
         this.members = members == null ? List.of() : List.copyOf(members);
         this.agentNamespace = agentNamespace;
         this.checkedAt = checkedAt;
+        this.backup = backup;
     }
 
     /** Returns the same with another time of the check. */
     public CoordinationClusterStatus withCheckedAt(String time) {
         return new CoordinationClusterStatus(observedGeneration, clusterId, image, voters, leader, epoch,
                 observerReplicas, observerSelector, state, upgrade, conditions, members, agentNamespace,
-                time);
+                time, backup);
     }
 
     /**

@@ -65,6 +65,7 @@ final class CrdSchemaTest {
         // longest.
         for (String text : new String[] {"spec.storage.size", "spec.sidecar.stateSize",
             "spec.tuning.heartbeat", "spec.tuning.electionTimeout", "spec.upgrade.after",
+            "spec.backup.schedule", "spec.backup.maxAge",
             "spec.template.spec.containers[].name"}) {
             assertThat(field(text).getMaxLength()).as(text).isNotNull();
         }
@@ -88,6 +89,10 @@ final class CrdSchemaTest {
                         "spec.access.zookeeper.rules[].paths",
                         "spec.tls.issuerRef", "spec.tls.issuerRef.name", "spec.bootstrap",
                         "spec.bootstrap.firstRevision", "spec.sidecar.agentNamespace",
+                        "spec.bootstrap.restore", "spec.backup", "spec.backup.persistentVolumeClaim",
+                        "spec.backup.encryptionKeySecret", "spec.backup.serviceAccountName", "spec.backup.s3",
+                        "spec.backup.s3.bucket", "spec.backup.s3.prefix", "spec.backup.s3.endpoint",
+                        "spec.backup.s3.credentialsSecret", "spec.backup.s3.caConfigMap",
                         "spec.sidecar.logLevel", "spec.sidecar.logFormat",
                         "spec.agents", "spec.agents.allow[].namespace", "spec.agents.allow[].name");
             }

@@ -63,7 +63,7 @@ public final class RuleCases {
     public static Stream<Case> all() {
         return Stream.of(members(), names(), templates(), volumes(), fixedAtCreation(), ports(), timeouts(),
                 resources(), stateSizes(), upgrades(), firstRevisions(), access(),
-                zooKeeperAccess(), pods(), agents())
+                zooKeeperAccess(), pods(), agents(), backups())
                 .flatMap(cases -> cases);
     }
 
@@ -289,6 +289,26 @@ public final class RuleCases {
     private static Stream<Case> firstRevisions() {
         return Stream.of("Time", "1", "'5000'", "8999999999999999").map(value -> allowed(
                 "the first revision is Time or a number", "bootstrap: {firstRevision: " + value + "}"));
+    }
+
+    private static Stream<Case> backups() {
+        String claim = "backup: {persistentVolumeClaim: b, %s}";
+        String restore = "{backup: {s3: {bucket: backups}}, bootstrap: {restore: {%s}}}";
+        return Stream.of(
+                allowed("a claim can store backups", claim.formatted("schedule: '*/5 1-3,7 * * MON'")),
+                allowed("a schedule can have a name", claim.formatted("schedule: '@daily', maxAge: 49h")),
+                allowed("the latest backup may be missing", restore.formatted("ifMissing: Empty")),
+                refused("backups need a store", "backup: {}", "spec.backup", "neither", "s3"),
+                refused("backups have one store", claim.formatted("s3: {bucket: backups}"), "spec.backup",
+                        "both", "s3"),
+                refused("a schedule has five fields", claim.formatted("schedule: '0 15 * * * *'"),
+                        "spec.backup.schedule", "0 15 * * * *", "five"),
+                refused("the age of a backup has no days", claim.formatted("maxAge: 2d"),
+                        "spec.backup.maxAge", "2d", "25h"),
+                refused("a restore needs a store", "bootstrap: {restore: {}}", "spec.backup",
+                        "no spec.backup", "spec.bootstrap.restore"),
+                refused("a named backup must exist", restore.formatted("backup: a.backup, ifMissing: Empty"),
+                        "spec.bootstrap.restore.ifMissing", "Empty", "Fail"));
     }
 
     private static Stream<Case> zooKeeperAccess() {

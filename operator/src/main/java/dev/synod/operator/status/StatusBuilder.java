@@ -138,7 +138,7 @@ public final class StatusBuilder {
                 agentNamespace == null
                         ? before.map(CoordinationClusterStatus::agentNamespace).orElse(null)
                         : agentNamespace,
-                before.map(CoordinationClusterStatus::checkedAt).orElse(null));
+                before.map(CoordinationClusterStatus::checkedAt).orElse(null), null);
     }
 
     private static Fact unlessTrue(Fact fact, UnaryOperator<Fact> change) {

@@ -201,11 +201,117 @@ spec:
                     - "namespace"
                     x-kubernetes-list-type: "map"
                 type: "object"
+              backup:
+                properties:
+                  encryptionKeySecret:
+                    maxLength: 253
+                    minLength: 1
+                    type: "string"
+                  keep:
+                    default: 48
+                    maximum: 10000.0
+                    minimum: 1.0
+                    type: "integer"
+                  maxAge:
+                    default: "25h"
+                    maxLength: 20
+                    type: "string"
+                  persistentVolumeClaim:
+                    maxLength: 253
+                    minLength: 1
+                    type: "string"
+                  s3:
+                    properties:
+                      bucket:
+                        maxLength: 255
+                        minLength: 3
+                        pattern: "^[A-Za-z0-9._-]+$"
+                        type: "string"
+                      caConfigMap:
+                        maxLength: 253
+                        minLength: 1
+                        type: "string"
+                      credentialsSecret:
+                        maxLength: 253
+                        minLength: 1
+                        type: "string"
+                      endpoint:
+                        maxLength: 512
+                        pattern: "^https?://[^ @$]+$"
+                        type: "string"
+                      prefix:
+                        maxLength: 512
+                        pattern: "^[A-Za-z0-9._/=-]*$"
+                        type: "string"
+                      region:
+                        default: "us-east-1"
+                        maxLength: 64
+                        pattern: "^[A-Za-z0-9_-]+$"
+                        type: "string"
+                    required:
+                    - "bucket"
+                    type: "object"
+                  schedule:
+                    default: "15 * * * *"
+                    maxLength: 128
+                    type: "string"
+                  serviceAccountName:
+                    maxLength: 253
+                    minLength: 1
+                    type: "string"
+                type: "object"
+                x-kubernetes-validations:
+                - message: "spec.backup must have either s3 or persistentVolumeClaim"
+                  messageExpression: "\"spec.backup must have either s3 or persistentVolumeClaim\
+                    \ (\" + 'given: ' + (has(self.s3) ? 'both' : 'neither') + \")\""
+                  reason: "FieldValueInvalid"
+                  rule: "has(self.s3) != has(self.persistentVolumeClaim)"
+                - fieldPath: ".maxAge"
+                  message: "spec.backup.maxAge must be at least 1m, written as 90m\
+                    \ or 25h"
+                  messageExpression: "\"spec.backup.maxAge must be at least 1m, written\
+                    \ as 90m or 25h (\" + 'given: ' + self.maxAge + \")\""
+                  reason: "FieldValueInvalid"
+                  rule: "self.maxAge.matches('^(0|(([0-9]+([.][0-9]*)?|[.][0-9]+)(ns|us|ms|s|m|h))+)$')\
+                    \ && duration(self.maxAge) >= duration('1m')"
+                - fieldPath: ".schedule"
+                  message: "spec.backup.schedule must have the five fields of cron,\
+                    \ such as 15 * * * *, or be @daily"
+                  messageExpression: "\"spec.backup.schedule must have the five fields\
+                    \ of cron, such as 15 * * * *, or be @daily (\" + 'given: ' +\
+                    \ self.schedule + \")\""
+                  reason: "FieldValueInvalid"
+                  rule: "self.schedule.matches('^(@[a-z]+|[0-9*/,-]+ [0-9*/,-]+( [0-9A-Za-z*?/,-]+){3})$')"
               bootstrap:
                 properties:
                   firstRevision:
                     pattern: "^(Time|[1-9][0-9]{0,14}|[1-8][0-9]{15})$"
                     x-kubernetes-int-or-string: true
+                  restore:
+                    properties:
+                      backup:
+                        default: "Latest"
+                        maxLength: 512
+                        pattern: "^[A-Za-z0-9][A-Za-z0-9._/-]*$"
+                        type: "string"
+                      ifMissing:
+                        default: "Fail"
+                        enum:
+                        - "Empty"
+                        - "Fail"
+                        type: "string"
+                    type: "object"
+                    x-kubernetes-validations:
+                    - fieldPath: ".ifMissing"
+                      message: "spec.bootstrap.restore.ifMissing must be Fail with\
+                        \ the name of a backup, so that a wrong name does not create\
+                        \ an empty cluster"
+                      messageExpression: "\"spec.bootstrap.restore.ifMissing must\
+                        \ be Fail with the name of a backup, so that a wrong name\
+                        \ does not create an empty cluster (\" + 'given: Empty' +\
+                        \ \")\""
+                      reason: "FieldValueInvalid"
+                      rule: "self.backup == 'Latest' || self.ifMissing == 'Fail'"
                 type: "object"
                 x-kubernetes-validations:
                 - fieldPath: ".firstRevision"
@@ -1123,6 +1229,13 @@ spec:
               reason: "FieldValueInvalid"
               rule: "!has(self.agents) || size(self.agents.allow) == 0 || self.tls.provider\
                 \ != 'Secret'"
+            - fieldPath: ".backup"
+              message: "spec.backup must be set with spec.bootstrap.restore, because\
+                \ it names the store"
+              messageExpression: "\"spec.backup must be set with spec.bootstrap.restore,\
+                \ because it names the store (\" + 'given: no spec.backup' + \")\""
+              reason: "FieldValueRequired"
+              rule: "!has(self.bootstrap) || !has(self.bootstrap.restore) || has(self.backup)"
         type: "object"
         x-kubernetes-validations:
         - message: "metadata.name must be 1 to 40 of a-z, 0-9 and '-', begin with\
