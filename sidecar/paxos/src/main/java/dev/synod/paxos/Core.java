@@ -83,7 +83,7 @@ final class Core {
         this.options = options;
         this.random = random;
         this.peers = new Peers();
-        this.log = new Log(recovered.base(), recovered.log());
+        this.log = new Log(recovered.base(), recovered.log(), options);
         this.space = new LogSpace(log, options, null);
         this.activated = recovered.activated();
         this.promised = recovered.promised();
@@ -184,6 +184,7 @@ final class Core {
         promisedBefore = promised;
         acceptedBefore = accepted;
         decidedBefore = decided;
+        log.packUpTo(decided); // only now: the caller has applied them since the step that decided them
     }
 
     /** Ends a step: the decided hint is added to a batch only if one is written anyway. */

@@ -25,5 +25,6 @@ public record Entry(long index, Ballot proposedAt, Payload payload) {
         return OVERHEAD_BYTES + command.length();
     }
 
-    private static final int OVERHEAD_BYTES = 48;
+    /** The weight of an entry without the bytes of its command. */
+    static final int OVERHEAD_BYTES = 48;
 }

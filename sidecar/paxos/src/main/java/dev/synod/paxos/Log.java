@@ -6,44 +6,41 @@ import java.util.List;
 /**
  * The contiguous log of a member above its base, in memory. Index arithmetic lives here and nowhere else
  * (I2).
+ *
+ * <p>The newest entries are objects in a ring, because they are about to be sent, decided and applied. The
+ * entries before them are {@link PackedEntries}.
  */
 final class Log {
-    private static final int CAPACITY_MIN = 16;
-    /** Fills slots whose entries were dropped from the log. */
+    private static final int CAPACITY_MIN = 4;
+    /** A ring up to this size never shrinks, because the entries in flight come and go all the time. */
+    private static final int CAPACITY_KEPT = 1_024;
+    /** Fills slots whose entries were packed or dropped. */
     private static final Entry NONE = new Entry(0, Ballot.BOTTOM, Payload.LeaderStart.INSTANCE);
 
-    private long base;
-    private Entry[] ring;
+    private final long logBytesMax;
+    private final PackedEntries packed;
+    private Entry[] ring = new Entry[CAPACITY_MIN];
     /**
      * For each slot, the total weight of all entries up to it, so that the weight of any range is one
      * subtraction.
      */
-    private long[] totals;
-    /** The same at the base. */
-    private long totalAtBase;
-    private int head;
+    private long[] totals = new long[CAPACITY_MIN];
+    /** The number of entries in the ring. */
     private int size;
 
-    Log(long base, List<Entry> entries) {
-        this.base = base;
-        int capacity = capacityFor(entries.size());
-        ring = new Entry[capacity];
-        totals = new long[capacity];
+    Log(long base, List<Entry> entries, Options options) {
+        logBytesMax = options.logBytesMax();
+        packed = new PackedEntries(base, options.logBlockBytes());
         for (Entry entry : entries) {
             append(entry);
         }
     }
 
-    private static int capacityFor(int entries) {
-        return Math.max(CAPACITY_MIN, Integer.highestOneBit(Math.max(1, entries - 1)) << 1);
-    }
-
     private Log(Log other) {
-        base = other.base;
+        logBytesMax = other.logBytesMax;
+        packed = new PackedEntries(other.packed);
         ring = other.ring.clone();
         totals = other.totals.clone();
-        totalAtBase = other.totalAtBase;
-        head = other.head;
         size = other.size;
     }
 
@@ -53,28 +50,28 @@ final class Log {
 
     /** The log contains the entries above this index. */
     long base() {
-        return base;
+        return packed.base();
     }
 
     /** Index of the last entry, or the base. */
     long last() {
-        return base + size;
+        return packed.last() + size;
     }
 
     /** Whether {@code index} is held. */
     boolean holds(long index) {
-        return index > base && index <= last();
+        return index > base() && index <= last();
     }
 
     Entry get(long index) {
         if (!holds(index)) {
-            throw new InvariantViolation("I2", "entry " + index + " wanted of " + base + ".." + last());
+            throw new InvariantViolation("I2", "entry " + index + " wanted of " + base() + ".." + last());
         }
-        return ring[slot(index)];
+        return index > packed.last() ? ring[slot(index)] : packed.get(index);
     }
 
     private int slot(long index) {
-        return (head + (int) (index - base - 1)) & (ring.length - 1);
+        return (int) index & (ring.length - 1);
     }
 
     void append(Entry entry) {
@@ -88,49 +85,56 @@ final class Log {
         size++;
         ring[slot(entry.index())] = entry;
         totals[slot(entry.index())] = total;
+        // Entries and free blocks together stay within the limit of the log.
+        packed.keepFreeAtMost(logBytesMax - (total - totalThrough(base())));
     }
 
     /** Weight of everything appended through {@code index}, which is the base or held. */
     private long totalThrough(long index) {
-        return index == base ? totalAtBase : totals[slot(index)];
+        return index > packed.last() ? totals[slot(index)] : packed.totalThrough(index);
     }
 
     private void resize(int capacity) {
         Entry[] resized = new Entry[capacity];
         long[] resizedTotals = new long[capacity];
-        for (int i = 0; i < size; i++) {
-            resized[i] = ring[(head + i) & (ring.length - 1)];
-            resizedTotals[i] = totals[(head + i) & (ring.length - 1)];
+        for (long index = packed.last() + 1; index <= last(); index++) {
+            resized[(int) index & (capacity - 1)] = ring[slot(index)];
+            resizedTotals[(int) index & (capacity - 1)] = totals[slot(index)];
         }
         ring = resized;
         totals = resizedTotals;
-        head = 0;
-    }
-
-    /**
-     * Clears the slots of the entries {@code from..to}, which would otherwise keep the entries in memory
-     * until the slots are used again.
-     */
-    private void release(long from, long to) {
-        for (long index = from; index <= to; index++) {
-            ring[slot(index)] = NONE;
-        }
     }
 
     /** Replaces the ring by a smaller one when more than three quarters of it are unused after a burst. */
     private void shrink() {
-        if (ring.length > CAPACITY_MIN && size < ring.length / 4) {
-            resize(capacityFor(2 * size));
+        if (ring.length > CAPACITY_KEPT && size < ring.length / 4) {
+            resize(Math.max(CAPACITY_KEPT, 4 * Integer.highestOneBit(size)));
         }
+    }
+
+    /** Moves the entries up to {@code index} into blocks. They are unlikely to be read again. */
+    void packUpTo(long index) {
+        while (size > 0 && packed.last() < index) {
+            int slot = slot(packed.last() + 1);
+            packed.append(ring[slot]);
+            ring[slot] = NONE;
+            size--;
+        }
+        shrink();
     }
 
     /** Drops every entry above {@code to}. */
     void truncate(long to) {
-        if (to < base || to > last()) {
-            throw new InvariantViolation("I6", "truncation to " + to + " of " + base + ".." + last());
+        if (to < base() || to > last()) {
+            throw new InvariantViolation("I6", "truncation to " + to + " of " + base() + ".." + last());
         }
-        release(to + 1, last());
-        size = (int) (to - base);
+        while (size > 0 && last() > to) {
+            ring[slot(last())] = NONE;
+            size--;
+        }
+        if (to < packed.last()) {
+            packed.truncate(to);
+        }
         shrink();
     }
 
@@ -139,26 +143,16 @@ final class Log {
         if (index > last()) {
             throw new InvariantViolation("I2", "base " + index + " wanted beyond last " + last());
         }
-        if (index <= base) {
-            return;
+        if (index > base()) {
+            packUpTo(index);
+            packed.dropUpTo(index);
         }
-        int gone = (int) (index - base);
-        totalAtBase = totalThrough(index);
-        release(base + 1, index);
-        head = (head + gone) & (ring.length - 1);
-        size -= gone;
-        base = index;
-        shrink();
     }
 
     /** Drops everything; the log continues after {@code index}. */
     void restartAfter(long index) {
-        base = index;
-        head = 0;
-        size = 0;
-        totalAtBase = 0;
-        ring = new Entry[CAPACITY_MIN];
-        totals = new long[CAPACITY_MIN];
+        truncate(base());
+        packed.restartAfter(index);
     }
 
     /**
@@ -166,7 +160,7 @@ final class Log {
      * at most {@code bytesMax} of {@link Entry#weightBytes()}.
      */
     long baseKeeping(long through, int entriesMax, long bytesMax) {
-        long low = Math.max(base, through - entriesMax);
+        long low = Math.max(base(), through - entriesMax);
         long high = Math.max(low, through);
         while (low < high) {
             long middle = (low + high) >>> 1;
@@ -187,12 +181,11 @@ final class Log {
         List<Entry> slice = new ArrayList<>((int) Math.max(0, Math.min(64, to - from + 1)));
         long bytes = 0;
         for (long index = from; index <= to; index++) {
-            Entry entry = get(index);
-            bytes += entry.weightBytes();
+            bytes += weightBytes(index, index);
             if (bytes > bytesMax && !slice.isEmpty()) {
                 break;
             }
-            slice.add(entry);
+            slice.add(get(index));
         }
         return slice;
     }
@@ -204,23 +197,28 @@ final class Log {
 
     /** Sum of {@link Entry#weightBytes()} over what is held of {@code from..to}. */
     long weightBytes(long from, long to) {
-        long after = Math.max(from - 1, base);
+        long after = Math.max(from - 1, base());
         long through = Math.min(to, last());
         return through <= after ? 0 : totalThrough(through) - totalThrough(after);
     }
 
     /** Sum of {@link Entry#weightBytes()} over the whole log. */
     long weightBytes() {
-        return weightBytesFrom(base + 1);
+        return weightBytesFrom(base() + 1);
     }
 
-    /** How many entries the ring keeps reachable: those of the log, and no others. */
-    int entriesInMemory() {
+    /** How many entries the ring keeps reachable: those that are not packed, and no others. */
+    int entriesInRing() {
         int found = 0;
         for (Entry entry : ring) {
             found += entry == null || entry == NONE ? 0 : 1;
         }
         return found;
+    }
+
+    /** The size of all blocks, used or free. */
+    long blockBytes() {
+        return packed.memoryBytes();
     }
 
     /** How many entries fit before the ring grows. */
@@ -230,13 +228,13 @@ final class Log {
 
     /** Whether the last entry is a StopSign (I12: nothing follows it in its epoch). */
     boolean endsInStopSign() {
-        return size > 0 && ring[slot(last())].payload() instanceof Payload.StopSign;
+        return holds(last()) && get(last()).payload() instanceof Payload.StopSign;
     }
 
     long fingerprint(long hash) {
-        long h = Fingerprint.add(hash, base);
-        for (long index = base + 1; index <= last(); index++) {
-            h = Fingerprint.add(h, ring[slot(index)]);
+        long h = Fingerprint.add(hash, base());
+        for (long index = base() + 1; index <= last(); index++) {
+            h = Fingerprint.add(h, get(index));
         }
         return h;
     }

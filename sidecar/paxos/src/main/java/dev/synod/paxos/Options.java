@@ -13,6 +13,8 @@ package dev.synod.paxos;
  * @param readsMax reads waiting for a confirmation; default 4,096
  * @param logBytesMax entries in memory above which a leader proposes and a voter appends no more, until a
  *     snapshot allows the oldest to be dropped; by default there is no such limit
+ * @param logBlockBytes the size of the blocks that hold the decided entries in memory, a power of two;
+ *     default 16 KiB, and less only in tests
  */
 public record Options(
         long heartbeatNanos,
@@ -22,7 +24,10 @@ public record Options(
         int frameBytesMax,
         int chunkBytes,
         int readsMax,
-        long logBytesMax) {
+        long logBytesMax,
+        int logBlockBytes) {
+    static final int LOG_BLOCK_BYTES = 16 << 10;
+
     private static final long MILLISECOND_NANOS = 1_000_000;
 
     /** The defaults of the product. */
@@ -42,7 +47,7 @@ public record Options(
             int chunkBytes,
             int readsMax) {
         this(heartbeatNanos, electionTimeoutNanos, windowEntries, windowBytes, frameBytesMax, chunkBytes,
-                readsMax, Long.MAX_VALUE);
+                readsMax, Long.MAX_VALUE, LOG_BLOCK_BYTES);
     }
 
     /** Checks the bounds. */
@@ -60,12 +65,22 @@ public record Options(
             throw new IllegalArgumentException(
                     "limits of windows, frames, chunks, reads and the log must be at least 1");
         }
+        if (logBlockBytes < Long.BYTES || Integer.bitCount(logBlockBytes) != 1) {
+            throw new IllegalArgumentException(
+                    "blocks of the log have " + logBlockBytes + " bytes; allowed: a power of two from 8 on");
+        }
     }
 
     /** These options with a limit to the log in memory. */
     public Options withLogBytesMax(long bytesMax) {
         return new Options(heartbeatNanos, electionTimeoutNanos, windowEntries, windowBytes, frameBytesMax,
-                chunkBytes, readsMax, bytesMax);
+                chunkBytes, readsMax, bytesMax, logBlockBytes);
+    }
+
+    /** These options with tiny blocks for the log, so that a short test fills, frees and reuses many. */
+    public Options withTinyLogBlocks() {
+        return new Options(heartbeatNanos, electionTimeoutNanos, windowEntries, windowBytes, frameBytesMax,
+                chunkBytes, readsMax, logBytesMax, 4 * Long.BYTES);
     }
 
     /**

@@ -58,8 +58,8 @@ public record Recovered(
         if (snapshot == null || fault != null) {
             return this;
         }
-        long newBase =
-                new Log(base, log).baseKeeping(Math.min(snapshot.index(), last()), entriesMax, bytesMax);
+        long newBase = new Log(base, log, Options.DEFAULT)
+                .baseKeeping(Math.min(snapshot.index(), last()), entriesMax, bytesMax);
         return newBase == base ? this : after(newBase);
     }
 

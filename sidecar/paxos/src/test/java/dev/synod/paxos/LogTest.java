@@ -9,16 +9,18 @@ import org.junit.jupiter.api.Test;
 
 final class LogTest {
     private static final Ballot BALLOT = new Ballot(0, 1, 1);
+    private static final Options OPTIONS = Options.DEFAULT.withTinyLogBlocks();
 
     private static Entry entry(long index) {
         return new Entry(index, BALLOT, new Payload.Command(Bytes.of(new byte[(int) (index % 7)])));
     }
 
     private static Log filled(long base, int count) {
-        Log log = new Log(base, List.of());
+        Log log = new Log(base, List.of(), OPTIONS);
         for (int i = 1; i <= count; i++) {
             log.append(entry(base + i));
         }
+        log.packUpTo(base + count / 2);
         return log;
     }
 
@@ -28,7 +30,7 @@ final class LogTest {
 
     @Test
     void anEmptyLogEndsWhereItBegins() {
-        Log log = new Log(7, List.of());
+        Log log = new Log(7, List.of(), OPTIONS);
         assertThat(log.base()).isEqualTo(7);
         assertThat(log.last()).isEqualTo(7);
         assertThat(log.holds(7)).isFalse();
@@ -37,37 +39,105 @@ final class LogTest {
         assertThat(log.weightBytes()).isZero();
     }
 
+    private static Entry randomEntry(long index, SeededRandom random) {
+        var ballot = new Ballot(random.below(3) << 28, 1L << random.below(62), 1 << random.below(30));
+        byte[] body = new byte[random.below(4) == 0 ? 0 : random.below(100)];
+        for (int i = 0; i < body.length; i++) {
+            body[i] = (byte) random.below(256);
+        }
+        return new Entry(index, ballot, random.below(8) == 0
+                ? new Payload.Agreement(1, index)
+                : new Payload.Command(Bytes.of(body)));
+    }
+
     @Test
-    void entriesAreFoundWhereTheyWereAppendedHoweverOftenTheRingGrowsAndTurns() {
-        Log log = new Log(0, List.of());
+    void entriesAreFoundAsTheyWereAppendedHoweverTheyArePackedAndDropped() {
+        Log log = new Log(0, List.of(), OPTIONS);
         List<Entry> naive = new ArrayList<>();
         SeededRandom random = new SeededRandom(1);
         long base = 0;
         for (int round = 0; round < 20_000; round++) {
-            int roll = random.below(10);
-            if (roll < 6 || naive.isEmpty()) {
-                Entry next = entry(base + naive.size() + 1);
+            int roll = random.below(100);
+            if (roll < 70) {
+                Entry next = randomEntry(base + naive.size() + 1, random);
                 log.append(next);
                 naive.add(next);
-            } else if (roll < 8) {
+            } else if (roll < 82) {
+                log.packUpTo(base + random.below(naive.size() + 2));
+            } else if (roll < 87) {
                 int drop = random.below(naive.size() + 1);
                 base += drop;
                 log.dropUpTo(base);
                 naive.subList(0, drop).clear();
-            } else {
-                int keep = naive.size() - random.below(Math.min(4, naive.size()) + 1);
+            } else if (roll < 97) {
+                int keep = naive.size() - random.below(Math.min(6, naive.size()) + 1);
                 log.truncate(base + keep);
                 naive.subList(keep, naive.size()).clear();
+            } else if (roll < 99) {
+                Log original = log;
+                log = original.copy();
+                original.restartAfter(0); // overwrites its blocks
+            } else {
+                base = random.below(1_000);
+                log.restartAfter(base);
+                naive.clear();
             }
             assertThat(log.base()).isEqualTo(base);
-            assertThat(log.last()).isEqualTo(base + naive.size());
             assertThat(log.weightBytes()).isEqualTo(naive.stream().mapToLong(Entry::weightBytes).sum());
-            assertThat(log.entriesInMemory()).isEqualTo(naive.size());
-            if (!naive.isEmpty()) {
-                int at = random.below(naive.size());
-                assertThat(log.get(base + 1 + at)).isSameAs(naive.get(at));
-            }
+            assertThat(log.slice(base + 1, log.last(), Integer.MAX_VALUE)).isEqualTo(naive);
         }
+    }
+
+    @Test
+    void anEntryThatWasReadStaysTheSameWhenItsBlockIsUsedAgain() {
+        Log log = new Log(0, List.of(), OPTIONS);
+        var first = new Entry(1, BALLOT, new Payload.Command(Bytes.of(new byte[] {1, 2, 3})));
+        log.append(first);
+        log.packUpTo(1);
+        Entry read = log.get(1);
+        write(log, 100, 0);
+        write(log, 100, 0);
+        assertThat(read).isEqualTo(first).isNotSameAs(first);
+    }
+
+    @Test
+    void onlyEntriesThatAreNotPackedAreKeptAsObjects() {
+        Log log = filled(0, 20);
+        assertThat(log.entriesInRing()).isEqualTo(10);
+        assertThat(log.get(11)).isSameAs(log.get(11));
+        log.truncate(15);
+        assertThat(log.entriesInRing()).isEqualTo(5);
+    }
+
+    /** Appends and packs entries, and then keeps only the last {@code kept}, as after a snapshot. */
+    private static void write(Log log, int count, int kept) {
+        for (int i = 0; i < count; i++) {
+            log.append(new Entry(log.last() + 1, BALLOT, new Payload.Command(Bytes.of(new byte[200]))));
+            log.packUpTo(log.last());
+        }
+        log.dropUpTo(log.last() - kept);
+    }
+
+    @Test
+    void blocksAreUsedAgainAndGivenUpWhenTheLogStaysShort() {
+        Log log = new Log(0, List.of(), OPTIONS);
+        write(log, 1_000, 0);
+        long needed = log.blockBytes();
+        assertThat(needed).isBetween(1_000 * 200L, 1_000L * (200 + Entry.OVERHEAD_BYTES));
+        for (int count : new int[] {750, 1_000, 800}) {
+            write(log, count, 0);
+            assertThat(log.blockBytes()).isBetween(needed, needed + 2L * OPTIONS.logBlockBytes());
+        }
+        write(log, 10, 0);
+        assertThat(log.blockBytes()).isLessThan(needed / 10);
+    }
+
+    @Test
+    void freeBlocksAndEntriesTogetherStayWithinTheLimitOfTheLog() {
+        Log log = new Log(0, List.of(), OPTIONS.withLogBytesMax(250_000));
+        write(log, 1_000, 0);
+        log.append(new Entry(1_001, BALLOT, new Payload.Command(Bytes.of(new byte[200_000]))));
+        assertThat(log.blockBytes() + log.weightBytes()).isBetween(240_000L, 250_000L);
     }
 
     @Test
@@ -117,7 +187,7 @@ final class LogTest {
     void afterASnapshotIsInstalledTheLogStartsBehindIt() {
         Log log = filled(0, 40);
         log.restartAfter(100);
-        assertThat(log.entriesInMemory()).isZero();
+        assertThat(log.entriesInRing()).isZero();
         assertThat(log.base()).isEqualTo(100);
         assertThat(log.last()).isEqualTo(100);
         log.append(entry(101));
@@ -175,7 +245,7 @@ final class LogTest {
 
     @Test
     void theBaseIsComputedFromTheEntriesAndBytesToKeep() {
-        Log log = new Log(10, List.of());
+        Log log = new Log(10, List.of(), OPTIONS);
         for (int bytes : new int[] {952, 952, 9_952, 952, 952, 952}) {
             log.append(new Entry(log.last() + 1, BALLOT, new Payload.Command(Bytes.of(new byte[bytes]))));
         }
@@ -192,13 +262,13 @@ final class LogTest {
     @Test
     void aRingThatABurstMadeLargeShrinksAgain() {
         Log log = filled(0, 10_000);
-        assertThat(log.capacity()).isGreaterThanOrEqualTo(10_000);
+        assertThat(log.capacity()).isGreaterThanOrEqualTo(5_000);
         log.dropUpTo(9_990);
-        assertThat(log.capacity()).isLessThan(100);
+        assertThat(log.capacity()).isLessThan(2_000);
         assertThat(indexes(log.slice(9_991, 10_000, Integer.MAX_VALUE))).hasSize(10);
         Log cut = filled(0, 10_000);
         cut.truncate(3);
-        assertThat(cut.capacity()).isLessThan(100);
+        assertThat(cut.capacity()).isLessThan(2_000);
         assertThat(cut.get(3).index()).isEqualTo(3);
     }
 }

@@ -135,7 +135,7 @@ public final class CoordinationMember
                 knobs.count(Knob.WINDOW_BYTES),
                 knobs.count(Knob.FRAME_BYTES),
                 knobs.count(Knob.CHUNK_BYTES),
-                knobs.count(Knob.READS));
+                knobs.count(Knob.READS)).withTinyLogBlocks();
         return new MemberOptions(
                 paxos,
                 knobs.count(Knob.RHO),

@@ -116,7 +116,7 @@ public final class RegisterMember
                 knobs.count(Knob.WINDOW_BYTES),
                 knobs.count(Knob.FRAME_BYTES),
                 knobs.count(Knob.CHUNK_BYTES),
-                knobs.count(Knob.READS));
+                knobs.count(Knob.READS)).withTinyLogBlocks();
     }
 
     // ---- what happens -------------------------------------------------------------------------------------

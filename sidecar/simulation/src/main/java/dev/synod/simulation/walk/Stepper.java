@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Stepper {
     /** An election timeout of 0 disables timers, rate limits and stickiness. */
-    private static final Options OPTIONS = new Options(1, 0, 256, 1 << 20, 1 << 20, 1 << 10, 16);
+    private static final Options OPTIONS =
+            new Options(1, 0, 256, 1 << 20, 1 << 20, 1 << 10, 16).withTinyLogBlocks();
 
     final WalkOptions bounds;
     final LogNode root = LogNode.root();
