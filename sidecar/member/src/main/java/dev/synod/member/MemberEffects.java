@@ -39,12 +39,13 @@ public final class MemberEffects {
      * Write a snapshot of the state: its chunks may be encoded on another thread.
      *
      * @param state the state to write
+     * @param level the level of the state, which determines the format of the file
      * @param configuration the configuration after the entry of its index
      * @param seal the seal of that configuration's epoch
      * @param base handed back in {@link MemberEvent.SnapshotWritten}
      */
-    public record WriteSnapshot(
-            dev.synod.state.StateSnapshot state, Configuration configuration, Seal seal, long base) {}
+    public record WriteSnapshot(dev.synod.state.StateSnapshot state, int level, Configuration configuration,
+            Seal seal, long base) {}
 
     /**
      * The answer to a request.

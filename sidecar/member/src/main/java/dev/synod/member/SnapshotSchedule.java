@@ -87,7 +87,7 @@ final class SnapshotSchedule {
         bytesSince = 0;
         int keepEntries = replica.diskFull() ? 0 : member.options().keepEntries();
         long base = replica.baseKeeping(applied, keepEntries, member.options().keepBytes());
-        member.out().write(new MemberEffects.WriteSnapshot(
-                member.state().capture(), replica.configuration(), replica.seal(), base));
+        member.out().write(new MemberEffects.WriteSnapshot(member.state().capture(), member.state().level(),
+                replica.configuration(), replica.seal(), base));
     }
 }

@@ -116,8 +116,8 @@ public final class Node implements Running {
                 settings.count(Setting.PEER_QUEUE_BYTES));
         MemberHost host = MemberHost.open(runtime.name(), settings.volume(), keys,
                 MemoryBudget.memberOptions(settings),
-                VolumeLimits.withSegments(settings.count(Setting.SEGMENT_BYTES)), loop, runtime.bulk(),
-                links, runtime.halt(), new LoopMeters(metrics.registry()));
+                VolumeLimits.withSegments(settings.count(Setting.SEGMENT_BYTES)), loop, links,
+                runtime.halt(), new LoopMeters(metrics.registry()));
         Ports ports = new Ports(settings, runtime.loops());
         try {
             AtomicBoolean draining = new AtomicBoolean();

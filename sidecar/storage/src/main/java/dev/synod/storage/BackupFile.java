@@ -38,7 +38,7 @@ public final class BackupFile {
     private static final int BYTES_MAX = VolumeLimits.DEFAULT.snapshotBytesMax();
 
     private final OutputStream out;
-    private final MessageDigest digest = SnapshotStore.sha256();
+    private final MessageDigest digest = SnapshotDigest.sha256();
     private long length;
 
     /** Begins a backup that is written to {@code out}; the caller closes the stream. */
@@ -49,7 +49,8 @@ public final class BackupFile {
     /** The header of a snapshot file, for callers that stream a state without a snapshot file. */
     public static Bytes header(
             UUID cluster, long index, long stateBytes, Configuration configuration, Seal seal) {
-        return Bytes.of(new SnapshotHeader(cluster, index, stateBytes, seal, configuration, 0).encode());
+        return Bytes.of(new SnapshotHeader(
+                SnapshotFormat.SHA_256, cluster, index, stateBytes, seal, configuration, 0).encode());
     }
 
     /** Writes the next bytes of the snapshot. */
@@ -88,7 +89,7 @@ public final class BackupFile {
                     .formatted(header.stateBytes(), BYTES_MAX));
         }
         InputStream rest = new SequenceInputStream(new ByteArrayInputStream(start), in);
-        MessageDigest sha256 = SnapshotStore.sha256();
+        MessageDigest sha256 = SnapshotDigest.sha256();
         sha256.update(rest.readNBytes(header.bytes()));
         List<Bytes> state = new ArrayList<>();
         long left = header.stateBytes();

@@ -12,7 +12,8 @@ final class CheckedDisk {
     private static final int ALL_BYTES_MAX = 1 << 30;
 
     private final Disk disk;
-    private @Nullable IOException failure;
+    /** Shared by the thread of the log and that of the snapshots. */
+    private volatile @Nullable IOException failure;
 
     CheckedDisk(Disk disk) {
         this.disk = disk;

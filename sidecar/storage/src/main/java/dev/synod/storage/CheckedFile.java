@@ -39,9 +39,9 @@ final class CheckedFile implements AutoCloseable {
         disk.grow(name, () -> file.write(offsetBytes, source, from, length));
     }
 
-    /** Gives an empty file a size, all zeros. */
-    void fill(int sizeBytes) throws DiskFullException {
-        for (int at = 0; at < sizeBytes; at += ZEROS.length) {
+    /** Extends a file of {@code fromBytes} with zeros to {@code sizeBytes}. */
+    void fill(int fromBytes, int sizeBytes) throws DiskFullException {
+        for (int at = fromBytes; at < sizeBytes; at += ZEROS.length) {
             extend(at, ZEROS, 0, Math.min(ZEROS.length, sizeBytes - at));
         }
     }

@@ -6,7 +6,6 @@ import dev.synod.paxos.Snapshot;
 import dev.synod.paxos.SnapshotRef;
 import dev.synod.storage.VolumeReport.Condition;
 import dev.synod.storage.VolumeReport.FileReport;
-import java.security.MessageDigest;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the files of a volume one by one, for {@link VolumeInspection}. */
@@ -180,7 +179,7 @@ final class FileInspection {
             return new FileReport(name, size, Condition.UNCHECKED,
                     holds + (isReferenced ? ", which the log refers to" : "; its digest was not verified"));
         }
-        SnapshotRef found = new SnapshotRef(header.index(), size, digestOf(name, size));
+        SnapshotRef found = new SnapshotRef(header.index(), size, digestOf(name, header.format()));
         boolean intact = isReferenced ? found.equals(expected) : SnapshotNames.of(found).equals(name);
         return new FileReport(name, size, intact ? Condition.INTACT : Condition.DAMAGED,
                 holds + (intact ? "" : ", with a wrong digest")
@@ -188,21 +187,15 @@ final class FileInspection {
     }
 
     private @Nullable SnapshotHeader headerOf(String name) throws DamagedException {
-        byte[] start = new byte[SnapshotHeader.BYTES_MAX];
         try (CheckedFile file = disk.open(name)) {
-            return SnapshotHeader.decode(start, file.read(0, start, start.length));
+            return SnapshotHeader.of(file);
         }
     }
 
-    private Bytes digestOf(String name, long size) throws DamagedException {
-        MessageDigest digest = SnapshotStore.sha256();
-        byte[] piece = new byte[PIECE_BYTES];
+    private Bytes digestOf(String name, SnapshotFormat format) throws DamagedException {
         try (CheckedFile file = disk.open(name)) {
-            for (long at = 0; at < size; at += piece.length) {
-                digest.update(piece, 0, file.read(at, piece, piece.length));
-            }
+            return SnapshotDigest.of(file, format);
         }
-        return Bytes.of(digest.digest());
     }
 
     private boolean isZeroFrom(String name, long from) throws DamagedException {

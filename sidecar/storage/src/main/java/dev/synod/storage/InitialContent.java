@@ -10,12 +10,14 @@ import java.util.List;
 /**
  * The initial content of a new volume that does not start empty: a state, and the entries after it.
  *
+ * @param format of the snapshot with the state
  * @param index the last entry whose effect {@code state} holds; 0 when there is none
  * @param state the bytes of the state machine, in pieces that are read once; none when {@code index} is 0
  * @param stateBytes the length of all pieces
  * @param entries the entries from {@code index + 1} on, without a gap, all at {@link #BALLOT}
  */
-public record InitialContent(long index, Iterable<Bytes> state, long stateBytes, List<Entry> entries) {
+public record InitialContent(
+        SnapshotFormat format, long index, Iterable<Bytes> state, long stateBytes, List<Entry> entries) {
     /**
      * The ballot of the entries and of their log. Every initial voter has promised it, so the first campaign
      * uses a higher round.
@@ -34,8 +36,9 @@ public record InitialContent(long index, Iterable<Bytes> state, long stateBytes,
     }
 
     /** A state without entries after it. */
-    public static InitialContent ofState(long index, Iterable<Bytes> state, long stateBytes) {
-        return new InitialContent(index, state, stateBytes, List.of());
+    public static InitialContent ofState(
+            SnapshotFormat format, long index, Iterable<Bytes> state, long stateBytes) {
+        return new InitialContent(format, index, state, stateBytes, List.of());
     }
 
     /**

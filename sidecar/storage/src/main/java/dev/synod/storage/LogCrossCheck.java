@@ -1,7 +1,9 @@
 package dev.synod.storage;
 
+import dev.synod.paxos.Bytes;
 import dev.synod.paxos.DurableState;
 import dev.synod.paxos.Snapshot;
+import java.util.function.Consumer;
 
 /** Checks that the log agrees with the other files of the volume. */
 final class LogCrossCheck {
@@ -10,11 +12,11 @@ final class LogCrossCheck {
     /**
      * Compares them, and changes nothing; {@link PromiseFile} explains the first check.
      *
+     * @param state receives the state in the snapshot, piece by piece, while that is verified
      * @throws DamagedException at the first that disagrees
      */
-    static void check(
-            RecoveredLog log, PromiseFile promise, Identity identity, SnapshotStore store)
-            throws DamagedException {
+    static void check(RecoveredLog log, PromiseFile promise, Identity identity, SnapshotStore store,
+            Consumer<Bytes> state) throws DamagedException {
         DurableState fold = log.fold();
         promise.checkAgainst(fold.promised(), log.headSequence());
         if (identity.incarnation() < log.incarnation()) {
@@ -28,7 +30,7 @@ final class LogCrossCheck {
         }
         Snapshot snapshot = fold.snapshot();
         if (snapshot != null) {
-            store.verify(snapshot);
+            store.read(snapshot, state);
         }
         if ((snapshot == null ? 0 : snapshot.index()) < fold.base()) {
             throw new DamagedException(

@@ -180,7 +180,7 @@ public final class LostCluster {
     }
 
     /** The recovered state and entries, followed by these commands. */
-    public InitialContent followedBy(List<Bytes> commands) {
+    public InitialContent followedBy(List<Bytes> commands, SnapshotFormat format) {
         List<Entry> all = new ArrayList<>();
         for (Entry entry : entries) {
             all.add(InitialContent.rewritten(entry));
@@ -188,7 +188,7 @@ public final class LostCluster {
         for (Bytes command : commands) {
             all.add(InitialContent.command(index + all.size() + 1, command));
         }
-        return new InitialContent(index, state, state.stream().mapToLong(Bytes::length).sum(), all);
+        return new InitialContent(format, index, state, state.stream().mapToLong(Bytes::length).sum(), all);
     }
 
     /**
@@ -282,7 +282,7 @@ public final class LostCluster {
                 return;
             }
             try (PromiseFile promise = PromiseFile.open(disk, identity)) {
-                LogCrossCheck.check(log, promise, identity, store);
+                LogCrossCheck.check(log, promise, identity, store, piece -> {});
             } catch (DamagedException e) {
                 lose(String.valueOf(e.getMessage()), e);
             }

@@ -55,7 +55,7 @@ final class SlotFile implements AutoCloseable {
             Bytes value)
             throws DiskFullException {
         CheckedFile file = disk.create(name);
-        file.fill(SLOTS * slotBytes);
+        file.fill(0, SLOTS * slotBytes);
         SlotFile created = new SlotFile(file, slotBytes, cluster, member, new Slot[SLOTS]);
         created.write(0, 1, value);
         created.write(1, 2, value);

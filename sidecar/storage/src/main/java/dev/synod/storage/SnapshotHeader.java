@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * offset bytes
  *      0     8  magic
- *      8     4  format
+ *      8     4  version of the {@link SnapshotFormat}
  *     12     4  size of this header
  *     16    16  cluster
  *     32     8  index of the last entry whose effect the state holds
@@ -25,20 +25,19 @@ import org.jspecify.annotations.Nullable;
  *     72        configuration
  * </pre>
  */
-record SnapshotHeader(
-        UUID cluster, long index, long stateBytes, Seal seal, Configuration configuration, int bytes) {
+record SnapshotHeader(SnapshotFormat format, UUID cluster, long index, long stateBytes, Seal seal,
+        Configuration configuration, int bytes) {
     /** Maximum size of a header. */
     static final int BYTES_MAX = 32 << 10;
 
     private static final long MAGIC = 0x5041_4E53_4F4E_5953L; // "SYNOSNAP"
-    private static final int FORMAT = 1;
     private static final int SIZE_AT = 12;
 
     /** The bytes of the header; the field {@code bytes} is computed. */
     byte[] encode() {
         ByteWriter out = new ByteWriter(72 + Codec.bytesOf(configuration));
         out.writeLong(MAGIC);
-        out.writeInt(FORMAT);
+        out.writeInt(format.version);
         out.writeInt(0);
         out.writeUuid(cluster);
         out.writeNatural(index);
@@ -50,13 +49,14 @@ record SnapshotHeader(
     }
 
     /**
-     * The header at the start of the first {@code length} of {@code bytes}; null when there is no header of
-     * this format.
+     * The header at the start of the first {@code length} of {@code bytes}; null when there is no header of a
+     * known format.
      */
     static @Nullable SnapshotHeader decode(byte[] bytes, int length) {
         try {
             ByteReader in = new ByteReader(bytes, 0, length);
-            if (in.readLong() != MAGIC || in.readInt() != FORMAT) {
+            SnapshotFormat format = in.readLong() == MAGIC ? formatOf(in.readInt()) : null;
+            if (format == null) {
                 return null;
             }
             int size = in.readNaturalInt();
@@ -67,9 +67,24 @@ record SnapshotHeader(
             Configuration configuration = Codec.readConfiguration(in);
             return in.position() != size
                     ? null
-                    : new SnapshotHeader(cluster, index, stateBytes, seal, configuration, size);
+                    : new SnapshotHeader(format, cluster, index, stateBytes, seal, configuration, size);
         } catch (MalformedException e) {
             return null;
         }
+    }
+
+    /** The header at the start of a file; null as for {@link #decode}. */
+    static @Nullable SnapshotHeader of(CheckedFile file) throws DamagedException {
+        byte[] start = new byte[BYTES_MAX];
+        return decode(start, file.read(0, start, start.length));
+    }
+
+    private static @Nullable SnapshotFormat formatOf(int version) {
+        for (SnapshotFormat format : SnapshotFormat.values()) {
+            if (format.version == version) {
+                return format;
+            }
+        }
+        return null;
     }
 }

@@ -8,24 +8,22 @@ import dev.synod.paxos.Snapshot;
 import dev.synod.paxos.SnapshotAction;
 import dev.synod.paxos.SnapshotRef;
 import java.io.ByteArrayOutputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The complete snapshots of a volume. A snapshot is written under a temporary name and renamed after its
- * fsync, so a file with the name of a snapshot is complete. It is used only after its digest was verified.
+ * fsync, so a file with the name of a snapshot is complete. Its digest is verified whenever it is read.
  *
  * <p>It keeps the snapshot that the log refers to, all later ones, because the log may soon refer to them,
  * and a number of the newest by index (a store that sorted by term deleted the newest: hashicorp/raft#395).
+ * One that is being written or received counts among them, which leaves space on the volume for a long log.
  */
 final class SnapshotStore implements AutoCloseable {
-    private static final int PIECE_BYTES = 64 << 10;
-
     private final CheckedDisk disk;
     private final VolumeLimits limits;
     private final UUID cluster;
@@ -33,10 +31,6 @@ final class SnapshotStore implements AutoCloseable {
     private final Staging staging;
     private @Nullable SnapshotWriter writer;
     private @Nullable Snapshot referenced;
-    private @Nullable Verified justVerified;
-
-    /** A complete snapshot whose digest matches. */
-    private record Verified(SnapshotRef ref, SnapshotHeader header) {}
 
     SnapshotStore(CheckedDisk disk, VolumeLimits limits, UUID cluster) {
         this.disk = disk;
@@ -63,20 +57,21 @@ final class SnapshotStore implements AutoCloseable {
     }
 
     /** Writes a snapshot taken by this member; complete and durable when this returns. */
-    Snapshot write(long index, Configuration configuration, Seal seal, byte[] state)
+    Snapshot write(SnapshotFormat format, long index, Configuration configuration, Seal seal, byte[] state)
             throws DiskFullException {
-        SnapshotWriter begun = begin(index, configuration, seal, state.length);
+        SnapshotWriter begun = begin(format, index, configuration, seal, state.length);
         begun.append(state);
         return begun.finish();
     }
 
     /** Begins a snapshot with a state of {@code stateBytes} bytes. An unfinished one is dropped. */
-    SnapshotWriter begin(long index, Configuration configuration, Seal seal, long stateBytes)
-            throws DiskFullException {
+    SnapshotWriter begin(SnapshotFormat format, long index, Configuration configuration, Seal seal,
+            long stateBytes) throws DiskFullException {
         if (writer != null) {
             writer.drop();
         }
-        SnapshotHeader header = new SnapshotHeader(cluster, index, stateBytes, seal, configuration, 0);
+        keep(limits.snapshotsKept() - 1);
+        var header = new SnapshotHeader(format, cluster, index, stateBytes, seal, configuration, 0);
         SnapshotWriter begun = new SnapshotWriter(this, disk.create(SnapshotNames.WRITING), header);
         writer = begun;
         begun.append(header.encode());
@@ -88,9 +83,7 @@ final class SnapshotStore implements AutoCloseable {
      * peers may still be fetching them.
      */
     void makeSpace() {
-        while (referenced != null && names.first().compareTo(SnapshotNames.of(referenced.ref())) < 0) {
-            disk.delete(names.removeFirst());
-        }
+        keep(0);
     }
 
     /** Deletes the snapshot that is being written. */
@@ -108,61 +101,48 @@ final class SnapshotStore implements AutoCloseable {
     /**
      * The state in a snapshot, to be read piece by piece.
      *
-     * @throws DamagedException when the file is missing, does not match the reference, or belongs to another
-     *     cluster
+     * @throws DamagedException when the file is missing, its header does not match the reference, or it
+     *     belongs to another cluster
      */
     SnapshotReader open(Snapshot snapshot) throws DamagedException {
         SnapshotRef ref = snapshot.ref();
-        Verified before = justVerified;
-        justVerified = null;
-        SnapshotHeader header = before != null && before.ref().equals(ref) ? before.header() : verified(ref);
-        return new SnapshotReader(disk.open(SnapshotNames.of(ref)), header.bytes(), ref.lengthBytes());
+        String name = SnapshotNames.of(ref);
+        if (!names.contains(name)) {
+            throw new DamagedException("snapshot " + name + " is missing");
+        }
+        return SnapshotReader.of(disk.open(name), ref, cluster);
     }
 
     /**
-     * Verifies the digest of a snapshot. The next {@link #open} does not repeat this for the same snapshot,
-     * because a large one takes seconds.
+     * Passes the state in a snapshot to {@code state}, piece by piece. It was intact if this returns.
      *
-     * @throws DamagedException as {@link #open}
+     * @throws DamagedException as {@link #open}, and when the digest differs
      */
-    void verify(Snapshot snapshot) throws DamagedException {
-        justVerified = new Verified(snapshot.ref(), verified(snapshot.ref()));
-    }
-
-    private SnapshotHeader verified(SnapshotRef ref) throws DamagedException {
-        String name = SnapshotNames.of(ref);
-        SnapshotHeader header = names.contains(name) ? verified(name, ref) : null;
-        if (header == null) {
-            throw new DamagedException("snapshot " + name + (names.contains(name)
-                    ? " is damaged: its length, digest or header differs"
-                    : " is missing"));
+    void read(Snapshot snapshot, Consumer<Bytes> state) throws DamagedException {
+        try (SnapshotReader reader = open(snapshot)) {
+            reader.readAll(state);
         }
-        return header;
     }
 
     /**
      * The whole state, in pieces.
      *
-     * @throws DamagedException as {@link #open}
+     * @throws DamagedException as {@link #read}
      */
     List<Bytes> readPieces(Snapshot snapshot) throws DamagedException {
         List<Bytes> pieces = new ArrayList<>();
-        try (SnapshotReader reader = open(snapshot)) {
-            for (Bytes piece = reader.next(); piece.length() > 0; piece = reader.next()) {
-                pieces.add(piece);
-            }
-        }
+        read(snapshot, pieces::add);
         return pieces;
     }
 
     /**
      * The whole state in one array, for small states.
      *
-     * @throws DamagedException as {@link #open}
+     * @throws DamagedException as {@link #read}
      */
     byte[] readState(Snapshot snapshot) throws DamagedException {
         ByteArrayOutputStream state = new ByteArrayOutputStream();
-        readPieces(snapshot).forEach(piece -> state.writeBytes(piece.array()));
+        read(snapshot, piece -> state.writeBytes(piece.array()));
         return state.toByteArray();
     }
 
@@ -173,29 +153,17 @@ final class SnapshotStore implements AutoCloseable {
      * @throws DamagedException when its content has changed
      */
     Snapshot named(String name) throws DamagedException {
-        MessageDigest digest = sha256();
-        byte[] start = new byte[SnapshotHeader.BYTES_MAX];
-        byte[] piece = new byte[PIECE_BYTES];
-        int startBytes;
-        long length = 0;
         try (CheckedFile file = disk.open(name)) {
-            startBytes = file.read(0, start, start.length);
-            int count = file.read(0, piece, piece.length);
-            while (count > 0) {
-                digest.update(piece, 0, count);
-                length += count;
-                count = file.read(length, piece, piece.length);
+            SnapshotHeader header = SnapshotHeader.of(file);
+            if (header == null) {
+                throw new DamagedException("snapshot " + name + " has no intact header");
             }
+            var ref = new SnapshotRef(header.index(), file.size(), SnapshotDigest.of(file, header.format()));
+            if (!SnapshotNames.of(ref).equals(name)) {
+                throw new DamagedException("snapshot " + name + " is damaged: its digest differs");
+            }
+            return new Snapshot(ref, header.configuration(), header.seal());
         }
-        SnapshotHeader header = SnapshotHeader.decode(start, Math.max(0, startBytes));
-        if (header == null) {
-            throw new DamagedException("snapshot " + name + " has no intact header");
-        }
-        SnapshotRef ref = new SnapshotRef(header.index(), length, Bytes.of(digest.digest()));
-        if (!SnapshotNames.of(ref).equals(name)) {
-            throw new DamagedException("snapshot " + name + " is damaged: its digest differs");
-        }
-        return new Snapshot(ref, header.configuration(), header.seal());
     }
 
     /** Bytes of a snapshot's file; none when the file does not exist or ends before {@code offsetBytes}. */
@@ -214,6 +182,7 @@ final class SnapshotStore implements AutoCloseable {
     }
 
     void begin(SnapshotAction.Begin begin) {
+        keep(limits.snapshotsKept() - 1);
         staging.begin(begin.snapshot(), begin.offsetBytes());
     }
 
@@ -227,7 +196,7 @@ final class SnapshotStore implements AutoCloseable {
      */
     @Nullable
     Snapshot finish(SnapshotRef ref) {
-        SnapshotHeader header = staging.isComplete(ref) ? verified(Staging.PART, ref) : null;
+        SnapshotHeader header = staging.isComplete(ref) ? verifiedPart(ref) : null;
         if (header == null) {
             staging.drop();
             return null;
@@ -240,55 +209,33 @@ final class SnapshotStore implements AutoCloseable {
         }
         complete(Staging.PART, ref);
         staging.forget();
-        justVerified = new Verified(ref, header);
         return new Snapshot(ref, header.configuration(), header.seal());
     }
 
-    /** The header of the file, if it is the snapshot that {@code ref} names; else null. */
-    private @Nullable SnapshotHeader verified(String name, SnapshotRef ref) {
-        MessageDigest digest = sha256();
-        byte[] start = new byte[(int) Math.min(SnapshotHeader.BYTES_MAX, ref.lengthBytes())];
-        byte[] piece = new byte[PIECE_BYTES];
-        try (CheckedFile file = disk.open(name)) {
-            file.readFully(0, start);
-            for (long at = 0; at < ref.lengthBytes(); at += piece.length) {
-                int wanted = (int) Math.min(piece.length, ref.lengthBytes() - at);
-                if (file.read(at, piece, wanted) != wanted) {
-                    return null;
-                }
-                digest.update(piece, 0, wanted);
-            }
+    /** The header of the received file, if it is the snapshot that {@code ref} names; else null. */
+    private @Nullable SnapshotHeader verifiedPart(SnapshotRef ref) {
+        try (SnapshotReader reader = SnapshotReader.of(disk.open(Staging.PART), ref, cluster)) {
+            reader.readAll(piece -> {});
+            return reader.header();
         } catch (DamagedException e) {
             return null;
         }
-        SnapshotHeader header = SnapshotHeader.decode(start, start.length);
-        boolean whole = header != null
-                && Bytes.of(digest.digest()).equals(ref.digest())
-                && header.cluster().equals(cluster)
-                && header.index() == ref.index()
-                && header.bytes() + header.stateBytes() == ref.lengthBytes();
-        return whole ? header : null;
     }
 
     /** Deletes the snapshots that are no longer needed, given the one that the durable log refers to. */
     void retire(@Nullable Snapshot newest) {
         referenced = newest;
-        int surplus = names.size() - limits.snapshotsKept();
-        if (referenced == null || surplus <= 0) {
-            return;
-        }
-        String kept = SnapshotNames.of(referenced.ref());
-        while (surplus > 0 && names.first().compareTo(kept) < 0) {
-            disk.delete(names.removeFirst());
-            surplus--;
-        }
+        keep(limits.snapshotsKept());
     }
 
-    static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
+    /** Deletes the oldest snapshots until {@code count} are left, but none that the log may need. */
+    private void keep(int count) {
+        if (referenced == null) {
+            return;
+        }
+        String needed = SnapshotNames.of(referenced.ref());
+        while (names.size() > count && names.first().compareTo(needed) < 0) {
+            disk.delete(names.removeFirst());
         }
     }
 

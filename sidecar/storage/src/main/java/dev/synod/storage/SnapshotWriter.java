@@ -3,20 +3,16 @@ package dev.synod.storage;
 import dev.synod.paxos.Bytes;
 import dev.synod.paxos.Snapshot;
 import dev.synod.paxos.SnapshotRef;
-import java.security.MessageDigest;
 
-/**
- * Writes a snapshot of this member's state piece by piece, so that it is never completely in memory, and the
- * log can be written in between. Used on the thread that owns the volume.
- */
+/** Writes a snapshot of this member's state piece by piece, so that it is never completely in memory. */
 public final class SnapshotWriter implements AutoCloseable {
-    /** Bytes between two syncs, so that no single sync delays the log for long. */
-    private static final long SYNC_BYTES = 16 << 20;
+    /** Bytes between two syncs, so that a sync of the log never waits for many of them in the disk. */
+    private static final long SYNC_BYTES = 1 << 20;
 
     private final SnapshotStore store;
     private final CheckedFile file;
     private final SnapshotHeader header;
-    private final MessageDigest digest = SnapshotStore.sha256();
+    private final SnapshotDigest digest;
     private long written;
     private long synced;
     private boolean closed;
@@ -26,6 +22,7 @@ public final class SnapshotWriter implements AutoCloseable {
         this.store = store;
         this.file = file;
         this.header = header;
+        this.digest = new SnapshotDigest(header.format());
     }
 
     /**
@@ -42,7 +39,7 @@ public final class SnapshotWriter implements AutoCloseable {
     }
 
     void append(byte[] piece) throws DiskFullException {
-        digest.update(piece);
+        digest.update(piece, piece.length);
         grow(() -> file.extend(written, piece, 0, piece.length));
         written += piece.length;
     }
@@ -77,7 +74,7 @@ public final class SnapshotWriter implements AutoCloseable {
         grow(file::syncGrown);
         close();
         finished = true;
-        SnapshotRef ref = new SnapshotRef(header.index(), written, Bytes.of(digest.digest()));
+        SnapshotRef ref = new SnapshotRef(header.index(), written, digest.finish());
         store.complete(SnapshotNames.WRITING, ref);
         return new Snapshot(ref, header.configuration(), header.seal());
     }

@@ -2,6 +2,7 @@ package dev.synod.storage;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Zero-filled files that later become segments: one of the normal size, so that the log need not wait for it,
@@ -29,6 +30,8 @@ final class Spares {
     private final List<Spare> reserves = new ArrayList<>();
     private long nextNumber = 1;
     private boolean full;
+    /** The next segment while it is being filled, with the bytes that it has so far. */
+    private @Nullable Spare unfinished;
 
     Spares(CheckedDisk disk, VolumeLimits limits) {
         this.disk = disk;
@@ -89,6 +92,11 @@ final class Spares {
         return !full && (ordinary.isEmpty() || reserves.size() < limits.reserves() + FOR_ENTRIES);
     }
 
+    /** Whether a spare file is filled in part. */
+    boolean isFilling() {
+        return unfinished != null;
+    }
+
     /** Whether the last attempt to prepare a spare found no space. */
     boolean full() {
         return full;
@@ -125,15 +133,23 @@ final class Spares {
     }
 
     private Spare create(int bytes) throws DiskFullException {
-        String name = PREFIX + nextNumber++;
-        try (CheckedFile file = disk.create(name)) {
-            file.fill(bytes);
+        return fill(bytes, bytes);
+    }
+
+    /** Adds up to {@code stepBytes} to the unfinished spare or a new one, which is to have {@code bytes}. */
+    private Spare fill(int bytes, int stepBytes) throws DiskFullException {
+        Spare begun = unfinished == null ? new Spare(PREFIX + nextNumber++, 0) : unfinished;
+        Spare grown = new Spare(begun.name, begun.bytes + Math.min(stepBytes, bytes - begun.bytes));
+        unfinished = null;
+        try (CheckedFile file = begun.bytes == 0 ? disk.create(begun.name) : disk.reopen(begun.name)) {
+            file.fill(begun.bytes, grown.bytes);
             file.syncGrown();
-            return new Spare(name, bytes);
         } catch (DiskFullException e) {
-            disk.delete(name);
+            disk.delete(begun.name);
             throw e;
         }
+        unfinished = grown.bytes < bytes ? grown : null;
+        return grown;
     }
 
     /** How many bytes of entries the next segment can hold while the disk is full. */
@@ -141,14 +157,18 @@ final class Spares {
         return reserves.size() > limits.reserves() ? limits.reserveBytes() - OPENING_BYTES : 0;
     }
 
-    /** Creates missing spare files as far as there is space. */
-    void replenish() {
+    /** Creates missing spare files as far as there is space, but at most {@code stepBytes} of a segment. */
+    void replenish(int stepBytes) {
         try {
             while (reserves.size() < limits.reserves() + FOR_ENTRIES) {
                 reserves.add(create(limits.reserveBytes()));
             }
-            while (ordinary.isEmpty()) {
-                ordinary.add(create(limits.segmentBytes()));
+            if (ordinary.isEmpty()) {
+                Spare spare = fill(limits.segmentBytes(), stepBytes);
+                if (isFilling()) {
+                    return;
+                }
+                ordinary.add(spare);
             }
             full = false;
         } catch (DiskFullException e) {

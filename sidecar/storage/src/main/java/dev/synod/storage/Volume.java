@@ -11,7 +11,9 @@ import dev.synod.paxos.SnapshotAction;
 import dev.synod.paxos.SnapshotRef;
 import dev.synod.paxos.WalRecord;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,9 +41,12 @@ import org.jspecify.annotations.Nullable;
  * space, a call throws {@link DiskFullException}, changes nothing, and may be repeated. Calls in the wrong
  * order throw {@link IllegalStateException}.
  *
- * <p>For one thread at a time.
+ * <p>For one thread at a time, unless {@link #deleteSnapshotsOn} has given the snapshots to a second one.
  */
 public final class Volume implements AutoCloseable {
+    /** Bytes of zeros in one {@link #replenishStep}. */
+    private static final int STEP_BYTES = 1 << 20;
+
     private final CheckedDisk disk;
     private final VolumeLimits limits;
     private VolumeState state = VolumeState.UNREADABLE;
@@ -51,6 +56,9 @@ public final class Volume implements AutoCloseable {
     private @Nullable Spares spares;
     private @Nullable SnapshotStore snapshots;
     private @Nullable Wal wal;
+    private Consumer<Runnable> snapshotThread = Runnable::run;
+    /** The snapshot that the durable log refers to. */
+    private @Nullable Snapshot referenced;
 
     private Volume(CheckedDisk disk, VolumeLimits limits) {
         this.disk = disk;
@@ -146,7 +154,7 @@ public final class Volume implements AutoCloseable {
         Identity identity = new Identity(cluster, member, false, activated, 0, initial);
         identityFile = IdentityFile.create(disk, identity);
         Spares prepared = new Spares(disk, limits);
-        prepared.replenish();
+        prepared.replenish(limits.segmentBytes());
         if (prepared.full()) {
             throw new DiskFullException(
                     "there is no space for the log: it needs two segments of %s and %s of %s bytes"
@@ -168,8 +176,8 @@ public final class Volume implements AutoCloseable {
         Snapshot snapshot = null;
         if (inherited.index() > 0) {
             try (SnapshotStore store = new SnapshotStore(disk, limits, identity.cluster())) {
-                SnapshotWriter writer =
-                        store.begin(inherited.index(), identity.initial(), Seal.NONE, inherited.stateBytes());
+                SnapshotWriter writer = store.begin(inherited.format(), inherited.index(), identity.initial(),
+                        Seal.NONE, inherited.stateBytes());
                 for (Bytes piece : inherited.state()) {
                     writer.append(piece);
                 }
@@ -217,10 +225,12 @@ public final class Volume implements AutoCloseable {
      * records, and {@link #fault()} returns the same fault. A second recovery finds the same fault.
      *
      * @param nonce copied to the result
+     * @param restored receives the state in the snapshot, piece by piece, while its digest is verified. The
+     *     pieces are intact only if the result has no fault
      * @throws DiskFullException if there is no spare segment and no space for one; nothing is lost. Open the
      *     volume again when there is space
      */
-    public Recovered recover(long nonce) throws DiskFullException {
+    public Recovered recover(long nonce, Consumer<Bytes> restored) throws DiskFullException {
         require(state == VolumeState.FORMATTED || state == VolumeState.ACTIVATED,
                 "nothing to recover: " + state);
         require(fault == null && wal == null && snapshots == null, "a volume can be recovered only once");
@@ -234,7 +244,7 @@ public final class Volume implements AutoCloseable {
             store.find(names);
             log = LogRecovery.run(disk, owner.identity(), names);
             promiseFile = PromiseFile.open(disk, owner.identity());
-            LogCrossCheck.check(log, promiseFile, owner.identity(), store);
+            LogCrossCheck.check(log, promiseFile, owner.identity(), store, restored);
         } catch (DamagedException e) {
             fault = e.getMessage();
             owner.store(owner.identity().started(owner.identity().activated()));
@@ -247,9 +257,15 @@ public final class Volume implements AutoCloseable {
         wal = Wal.resume(disk, owner.identity(), spares, log, names);
         promiseFile.attest(fold.promised(), wal.sequence());
         Recovered.Staged staged = store.adopt(names);
-        store.retire(fold.snapshot());
+        referenced = fold.snapshot();
+        store.retire(referenced);
         state = fold.activated() ? VolumeState.ACTIVATED : VolumeState.FORMATTED;
         return recovered(owner.identity(), nonce, fold, staged);
+    }
+
+    /** Recovers the volume for a caller that does not need the state in its snapshot now. */
+    public Recovered recover(long nonce) throws DiskFullException {
+        return recover(nonce, piece -> {});
     }
 
     private Recovered recovered(
@@ -327,7 +343,20 @@ public final class Volume implements AutoCloseable {
         if (fold.activated()) {
             state = VolumeState.ACTIVATED;
         }
-        snapshots().retire(fold.snapshot());
+        Snapshot newest = fold.snapshot();
+        if (!Objects.equals(newest, referenced)) {
+            referenced = newest;
+            snapshotThread.accept(() -> snapshots().retire(newest));
+        }
+    }
+
+    /**
+     * Lets a second thread delete the snapshots that a {@link #sync} has made unnecessary. After the
+     * recovery, that thread must make all calls for snapshots, which may then run at the same time as those
+     * for the log. It must have ended before {@link #close}.
+     */
+    public void deleteSnapshotsOn(Consumer<Runnable> thread) {
+        snapshotThread = thread;
     }
 
     /**
@@ -370,10 +399,11 @@ public final class Volume implements AutoCloseable {
 
     /**
      * Whether the next segment is not prepared yet, and the current one is no longer nearly empty: so under
-     * constant load a full disk is detected most of a segment in advance.
+     * constant load a full disk is detected most of a segment in advance. Also true between two steps of the
+     * preparation.
      */
     public boolean mustReplenish() {
-        return spares != null && spares.isUsedUp() && !wal().isFresh();
+        return spares != null && (spares.isFilling() || spares.isUsedUp() && !wal().isFresh());
     }
 
     /**
@@ -381,9 +411,18 @@ public final class Volume implements AutoCloseable {
      * called regularly while the disk is full.
      */
     public boolean replenish() {
+        return replenish(limits.segmentBytes());
+    }
+
+    /** Like {@link #replenish}, but for at most 1 MiB of a segment, so that a batch need not wait long. */
+    public boolean replenishStep() {
+        return replenish(STEP_BYTES);
+    }
+
+    private boolean replenish(int stepBytes) {
         wal();
         if (spares != null) {
-            spares.replenish();
+            spares.replenish(stepBytes);
         }
         return isFull();
     }
@@ -397,10 +436,10 @@ public final class Volume implements AutoCloseable {
      * @param seal the seal of that configuration's epoch
      * @throws DiskFullException when there is no space; nothing is left of it
      */
-    public Snapshot writeSnapshot(long index, Configuration configuration, Seal seal, byte[] stateBytes)
-            throws DiskFullException {
+    public Snapshot writeSnapshot(SnapshotFormat format, long index, Configuration configuration, Seal seal,
+            byte[] stateBytes) throws DiskFullException {
         wal();
-        return snapshots().write(index, configuration, seal, stateBytes);
+        return snapshots().write(format, index, configuration, seal, stateBytes);
     }
 
     /**
@@ -409,14 +448,14 @@ public final class Volume implements AutoCloseable {
      * @param stateBytes how long the state will be
      * @throws DiskFullException when there is no space
      */
-    public SnapshotWriter beginSnapshot(long index, Configuration configuration, Seal seal, long stateBytes)
-            throws DiskFullException {
+    public SnapshotWriter beginSnapshot(SnapshotFormat format, long index, Configuration configuration,
+            Seal seal, long stateBytes) throws DiskFullException {
         wal();
-        return snapshots().begin(index, configuration, seal, stateBytes);
+        return snapshots().begin(format, index, configuration, seal, stateBytes);
     }
 
     /**
-     * The state in a complete snapshot, to be read piece by piece; its digest is verified first.
+     * The state in a complete snapshot, to be read piece by piece.
      *
      * @throws DamagedException when it is missing or damaged: the member must be replaced
      */
@@ -425,7 +464,7 @@ public final class Volume implements AutoCloseable {
     }
 
     /**
-     * The state in a complete snapshot in one array, for small states; its digest is verified first.
+     * The state in a complete snapshot in one array, for small states; its digest is verified.
      *
      * @throws DamagedException when it is missing or damaged: the member must be replaced
      */

@@ -157,7 +157,7 @@ public final class VolumeInspection {
             store.find(names);
             log = LogRecovery.run(disk, owner, names);
             try (PromiseFile file = PromiseFile.open(disk, owner)) {
-                LogCrossCheck.check(log, file, owner, store);
+                LogCrossCheck.check(log, file, owner, store, piece -> {});
             }
         } catch (DamagedException e) {
             find(Level.DAMAGE, said(e), REPLACE);

@@ -50,7 +50,8 @@ final class FileDiskRenewalTest {
         try (FileDiskRenewal renewal = FileDiskRenewal.open(volume, VolumeKeys.NONE, NEW_CLUSTER, step)) {
             if (!renewal.isDone() && !renewal.isWritten()) {
                 LostCluster lost = renewal.lostCluster(Damage.REFUSED);
-                renewal.write(lost, NEW_MEMBER, "here:1", lost.followedBy(List.of(Bytes.of(new byte[] {7}))));
+                renewal.write(lost, NEW_MEMBER, "here:1",
+                        lost.followedBy(List.of(Bytes.of(new byte[] {7})), SnapshotFormat.CRC_32C));
             }
             if (!renewal.isDone()) {
                 renewal.finish();

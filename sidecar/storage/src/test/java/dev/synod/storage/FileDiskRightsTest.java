@@ -47,7 +47,8 @@ final class FileDiskRightsTest {
     private static void live(Path volume) throws IOException {
         try (FileDisk disk = FileDisk.open(volume); Life life = Life.start(disk)) {
             life.appendEntries(1);
-            life.volume.writeSnapshot(1, Samples.CONFIGURATION, Seal.NONE, new byte[100]);
+            life.volume.writeSnapshot(SnapshotFormat.CRC_32C, 1, Samples.CONFIGURATION, Seal.NONE,
+                    new byte[100]);
         }
     }
 
@@ -85,7 +86,8 @@ final class FileDiskRightsTest {
         UUID cluster = new UUID(9, 1);
         try (FileDiskRenewal renewal = FileDiskRenewal.open(folder, VolumeKeys.NONE, cluster)) {
             LostCluster lost = renewal.lostCluster(Damage.REFUSED);
-            renewal.write(lost, new UUID(9, 2), "here:1", lost.followedBy(List.of(Bytes.of(new byte[1]))));
+            renewal.write(lost, new UUID(9, 2), "here:1",
+                    lost.followedBy(List.of(Bytes.of(new byte[1])), SnapshotFormat.CRC_32C));
             renewal.finish();
         }
         Path before = folder.resolve(".before-" + cluster);

@@ -94,7 +94,8 @@ final class Life implements AutoCloseable {
     }
 
     void snapshot() throws DiskFullException {
-        Snapshot snapshot = volume.writeSnapshot(last, Samples.CONFIGURATION, Seal.NONE, stateBytes(last));
+        Snapshot snapshot = volume.writeSnapshot(SnapshotFormat.CRC_32C, last, Samples.CONFIGURATION,
+                Seal.NONE, stateBytes(last));
         volume.append(List.of(new WalRecord.SnapshotTaken(snapshot, last - 5)));
         volume.sync();
         snapshotIndex = last;

@@ -46,7 +46,8 @@ final class LostClusterTest {
 
     private static MemoryDisk begun(LostCluster lost) throws Exception {
         MemoryDisk target = new MemoryDisk();
-        lost.begin(target, Life.LIMITS, NEW_CLUSTER, NEW_MEMBER, "here:1", lost.followedBy(List.of(NEW_ERA)));
+        lost.begin(target, Life.LIMITS, NEW_CLUSTER, NEW_MEMBER, "here:1",
+                lost.followedBy(List.of(NEW_ERA), SnapshotFormat.CRC_32C));
         return target;
     }
 
@@ -202,7 +203,7 @@ final class LostClusterTest {
         List<String> names = target.list();
         assertThatThrownBy(
                 () -> lost.begin(target, Life.LIMITS, NEW_CLUSTER, NEW_MEMBER, "here:1",
-                        lost.followedBy(List.of(NEW_ERA))))
+                        lost.followedBy(List.of(NEW_ERA), SnapshotFormat.CRC_32C)))
                 .isInstanceOf(NotRecoverableException.class)
                 .hasMessageContaining(Samples.MEMBER.toString());
         assertThat(target.list()).isEqualTo(names);
@@ -212,7 +213,7 @@ final class LostClusterTest {
     void theOldClustersIdIsRefusedForTheNew() throws Exception {
         LostCluster lost = LostCluster.ofVolume(lived(5), Damage.REFUSED);
         assertThatThrownBy(() -> lost.begin(new MemoryDisk(), Life.LIMITS, Samples.CLUSTER, NEW_MEMBER,
-                "here:1", lost.followedBy(List.of(NEW_ERA))))
+                "here:1", lost.followedBy(List.of(NEW_ERA), SnapshotFormat.CRC_32C)))
                 .isInstanceOf(NotRecoverableException.class);
     }
 

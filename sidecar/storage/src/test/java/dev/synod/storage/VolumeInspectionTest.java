@@ -231,7 +231,8 @@ final class VolumeInspectionTest {
     void aDamagedSnapshotIsOnlyAWarningUnlessTheLogRefersToIt() throws Exception {
         MemoryDisk disk = lived();
         try (Life life = Life.start(disk)) {
-            life.volume.writeSnapshot(life.last(), Samples.CONFIGURATION, Seal.NONE, new byte[99]);
+            life.volume.writeSnapshot(SnapshotFormat.CRC_32C, life.last(), Samples.CONFIGURATION, Seal.NONE,
+                    new byte[99]);
         }
         VolumeReport sound = verify(disk);
         assertThat(sound.verdict()).isEqualTo(Verdict.SOUND);

@@ -87,7 +87,8 @@ final class VolumeOnFilesTest {
             life.volume.seal();
             assertThat(channels.log).startsWith("write " + segment, "force " + segment);
             channels.log.clear();
-            life.volume.writeSnapshot(9, Samples.CONFIGURATION, Seal.NONE, new byte[9]);
+            life.volume.writeSnapshot(SnapshotFormat.CRC_32C, 9, Samples.CONFIGURATION, Seal.NONE,
+                    new byte[9]);
             assertThat(channels.log).containsExactly("write snapshot.writing", "write snapshot.writing",
                     "forceAll snapshot.writing", "forceAll folder");
         }
@@ -212,7 +213,8 @@ final class VolumeOnFilesTest {
         MemoryDisk other = new MemoryDisk();
         Life peer = Life.start(other);
         Snapshot snapshot =
-                peer.volume.writeSnapshot(70, Samples.CONFIGURATION, Seal.NONE, Life.stateBytes(70));
+                peer.volume.writeSnapshot(SnapshotFormat.CRC_32C, 70, Samples.CONFIGURATION, Seal.NONE,
+                        Life.stateBytes(70));
         Bytes file = peer.volume.readChunk(snapshot.ref(), 0, 1 << 20);
         int half = file.length() / 2;
         byte[] first = Arrays.copyOf(file.array(), half);

@@ -14,6 +14,7 @@ import dev.synod.state.StateSnapshot;
 import dev.synod.state.registry.StoreRegistry;
 import dev.synod.storage.InitialContent;
 import dev.synod.storage.LostCluster;
+import dev.synod.storage.SnapshotFormat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -71,9 +72,10 @@ record NewEra(
                                 .formatted(before, state.revision(), state.clusterId()));
             }
             long after = options.revision(before, state.revision());
+            SnapshotFormat format = SnapshotFormat.ofLevel(state.level());
             InitialContent content = after == state.revision()
-                    ? lost.followedBy(commands)
-                    : content(InitialState.snapshotAt(state, after));
+                    ? lost.followedBy(commands, format)
+                    : content(format, InitialState.snapshotAt(state, after));
             return new NewEra(content, before, after, sessions, locks, elections);
         } catch (MalformedException | IllegalArgumentException e) {
             throw new CommandException(ExitStatus.DATA,
@@ -84,8 +86,8 @@ record NewEra(
     }
 
     /** The chunks are created while they are written, because the heap has no space for another copy. */
-    private static InitialContent content(StateSnapshot snapshot) {
-        return InitialContent.ofState(snapshot.index(), snapshot.chunks(), snapshot.lengthBytes());
+    private static InitialContent content(SnapshotFormat format, StateSnapshot snapshot) {
+        return InitialContent.ofState(format, snapshot.index(), snapshot.chunks(), snapshot.lengthBytes());
     }
 
     private static StateMachine replay(LostCluster lost, UUID cluster) {

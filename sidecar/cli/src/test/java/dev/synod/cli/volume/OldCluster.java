@@ -20,6 +20,7 @@ import dev.synod.state.StateMachine;
 import dev.synod.state.registry.StoreRegistry;
 import dev.synod.storage.BackupFile;
 import dev.synod.storage.FileDisk;
+import dev.synod.storage.SnapshotFormat;
 import dev.synod.storage.Volume;
 import dev.synod.storage.VolumeLimits;
 import java.io.ByteArrayOutputStream;
@@ -103,7 +104,8 @@ final class OldCluster {
                 volume.sync();
                 replayed.apply(i, command);
                 if (i == snapshotAt) {
-                    Snapshot snapshot = volume.writeSnapshot(i, CONFIGURATION, Seal.NONE, bytes(replayed));
+                    Snapshot snapshot = volume.writeSnapshot(SnapshotFormat.SHA_256, i, CONFIGURATION,
+                            Seal.NONE, bytes(replayed));
                     volume.append(List.of(new WalRecord.SnapshotTaken(snapshot, i)));
                     volume.sync();
                 }

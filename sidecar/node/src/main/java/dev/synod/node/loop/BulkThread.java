@@ -9,7 +9,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A thread for long work that can wait: it encodes and decodes states, formats metrics, and checks files of
+ * A thread for long work that can wait: it encodes backups, formats metrics, and checks files of
  * certificates. An exception ends the process.
  */
 public final class BulkThread implements Executor, AutoCloseable {

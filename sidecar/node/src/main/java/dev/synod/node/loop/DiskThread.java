@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,11 +25,12 @@ import org.slf4j.LoggerFactory;
 /**
  * The thread that owns the volume. It uses group commit: while one batch is being written and synced, the
  * next ones are collected and then written together. Other work on the volume waits until these batches are
- * written.
+ * written. Only the snapshots belong to a second thread, which ends before this one closes the volume.
  *
  * <p>10 ms after the last sync of a burst, it seals the log, and after a quiet second, it prepares the next
- * segment. While the disk is full, it checks for free space at intervals. The thread must not be interrupted,
- * because an interrupt closes the current file, which counts as a failure of the disk.
+ * segment, in steps with the waiting batches in between. While the disk is full, it checks for free space at
+ * intervals. The thread must not be interrupted, because an interrupt closes the current file, which counts
+ * as a failure of the disk.
  */
 final class DiskThread {
     /** Called on this thread, and forwards to the event loop. */
@@ -70,6 +72,7 @@ final class DiskThread {
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final CountDownLatch asked = new CountDownLatch(1);
     private final Thread thread;
+    private final SnapshotThread snapshots;
     private @Nullable Listener listener;
     private volatile boolean abandoned;
     private boolean started;
@@ -88,6 +91,8 @@ final class DiskThread {
         this.meters = meters;
         disk.whenFull(this::awaitSpace);
         this.thread = Thread.ofPlatform().name(name + "-wal").daemon(true).unstarted(this::run);
+        this.snapshots = new SnapshotThread(name, halt);
+        volume.deleteSnapshotsOn(snapshots::execute);
     }
 
     /** Called on the thread that also ends it. */
@@ -104,6 +109,13 @@ final class DiskThread {
     /** Does work on the volume, after all batches that were passed to this thread before. */
     void execute(Work work) {
         jobs.add(new Job.Other(work));
+    }
+
+    /**
+     * Does work on the snapshots of the recovered volume, on their thread and after all earlier such work.
+     */
+    void executeOnSnapshots(Consumer<Volume> work) {
+        snapshots.execute(() -> work.accept(volume));
     }
 
     /** Reports that the volume is recovered and accepts batches. Call on this thread. */
@@ -220,9 +232,6 @@ final class DiskThread {
         if (listener != null) {
             listener.durable(last);
         }
-        if (volume.mustReplenish()) {
-            volume.replenish(); // after the report, so that no frame waits for it
-        }
         reportedBytes = NOT_REPORTED; // again, because the member subtracted entries that now count
         checkFull();
     }
@@ -238,7 +247,7 @@ final class DiskThread {
             checkFull();
         }
         if (now >= replenishAtNanos) {
-            volume.replenish();
+            volume.replenishStep();
             checkFull();
         }
     }
@@ -249,6 +258,18 @@ final class DiskThread {
      * same disk.
      */
     boolean awaitSpace(String what) {
+        if (Thread.currentThread().equals(thread)) {
+            reportStuck(what); // the log can continue while only the snapshots wait
+        }
+        try {
+            return !asked.await(REPLENISH_AFTER_NANOS, TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    private void reportStuck(String what) {
         replenishAtNanos = System.nanoTime(); // afterwards the member is notified that there is space again
         if (!reportedStuck) {
             reportedStuck = true;
@@ -258,12 +279,6 @@ final class DiskThread {
             reportedFull = true;
             reportedBytes = 0;
             listener.full(true, 0);
-        }
-        try {
-            return !asked.await(REPLENISH_AFTER_NANOS, TimeUnit.NANOSECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
         }
     }
 
@@ -276,7 +291,9 @@ final class DiskThread {
             reportedBytes = spaceBytes;
             listener.full(full, spaceBytes);
         }
-        if (full) {
+        if (volume.mustReplenish()) {
+            replenishAtNanos = System.nanoTime();
+        } else if (full) {
             replenishAtNanos = System.nanoTime() + REPLENISH_AFTER_NANOS;
         } else {
             replenishAtNanos = volume.mayReplenish() ? System.nanoTime() + QUIET_NANOS : Long.MAX_VALUE;
@@ -284,9 +301,11 @@ final class DiskThread {
     }
 
     private void close() {
+        asked.countDown(); // the snapshots may be waiting for space
         try (disk) {
+            snapshots.stop();
             volume.close();
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | InterruptedException | RuntimeException e) {
             halt.halt(ExitCode.DISK, "the volume could not be given back: " + e.getMessage(), e);
         } finally {
             ended.complete(null);

@@ -17,13 +17,13 @@ import dev.synod.state.InitialState;
 import dev.synod.state.StateMachine;
 import dev.synod.state.StateSnapshot;
 import dev.synod.state.registry.StoreRegistry;
-import dev.synod.storage.DamagedException;
 import dev.synod.storage.DiskFullException;
 import dev.synod.storage.EncryptedDisk;
 import dev.synod.storage.FileDisk;
 import dev.synod.storage.FolderRefusedException;
 import dev.synod.storage.InitialContent;
 import dev.synod.storage.KeyMissingException;
+import dev.synod.storage.SnapshotFormat;
 import dev.synod.storage.Volume;
 import dev.synod.storage.VolumeKeys;
 import dev.synod.storage.VolumeLimits;
@@ -63,8 +63,7 @@ public final class MemberHost {
      * @throws StartException if the folder cannot be used, or its content cannot be read
      */
     public static MemberHost open(String name, Path folder, VolumeKeys keys, MemberOptions options,
-            VolumeLimits limits,
-            EventLoop eventLoop, BulkThread bulk, FrameSender sender, Halt halt, LoopMeters meters)
+            VolumeLimits limits, EventLoop eventLoop, FrameSender sender, Halt halt, LoopMeters meters)
             throws StartException {
         FileDisk files;
         try {
@@ -95,7 +94,7 @@ public final class MemberHost {
         }
         VolumeState found = volume.state();
         DiskThread disk = new DiskThread(name, files, volume, halt, meters);
-        MemberLoop loop = new MemberLoop(eventLoop, disk, bulk, sender, options, halt, meters);
+        MemberLoop loop = new MemberLoop(eventLoop, disk, sender, options, halt, meters);
         return new MemberHost(disk, loop, found);
     }
 
@@ -128,15 +127,13 @@ public final class MemberHost {
     }
 
     private void recover(Volume volume) throws DiskFullException {
-        Recovered recovered = volume.recover(new SecureRandom().nextLong());
+        StateDecoder decoder = new StateDecoder();
+        Recovered recovered = volume.recover(new SecureRandom().nextLong(), decoder);
         Snapshot snapshot = recovered.snapshot();
         StateMachine restored = null;
         if (recovered.fault() == null) {
             try {
-                restored = snapshot == null ? null : Snapshots.decode(volume, snapshot);
-            } catch (DamagedException e) {
-                begin(faulty(recovered, String.valueOf(e.getMessage())), null);
-                return;
+                restored = snapshot == null ? null : decoder.finish();
             } catch (MalformedException e) {
                 if (e.isOfLaterRelease()) {
                     loop.post(() -> {
@@ -247,7 +244,8 @@ public final class MemberHost {
 
     private static InitialContent content(UUID cluster, InitialState state) {
         StateSnapshot snapshot = state.snapshot(new StateMachine(cluster, StoreRegistry.ALL));
-        return InitialContent.ofState(snapshot.index(), snapshot.chunks(), snapshot.lengthBytes());
+        return InitialContent.ofState(SnapshotFormat.ofLevel(state.level()), snapshot.index(),
+                snapshot.chunks(), snapshot.lengthBytes());
     }
 
     private Formatted formatted(UUID cluster, UUID member, boolean already) {

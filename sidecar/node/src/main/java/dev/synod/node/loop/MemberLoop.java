@@ -86,7 +86,7 @@ public final class MemberLoop {
     private long wakeAtNanos = Long.MAX_VALUE;
     private @Nullable ScheduledFuture<?> wake;
 
-    MemberLoop(EventLoop loop, DiskThread disk, BulkThread bulk, FrameSender sender, MemberOptions options,
+    MemberLoop(EventLoop loop, DiskThread disk, FrameSender sender, MemberOptions options,
             Halt halt, LoopMeters meters) {
         this.loop = loop;
         this.disk = disk;
@@ -95,7 +95,7 @@ public final class MemberLoop {
         this.halt = halt;
         this.meters = meters;
         this.frames = new HeldFrames(sender, meters);
-        this.snapshots = new Snapshots(disk, bulk, this::report, why -> post(() -> faulty(why)),
+        this.snapshots = new Snapshots(disk, this::report, why -> post(() -> faulty(why)),
                 why -> post(() -> outdated(why)));
     }
 
@@ -170,7 +170,7 @@ public final class MemberLoop {
 
     // ---- what happens -------------------------------------------------------------------------------------
 
-    /** Can be called on any thread: an event from the volume's thread or the bulk thread. */
+    /** Can be called on any thread: an event from the thread of the volume or of its snapshots. */
     private void report(MemberEvent event) {
         post(() -> add(event));
     }

@@ -10,6 +10,7 @@ import dev.synod.simulation.port.DiskWork;
 import dev.synod.simulation.port.Machine;
 import dev.synod.storage.DiskFailedException;
 import dev.synod.storage.DiskFullException;
+import dev.synod.storage.SnapshotFormat;
 import dev.synod.storage.Volume;
 import java.util.List;
 import java.util.UUID;
@@ -72,7 +73,9 @@ public final class SnapshotStore {
         machine.count(Effect.SNAPSHOT_TAKEN.text());
         machine.onDiskThread(DiskWork.SYNC, () -> {
             writing = false;
-            Snapshot snapshot = onDisk(() -> disk.writeSnapshot(index, configuration, seal, state));
+            // Simulated members can read both formats, so every run stores and transfers both.
+            SnapshotFormat format = index % 2 == 0 ? SnapshotFormat.SHA_256 : SnapshotFormat.CRC_32C;
+            Snapshot snapshot = onDisk(() -> disk.writeSnapshot(format, index, configuration, seal, state));
             if (snapshot != null) {
                 owner.written(snapshot, base);
             } else {

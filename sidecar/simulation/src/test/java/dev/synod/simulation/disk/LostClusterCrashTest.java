@@ -11,6 +11,7 @@ import dev.synod.storage.BackupFile;
 import dev.synod.storage.DiskFullException;
 import dev.synod.storage.LostCluster;
 import dev.synod.storage.NotRecoverableException;
+import dev.synod.storage.SnapshotFormat;
 import dev.synod.storage.Volume;
 import dev.synod.storage.VolumeLimits;
 import dev.synod.storage.VolumeState;
@@ -46,7 +47,8 @@ final class LostClusterCrashTest {
 
     private static void begin(SimDisk disk) throws IOException, NotRecoverableException {
         LostCluster lost = lostCluster();
-        lost.begin(disk, LIMITS, CLUSTER, MEMBER, "here:1", lost.followedBy(COMMANDS));
+        lost.begin(disk, LIMITS, CLUSTER, MEMBER, "here:1",
+                lost.followedBy(COMMANDS, SnapshotFormat.CRC_32C));
     }
 
     private static void assertWhole(SimDisk disk, long crashPoint) throws DiskFullException {

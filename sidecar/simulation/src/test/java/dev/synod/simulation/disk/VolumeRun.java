@@ -14,6 +14,7 @@ import dev.synod.storage.DamagedException;
 import dev.synod.storage.Disk;
 import dev.synod.storage.DiskFullException;
 import dev.synod.storage.EncryptedDisk;
+import dev.synod.storage.SnapshotFormat;
 import dev.synod.storage.Volume;
 import dev.synod.storage.VolumeKeys;
 import dev.synod.storage.VolumeLimits;
@@ -228,7 +229,8 @@ final class VolumeRun {
         long index = Math.min(state.decided(), state.last());
         if (index > 0 && index >= state.base() && (last == null || index > last.index())) {
             write(history.taken(volume().writeSnapshot(
-                    index, state.configuration(), state.seal(), MemberHistory.stateBytes(index))));
+                    SnapshotFormat.SHA_256, index, state.configuration(), state.seal(),
+                    MemberHistory.stateBytes(index))));
         }
     }
 
@@ -264,7 +266,7 @@ final class VolumeRun {
                     true);
             peer.recover(1);
             Snapshot snapshot = peer.writeSnapshot(
-                    index,
+                    SnapshotFormat.SHA_256, index,
                     history.state().configuration(),
                     history.state().seal(),
                     MemberHistory.stateBytes(index));

@@ -18,6 +18,7 @@ import dev.synod.paxos.WalRecord;
 import dev.synod.storage.DamagedException;
 import dev.synod.storage.DiskFailedException;
 import dev.synod.storage.DiskFullException;
+import dev.synod.storage.SnapshotFormat;
 import dev.synod.storage.Volume;
 import dev.synod.storage.VolumeLimits;
 import dev.synod.storage.VolumeState;
@@ -239,7 +240,8 @@ final class VolumeTest {
         List<WalRecord> large = List.of(entry(1, 30_000), entry(2, 10));
         assertThatThrownBy(() -> volume.append(large)).isInstanceOf(DiskFullException.class);
         assertThatThrownBy(() -> volume.append(large)).isInstanceOf(DiskFullException.class);
-        assertThatThrownBy(() -> volume.writeSnapshot(0, MemberHistory.INITIAL, Seal.NONE, new byte[9_000]))
+        assertThatThrownBy(() -> volume.writeSnapshot(SnapshotFormat.SHA_256, 0, MemberHistory.INITIAL,
+                Seal.NONE, new byte[9_000]))
                 .isInstanceOf(DiskFullException.class);
         disk.quota(1 << 24);
         volume.append(large);
@@ -269,7 +271,8 @@ final class VolumeTest {
         List<WalRecord> batch = List.of(new WalRecord.Promised(BALLOT));
         assertThatThrownBy(() -> volume.append(batch)).isInstanceOf(DiskFailedException.class);
         assertThatThrownBy(() -> volume.append(batch)).isInstanceOf(DiskFailedException.class);
-        assertThatThrownBy(() -> volume.writeSnapshot(0, MemberHistory.INITIAL, Seal.NONE, new byte[1]))
+        assertThatThrownBy(() -> volume.writeSnapshot(SnapshotFormat.SHA_256, 0, MemberHistory.INITIAL,
+                Seal.NONE, new byte[1]))
                 .isInstanceOf(DiskFailedException.class);
     }
 
@@ -345,7 +348,8 @@ final class VolumeTest {
         Volume foreign = Volume.open(foreignDisk, LIMITS);
         foreign.format(new UUID(6, 6), new UUID(7, 7), MemberHistory.INITIAL, true);
         foreign.recover(1);
-        Snapshot theirs = foreign.writeSnapshot(9, MemberHistory.INITIAL, Seal.NONE, new byte[50]);
+        Snapshot theirs = foreign.writeSnapshot(SnapshotFormat.SHA_256, 9, MemberHistory.INITIAL, Seal.NONE,
+                new byte[50]);
         Bytes file = foreign.readChunk(theirs.ref(), 0, 1 << 20);
         assertThat(file.length()).isEqualTo((int) theirs.ref().lengthBytes());
 
@@ -376,7 +380,8 @@ final class VolumeTest {
         SimDisk disk = disk(1 << 24);
         Volume volume = formatted(disk, true);
         volume.recover(1);
-        Snapshot snapshot = volume.writeSnapshot(0, MemberHistory.INITIAL, Seal.NONE, new byte[500]);
+        Snapshot snapshot = volume.writeSnapshot(SnapshotFormat.SHA_256, 0, MemberHistory.INITIAL, Seal.NONE,
+                new byte[500]);
         assertThat(volume.readSnapshotState(snapshot)).isEqualTo(new byte[500]);
         for (String name : disk.list()) {
             if (name.endsWith(".snapshot")) {
@@ -401,7 +406,7 @@ final class VolumeTest {
                 if (random.chance(0.3) && newer && index <= run.history().state().last()) {
                     newest = run.volume()
                             .writeSnapshot(
-                                    index,
+                                    SnapshotFormat.SHA_256, index,
                                     run.history().state().configuration(),
                                     run.history().state().seal(),
                                     MemberHistory.stateBytes(index));
@@ -437,7 +442,7 @@ final class VolumeTest {
             run.write(run.history().of(entry(index, 100), new WalRecord.Decided(index)));
             if (index % 40 == 0) {
                 Snapshot snapshot = run.volume()
-                        .writeSnapshot(index, MemberHistory.INITIAL, Seal.NONE,
+                        .writeSnapshot(SnapshotFormat.SHA_256, index, MemberHistory.INITIAL, Seal.NONE,
                                 MemberHistory.stateBytes(index));
                 run.write(run.history().of(new WalRecord.SnapshotTaken(snapshot, index - 5)));
             }
