@@ -59,9 +59,9 @@ build_runtime() {
 
 mebibytes() { awk -v bytes="$1" 'BEGIN {printf "%.1f MiB", bytes / 1048576}'; }
 
-# Prints the shared libraries of the system that the runtime needs, and the loader, one path on each line.
+# Prints the shared libraries of the system that the runtime $1 needs, and the loader, one path on each line.
 system_libraries() {
-    find "$target/runtime" \( -name '*.so' -o -path '*/bin/*' -o -name jspawnhelper \) -type f -exec ldd {} + |
+    find "$1" \( -name '*.so' -o -path '*/bin/*' -o -name jspawnhelper \) -type f -exec ldd {} + |
         sed -nE 's/^.* => (\/[^ ]+) .*|^[[:space:]]+(\/[^ ]+) .*/\1\2/p' | grep -v "^$target/" | LC_ALL=C sort -u
 }
 
@@ -81,13 +81,13 @@ start_file() {
     printf '%s\n' "$@"
 }
 
-# Writes the root file system without the programs of Synod to $1.
+# Writes the root file system without the programs of Synod to $1, for the runtime $2.
 stage_base() {
-    local base=$1 library package
+    local base=$1 runtime=$2 library package
     mkdir -p "$base/tmp"
     cp -R "$parts/oci/rootfs/." "$base/"
     # Without this locale, the JVM would treat arguments and file names as ASCII.
-    { system_libraries && find /usr/lib/locale/C.utf8 -type f; } | while read -r library; do
+    { system_libraries "$runtime" && find /usr/lib/locale/C.utf8 -type f; } | while read -r library; do
         mkdir -p "$base$(dirname "$library")"
         cp -L "$library" "$base$library"
         package=$(owner_of "$library") || exit 1

@@ -24,25 +24,33 @@ public final class Certificates {
 
     private final Path folder;
     private final Path store;
+    private final String keyKind;
     private int issued;
 
     /** Creates a new authority. */
     public Certificates(Path folder) throws Exception {
+        this(folder, "secp256r1", "secp256r1");
+    }
+
+    /** Creates a new authority. A kind of key is the name of a curve or of another algorithm. */
+    public Certificates(Path folder, String authorityKeyKind, String keyKind) throws Exception {
+        this.keyKind = keyKind;
         this.folder = folder;
         this.store = folder.resolve("store.p12");
-        keytool("-genkeypair", "-alias", "ca", "-dname", "CN=Authority", "-ext", "bc:c", "-ext",
+        keytool(authorityKeyKind, "-genkeypair", "-alias", "ca", "-dname", "CN=Authority", "-ext", "bc:c", "-ext",
                 "ku=keyCertSign");
         Files.writeString(folder.resolve("ca.pem"),
                 pem("CERTIFICATE", load().getCertificate("ca").getEncoded()));
     }
 
-    private void keytool(String... arguments) throws IOException, InterruptedException {
+    private void keytool(String kind, String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
                 "-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC")); // it ends soon
         command.addAll(List.of(arguments));
-        command.addAll(List.of("-keystore", store.toString(), "-storetype", "PKCS12", "-storepass", PASSWORD,
-                "-keyalg", "EC", "-groupname", "secp256r1"));
+        command.addAll(List.of("-keystore", store.toString(), "-storetype", "PKCS12", "-storepass", PASSWORD));
+        command.addAll(
+                kind.startsWith("secp") ? List.of("-keyalg", "EC", "-groupname", kind) : List.of("-keyalg", kind));
         if (!command.contains("-validity")) {
             command.addAll(List.of("-validity", "2"));
         }
@@ -73,7 +81,7 @@ public final class Certificates {
     /** Writes the certificate of an agent for the client with that name. */
     public X509Certificate issueToClient(String client) throws Exception {
         String alias = "client-" + issued++;
-        keytool("-genkeypair", "-alias", alias, "-dname", "CN=" + alias, "-signer", "ca", "-ext",
+        keytool(keyKind, "-genkeypair", "-alias", alias, "-dname", "CN=" + alias, "-signer", "ca", "-ext",
                 "san=uri:" + PeerRole.AGENT.uri() + ",uri:urn:synod:client:" + client);
         return (X509Certificate) load().getCertificate(alias);
     }
@@ -119,7 +127,7 @@ public final class Certificates {
         List<String> arguments = new ArrayList<>(List.of("-genkeypair", "-alias", alias, "-dname",
                 "CN=" + alias, "-signer", "ca", "-ext", names.toString()));
         arguments.addAll(more);
-        keytool(arguments.toArray(String[]::new));
+        keytool(keyKind, arguments.toArray(String[]::new));
         KeyStore keys = load();
         StringBuilder chain = new StringBuilder();
         for (Certificate certificate : keys.getCertificateChain(alias)) {

@@ -43,8 +43,8 @@ final class FileSecurity implements PeerSecurity {
     private static final Logger LOG = LoggerFactory.getLogger(FileSecurity.class);
     private static final String VERSION = "TLSv1.3";
     /**
-     * The cipher suites, in order of preference. Without C2, AES takes the JVM two to five times as long as
-     * ChaCha20.
+     * The cipher suites, in the order that the JDK prefers. Without C2, AES takes it two to five times as
+     * long as ChaCha20. BoringSSL ignores the order, and prefers AES if the processor supports it.
      */
     private static final List<String> CIPHERS = List.of(
             "TLS_CHACHA20_POLY1305_SHA256", "TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384");
@@ -87,6 +87,7 @@ final class FileSecurity implements PeerSecurity {
         warnOfUse(first);
         this.pair = CompletableFuture.supplyAsync(() -> refusalOf(files, first));
         this.inUse = contexts(first, own == null ? null : own.usable(first.authorities()));
+        LOG.info("TLS is provided by {}", TlsProvider.name(TlsProvider.of(first)));
     }
 
     private void warnOfUse(CertificateFiles.Loaded next) {
@@ -111,11 +112,12 @@ final class FileSecurity implements PeerSecurity {
         } else {
             keys.updateIdentityCredentials(own.chain(), own.key());
         }
+        SslProvider provider = TlsProvider.of(loaded);
         return new InUse(
-                GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK)
+                GrpcSslContexts.configure(SslContextBuilder.forClient(), provider)
                         .keyManager(keys).trustManager(trust).protocols(VERSION)
                         .ciphers(CIPHERS, SupportedCipherSuiteFilter.INSTANCE).build(),
-                GrpcSslContexts.configure(SslContextBuilder.forServer(keys), SslProvider.JDK)
+                GrpcSslContexts.configure(SslContextBuilder.forServer(keys), provider)
                         .trustManager(trust).clientAuth(ClientAuth.REQUIRE).protocols(VERSION)
                         .ciphers(CIPHERS, SupportedCipherSuiteFilter.INSTANCE).build(),
                 own);
