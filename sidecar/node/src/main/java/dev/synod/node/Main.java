@@ -14,6 +14,7 @@ import java.security.Security;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -21,9 +22,6 @@ import org.slf4j.event.Level;
 /** The process of a member or an agent. */
 public final class Main {
     private static final Duration FLUSH = Duration.ofSeconds(1);
-
-    /** Enough for recent log entries and some thousand small values. A default sidecar stays below it. */
-    private static final long HEAP_BYTES = 16 << 20;
 
     private Main() {}
 
@@ -58,21 +56,22 @@ public final class Main {
             running.metrics().ofLog(log::dropped);
             sayStarted();
             Runtime.getRuntime().addShutdownHook(new Thread(() -> end(running, log), "synod-end"));
-            HeapGrowth.limit(HEAP_BYTES);
         } catch (StartException e) {
             log.flush(FLUSH);
             complain(System.err, e);
             Runtime.getRuntime().halt(e.code().status());
         }
         // The thread of the event loop is a daemon, so this thread keeps the process alive.
+        Optional<IdleCollection> collection = IdleCollection.ofThisJvm();
         while (true) {
-            waitForTheEnd();
+            pause();
+            collection.ifPresent(IdleCollection::check);
         }
     }
 
-    private static void waitForTheEnd() {
+    private static void pause() {
         try {
-            Thread.currentThread().join();
+            Thread.sleep(IdleCollection.INTERVAL);
         } catch (InterruptedException e) {
             LoggerFactory.getLogger(Main.class)
                     .debug("the main thread was interrupted, and continues to wait");

@@ -20,7 +20,8 @@ final class JavaProgram {
      * when memory runs out.
      */
     static final List<String> FLAGS = List.of(
-            "-XX:+UseSerialGC", "-Xms16m", "-Xmx120m", "-Xmn4m", "-XX:MinHeapFreeRatio=10",
+            "-XX:+UseSerialGC", "-Xms40m", "-Xmx120m", "-Xmn12m", "-XX:SurvivorRatio=4",
+            "-XX:MinHeapFreeRatio=10",
             "-XX:MaxHeapFreeRatio=25", "-XX:-ShrinkHeapInSteps", "-Xss512k", "-XX:TieredStopAtLevel=1",
             "-XX:C1MaxInlineSize=70", "-XX:C1MaxInlineLevel=15", "-XX:C1InlineStackLimit=20",
             "-XX:ReservedCodeCacheSize=24m", "-XX:MaxMetaspaceSize=64m", "-XX:MaxDirectMemorySize=40m",
