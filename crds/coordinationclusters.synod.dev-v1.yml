@@ -1391,7 +1391,7 @@ spec:
                   polling:
                     description: "Whether a busy member polls briefly for its next\
                       \ event instead of sleeping. This shortens requests but takes\
-                      \ more processor time. If not set, members poll. Remove this\
+                      \ more processor time. If not set, members sleep. Remove this\
                       \ field before you go back to an operator that does not have\
                       \ it."
                     type: "boolean"

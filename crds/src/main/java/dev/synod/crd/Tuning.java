@@ -54,7 +54,7 @@ public record Tuning(
                 max = 20) @Default(Tuning.ELECTION_TIMEOUT) String electionTimeout,
         @JsonPropertyDescription("""
                 Whether a busy member polls briefly for its next event instead of sleeping. This shortens \
-                requests but takes more processor time. If not set, members poll. Remove this field before \
+                requests but takes more processor time. If not set, members sleep. Remove this field before \
                 you go back to an operator that does not have it.""") @Nullable Boolean polling) {
     /** Format of a duration, as a regular expression that the CRD contains too. */
     static final String SPAN = "^(0|(([0-9]+([.][0-9]*)?|[.][0-9]+)(ns|us|ms|s|m|h))+)$";

@@ -90,8 +90,8 @@ final class DesiredObjectsTest {
 
     @Test
     void pollingIsAVariableSoThatAnOlderImageStarts() {
-        Container sidecar = pod("tuning: {polling: false}").getContainers().getFirst();
-        assertThat(sidecar.getEnv()).contains(SidecarContainer.variable(Setting.POLLING.variable(), "false"));
+        Container sidecar = pod("tuning: {polling: true}").getContainers().getFirst();
+        assertThat(sidecar.getEnv()).contains(SidecarContainer.variable(Setting.POLLING.variable(), "true"));
         assertThat(sidecar.getArgs()).isEqualTo(pod("tuning: {}").getContainers().getFirst().getArgs());
     }
 

@@ -37,7 +37,8 @@ public final class Certificates {
         this.keyKind = keyKind;
         this.folder = folder;
         this.store = folder.resolve("store.p12");
-        keytool(authorityKeyKind, "-genkeypair", "-alias", "ca", "-dname", "CN=Authority", "-ext", "bc:c", "-ext",
+        keytool(authorityKeyKind, "-genkeypair", "-alias", "ca", "-dname", "CN=Authority", "-ext", "bc:c",
+                "-ext",
                 "ku=keyCertSign");
         Files.writeString(folder.resolve("ca.pem"),
                 pem("CERTIFICATE", load().getCertificate("ca").getEncoded()));
@@ -48,9 +49,12 @@ public final class Certificates {
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
                 "-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC")); // it ends soon
         command.addAll(List.of(arguments));
-        command.addAll(List.of("-keystore", store.toString(), "-storetype", "PKCS12", "-storepass", PASSWORD));
         command.addAll(
-                kind.startsWith("secp") ? List.of("-keyalg", "EC", "-groupname", kind) : List.of("-keyalg", kind));
+                List.of("-keystore", store.toString(), "-storetype", "PKCS12", "-storepass", PASSWORD));
+        command.addAll(
+                kind.startsWith("secp")
+                        ? List.of("-keyalg", "EC", "-groupname", kind)
+                        : List.of("-keyalg", kind));
         if (!command.contains("-validity")) {
             command.addAll(List.of("-validity", "2"));
         }

@@ -18,10 +18,10 @@ import org.junit.jupiter.api.condition.OS;
 @EnabledOnOs(OS.LINUX)
 final class NodeRuntimeTest {
     @Test
-    void onlyMembersWithEpollPollAndOnlyIfThatIsNotTurnedOff() throws StartException {
-        Settings member = Settings.defaults();
+    void onlyMembersWithEpollPollAndOnlyIfThatIsTurnedOn() throws StartException {
+        Settings member = Settings.defaults().with(Setting.POLLING, "true");
         assertThat(NodeRuntime.polls(member)).isTrue();
-        assertThat(NodeRuntime.polls(member.with(Setting.POLLING, "false"))).isFalse();
+        assertThat(NodeRuntime.polls(Settings.defaults())).isFalse();
         assertThat(NodeRuntime.polls(member.with(Setting.FORM, "agent"))).isFalse();
         assertThat(NodeRuntime.polls(member.with(Setting.NATIVE_SOCKET, "synod.sock"))).isFalse();
     }

@@ -77,9 +77,9 @@ public enum Setting {
     ELECTION_TIMEOUT(new Kind.Span(50, 60_000), "1s", """
             longest time without a message from the leader before a member starts an election; at least \
             five heartbeats, the same on every member"""),
-    POLLING(new Kind.Flag(), "true", """
+    POLLING(new Kind.Flag(), "false", """
             let a busy member poll briefly for its next event instead of sleeping, which shortens requests \
-            but takes more processor time; --polling=false turns it off; only with epoll"""),
+            but takes more processor time; only with epoll"""),
     STATE_SIZE(new Kind.Size(SidecarMemory.STATE_BYTES_MIN, SidecarMemory.STATE_BYTES_MAX), "16MiB", """
             size of the replicated state for which this member has memory; the smallest value of all \
             members applies, and the heap must be large enough, see docs/use/limits.md"""),

@@ -47,7 +47,7 @@ final class TlsProviderTest {
 
     @ParameterizedTest
     @CsvSource({"RSA, RSA, OPENSSL", "secp384r1, secp384r1, OPENSSL", "secp256r1, secp521r1, JDK",
-            "Ed25519, secp256r1, JDK"})
+        "Ed25519, secp256r1, JDK"})
     void everyKindOfKeyIsUsedWithAnImplementationThatSupportsIt(String authorityKey, String key,
             SslProvider expected) throws Exception {
         CertificateFiles files = new Certificates(folder, authorityKey, key).issue(PeerRole.MEMBER);
