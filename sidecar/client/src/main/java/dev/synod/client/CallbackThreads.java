@@ -6,6 +6,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs tasks that may block, so that none waits for another one to end. Waking a thread for each task would
@@ -13,11 +14,31 @@ import java.util.concurrent.atomic.AtomicLong;
  * one more thread has been requested for them.
  */
 final class CallbackThreads {
+    private static @Nullable CallbackThreads shared;
+    private static int clients;
+
     private final AtomicLong created = new AtomicLong();
     private final ExecutorService pool = Executors.newCachedThreadPool(this::newThread);
     private final ConcurrentLinkedQueue<Runnable> waiting = new ConcurrentLinkedQueue<>();
     /** Whether a thread was requested that has not looked at the waiting tasks yet. */
     private final AtomicBoolean isRequested = new AtomicBoolean();
+
+    /** Returns the threads that all clients of this JVM share. Each client calls {@link #release} once. */
+    static synchronized CallbackThreads share() {
+        if (shared == null) {
+            shared = new CallbackThreads();
+        }
+        clients++;
+        return shared;
+    }
+
+    /** Ends the shared threads with the last client, so that an application can be unloaded. */
+    static synchronized void release() {
+        if (--clients == 0 && shared != null) {
+            shared.close();
+            shared = null;
+        }
+    }
 
     /** Runs a task that throws nothing. After {@link #close}, it runs on the calling thread. */
     void execute(Runnable task) {

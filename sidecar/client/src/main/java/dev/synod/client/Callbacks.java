@@ -4,26 +4,43 @@ import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/** The threads that call the application's listeners, which may block them. */
+/** Calls the listeners of one client, on threads that all clients share. A listener may block its thread. */
 final class Callbacks implements Executor, AutoCloseable {
-    private final CallbackThreads threads = new CallbackThreads();
+    /** The client whose listener the current thread runs. */
+    private static final ThreadLocal<@Nullable Callbacks> INSIDE = new ThreadLocal<>();
+
+    private final CallbackThreads threads = CallbackThreads.share();
+    /** A shared thread has inherited the class loader of whichever application started it. */
+    private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
+    private final AtomicBoolean closed = new AtomicBoolean();
     private final AtomicInteger pending = new AtomicInteger();
     private final ConcurrentLinkedQueue<CompletableFuture<Void>> waitingForIdle =
             new ConcurrentLinkedQueue<>();
-    private final ThreadLocal<Boolean> inside = ThreadLocal.withInitial(() -> false);
 
+    /** Runs a task that may block. After {@link #close}, it runs on the calling thread. */
     @Override
     public void execute(Runnable task) {
-        threads.execute(() -> runReporting(task));
+        if (closed.get()) {
+            runReporting(task);
+            return;
+        }
+        threads.execute(() -> {
+            Thread thread = Thread.currentThread();
+            ClassLoader before = thread.getContextClassLoader();
+            thread.setContextClassLoader(loader);
+            runReporting(task);
+            thread.setContextClassLoader(before);
+        });
     }
 
     /** Returns whether the current thread runs a listener. It must not wait for other callbacks. */
     boolean isInside() {
-        return inside.get();
+        return INSIDE.get() == this;
     }
 
     /** Returns a future that is completed once no callback runs or waits. */
@@ -38,13 +55,23 @@ final class Callbacks implements Executor, AutoCloseable {
 
     /** Returns a new queue for one listener. */
     Queue newQueue() {
-        return new Queue();
+        return new Queue(true);
     }
 
-    /** Stops the threads after the callbacks that already wait. */
+    /**
+     * Returns a new queue for the listener of a watch. It may never become empty, so {@link #idle} waits only
+     * for its running callback.
+     */
+    Queue newWatchQueue() {
+        return new Queue(false);
+    }
+
+    /** Releases the threads. Callbacks that already wait still run. */
     @Override
     public void close() {
-        threads.close();
+        if (closed.compareAndSet(false, true)) {
+            CallbackThreads.release();
+        }
     }
 
     /** Passes an exception of the application's code to the thread's handler for uncaught exceptions. */
@@ -65,11 +92,19 @@ final class Callbacks implements Executor, AutoCloseable {
     final class Queue {
         private final ReentrantLock lock = new ReentrantLock();
         private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
+        /** Whether a callback is pending from when it is added, and not only while it runs. */
+        private final boolean countsWaiting;
         private boolean running;
         private volatile @Nullable Thread thread;
 
+        private Queue(boolean countsWaiting) {
+            this.countsWaiting = countsWaiting;
+        }
+
         void add(Runnable task) {
-            pending.incrementAndGet();
+            if (countsWaiting) {
+                pending.incrementAndGet();
+            }
             lock.lock();
             try {
                 tasks.add(task);
@@ -92,10 +127,14 @@ final class Callbacks implements Executor, AutoCloseable {
 
         private void drain() {
             thread = Thread.currentThread();
+            Callbacks outer = INSIDE.get();
             for (Runnable task = next(); task != null; task = next()) {
-                inside.set(true);
+                if (!countsWaiting) {
+                    pending.incrementAndGet();
+                }
+                INSIDE.set(Callbacks.this);
                 runReporting(task);
-                inside.set(false);
+                INSIDE.set(outer);
                 returned();
             }
         }

@@ -1,6 +1,7 @@
 package dev.synod.client;
 
 import com.google.protobuf.Duration;
+import com.google.protobuf.MessageLite;
 import dev.synod.coordination.v1.ErrorReason;
 import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
@@ -10,16 +11,25 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A stream from the sidecar that the client opens again when it breaks, or when it is silent for too long.
- * The client asks for the next message after the previous one was processed. Everything runs on the loop,
- * except {@link #open} and {@link #close}.
+ * The client reads ahead of its handler within a limit; beyond that, the flow control of gRPC holds the
+ * sidecar back. Everything runs on the loop, except {@link #open}, {@link #close} and the reading ahead.
  */
-final class ResumingStream<Q, R> {
-    private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
+final class ResumingStream<Q, R extends MessageLite> {
+    /** The client asks for no further message while this many are not processed yet. */
+    static final int AHEAD_MESSAGES_MAX = 32;
+    /** The same for their bytes, which the last message may exceed. */
+    static final int AHEAD_BYTES_MAX = 1 << 20;
+
+    /** How often the client checks a stream within the longest allowed silence. */
+    private static final int CHECKS = 5;
 
     private final Client client;
     private final MethodDescriptor<Q, R> method;
@@ -27,7 +37,10 @@ final class ResumingStream<Q, R> {
     private final Bookmarks bookmarks;
     private final Handler<R> handler;
     private final Backoff backoff = new Backoff();
-    private @Nullable Connection connection;
+    /** Messages that have arrived over any connection and are not processed yet. */
+    private final AtomicInteger aheadMessages = new AtomicInteger();
+    private final AtomicLong aheadBytes = new AtomicLong();
+    private volatile @Nullable Connection connection;
     private @Nullable Future<?> timer;
     private boolean closed;
 
@@ -66,7 +79,7 @@ final class ResumingStream<Q, R> {
 
     /** Receives the events of the stream, on the loop. */
     interface Handler<R> {
-        /** Handles a message; {@code more} asks for the next one and may run on any thread. */
+        /** Handles a message. When it is processed, {@code more} must run once, on any thread. */
         void heard(R message, Runnable more);
 
         /** The stream broke; the client will open it again. */
@@ -125,18 +138,18 @@ final class ResumingStream<Q, R> {
 
     private void checkSilence() {
         Connection current = connection;
-        if (closed || current == null) {
+        if (closed || current == null || bookmarks == Bookmarks.NONE) {
             return;
         }
         long now = client.time().nanos();
-        if (current.awaits && current.heardAny
+        if (current.awaits.get() && current.heardAny
                 && now - current.awaitsSinceNanos > bookmarks.silenceNanosMax()) {
             cut("it was silent for too long");
             again(new CoordinationException(Status.Code.UNAVAILABLE,
                     ErrorReason.ERROR_REASON_SIDECAR_UNAVAILABLE, "the stream was silent for too long"));
             return;
         }
-        timer = client.loop().schedule(this::checkSilence, CHECK_NANOS);
+        timer = client.loop().schedule(this::checkSilence, bookmarks.silenceNanosMax() / CHECKS);
     }
 
     private void ended(Connection from, @Nullable Throwable failure) {
@@ -185,9 +198,19 @@ final class ResumingStream<Q, R> {
         }
     }
 
+    private void processed(int bytes) {
+        aheadMessages.decrementAndGet();
+        aheadBytes.addAndGet(-bytes);
+        Connection current = connection;
+        if (current != null) {
+            current.askIfSpace();
+        }
+    }
+
     private final class Connection implements ClientResponseObserver<Q, R> {
         private @Nullable ClientCallStreamObserver<Q> control;
-        private volatile boolean awaits = true;
+        /** Whether a message was requested and has not arrived. */
+        private final AtomicBoolean awaits = new AtomicBoolean(true);
         private volatile long awaitsSinceNanos = client.time().nanos();
         private boolean heardAny;
 
@@ -207,21 +230,34 @@ final class ResumingStream<Q, R> {
 
         @Override
         public void onNext(R message) {
-            awaits = false;
-            client.loop().execute(() -> {
+            int bytes = message.getSerializedSize();
+            aheadMessages.incrementAndGet();
+            aheadBytes.addAndGet(bytes);
+            awaits.set(false);
+            askIfSpace();
+            client.loop().executeHere(() -> {
                 if (closed || this != connection) {
+                    processed(bytes);
                     return;
                 }
                 heardAny = true;
                 backoff.reset();
-                handler.heard(message, this::more);
+                handler.heard(message, () -> processed(bytes));
             });
         }
 
-        private void more() {
-            awaitsSinceNanos = client.time().nanos();
-            awaits = true;
-            control().request(1);
+        /**
+         * Asks for one message, because a request for several could not be limited in bytes. Usually this is
+         * the thread of the connection, so that no other thread is woken.
+         */
+        private void askIfSpace() {
+            if (!awaits.get() && aheadMessages.get() < AHEAD_MESSAGES_MAX
+                    && aheadBytes.get() < AHEAD_BYTES_MAX) {
+                awaitsSinceNanos = client.time().nanos();
+                if (awaits.compareAndSet(false, true)) {
+                    control().request(1);
+                }
+            }
         }
 
         @Override

@@ -1,5 +1,6 @@
 package dev.synod.client;
 
+import com.google.protobuf.MessageLite;
 import io.grpc.MethodDescriptor;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * A watch that reports the complete state after each change. It computes the state from the first one and the
  * events since then.
  */
-final class StateWatch<Q, R, V> implements Watch {
+final class StateWatch<Q, R extends MessageLite, V> implements Watch {
     private final Client client;
     private final BiFunction<@Nullable V, R, V> fold;
     private final Consumer<V> listener;
@@ -25,7 +26,7 @@ final class StateWatch<Q, R, V> implements Watch {
         this.client = client;
         this.fold = fold;
         this.listener = listener;
-        queue = client.callbacks().newQueue();
+        queue = client.callbacks().newWatchQueue();
         stream = new ResumingStream<>(client, method, ResumingStream.Bookmarks.RARE,
                 open -> open.accept(request), new Events());
     }
@@ -74,7 +75,7 @@ final class StateWatch<Q, R, V> implements Watch {
 
         @Override
         public void refused(CoordinationException failure) {
-            ended.completeExceptionally(failure);
+            queue.add(() -> ended.completeExceptionally(failure)); // after the changes that have arrived
         }
     }
 }

@@ -33,7 +33,7 @@ final class ValueWatch implements Watch {
         this.range = range;
         this.from = from;
         this.listener = listener;
-        queue = client.callbacks().newQueue();
+        queue = client.callbacks().newWatchQueue();
         bookmarks = hearsProgress(listener)
                 ? ResumingStream.Bookmarks.FREQUENT
                 : ResumingStream.Bookmarks.RARE;
@@ -124,7 +124,7 @@ final class ValueWatch implements Watch {
                     }
                 }, () -> {});
             } else {
-                ended.completeExceptionally(failure);
+                queue.add(() -> ended.completeExceptionally(failure)); // after the changes that have arrived
             }
         }
     }
