@@ -5,7 +5,6 @@ import dev.synod.state.Applied;
 import dev.synod.state.Replay;
 import dev.synod.state.StateEvent;
 import dev.synod.state.StateMachine;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
@@ -40,16 +39,14 @@ final class Watches {
             return !(target instanceof WatchTarget.Values);
         }
 
-        boolean wants(StateEvent event) {
-            return switch (target) {
-                case WatchTarget.Values t -> event instanceof StateEvent.OfValue e && t.range()
-                        .contains(e.key())
-                        && e.revision() >= t.from();
-                case WatchTarget.OfLock t -> event instanceof StateEvent.OfLock e && e.name()
-                        .equals(t.name());
-                case WatchTarget.OfElection t ->
-                        event instanceof StateEvent.OfElection e && e.name().equals(t.name());
-            };
+        /** Omits the changes before {@link #from}. Usually there are none, and the list stays shared. */
+        List<StateEvent> wanted(List<StateEvent> events) {
+            int first = 0;
+            while (first < events.size() && events.get(first) instanceof StateEvent.OfValue change
+                    && change.revision() < from()) {
+                first++;
+            }
+            return first == 0 ? events : events.subList(first, events.size());
         }
     }
 
@@ -61,6 +58,7 @@ final class Watches {
 
     private final Member member;
     private final TreeMap<Long, Watch> watches = new TreeMap<>();
+    private final WatchIndex<Watch> started = new WatchIndex<>();
     /** Whether a watch has something to report at the end of this step. */
     private boolean showing;
     private boolean asking;
@@ -117,6 +115,7 @@ final class Watches {
 
     private void start(Watch watch) {
         watch.started = true;
+        started.add(watch.target, watch);
         long revision = member.state().revision();
         if (watch.isOfState()) {
             show(watch, now -> new WatchNotice.Started(watch.id, now));
@@ -147,11 +146,14 @@ final class Watches {
     }
 
     void cancel(long id) {
-        watches.remove(id);
+        Watch watch = watches.remove(id);
+        if (watch != null && watch.started) {
+            started.remove(watch.target, watch);
+        }
     }
 
     private void end(Watch watch, Failure reason, long current) {
-        watches.remove(watch.id);
+        cancel(watch.id);
         member.out().tell(new WatchNotice.Ended(watch.id, reason, current));
     }
 
@@ -161,24 +163,12 @@ final class Watches {
         if (watches.isEmpty() || applied.events().isEmpty()) {
             return;
         }
-        for (Watch watch : watches.values()) {
-            if (watch.started && watch.shows == null) {
-                List<StateEvent> wanted = wanted(watch, applied.events());
-                if (!wanted.isEmpty()) {
-                    member.out().tell(new WatchNotice.Changes(watch.id, applied.revision(), wanted));
-                }
+        started.match(applied.events(), (watch, events) -> {
+            List<StateEvent> wanted = watch.wanted(events);
+            if (watch.shows == null && !wanted.isEmpty()) {
+                member.out().tell(new WatchNotice.Changes(watch.id, applied.revision(), wanted));
             }
-        }
-    }
-
-    private static List<StateEvent> wanted(Watch watch, List<StateEvent> events) {
-        List<StateEvent> wanted = new ArrayList<>();
-        for (StateEvent event : events) {
-            if (watch.wants(event)) {
-                wanted.add(event);
-            }
-        }
-        return wanted;
+        });
     }
 
     /**
