@@ -154,6 +154,9 @@ final class Acceptor {
             core.send(from, new Message.Nack(ballot, core.promised));
             return false;
         }
+        if (core.promised.equals(core.startPromised)) {
+            core.punctuality.joinsLeader();
+        }
         if (core.promised.isBelow(ballot)) {
             core.send(from, new Message.PrepareRequest(ballot));
             return false;

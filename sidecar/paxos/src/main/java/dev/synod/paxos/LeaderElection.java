@@ -29,8 +29,6 @@ final class LeaderElection {
     private record Pieces(Ballot accepted, List<Entry> entries) {}
 
     private static final int RETRY_DOUBLINGS_MAX = 4;
-    /** Voters that start together probe within this part of a heartbeat. */
-    private static final int START_PART = 4;
     /** First entry of the requested suffix when no entries are wanted. */
     private static final long BEYOND_EVERY_LOG = Plausible.NATURAL_MAX;
 
@@ -101,7 +99,7 @@ final class LeaderElection {
         boolean alone = core.configuration.voters().size() == 1 && core.configuration.isVoter(core.self);
         deadlineNanos = alone
                 ? core.nowNanos
-                : core.nowNanos + jitter(core.options.heartbeatNanos() / START_PART);
+                : core.nowNanos + jitter(Punctuality.spreadNanosMin(core.options));
     }
 
     /** The leader was heard: the voter probes when it has been silent for longer than is usual here. */
@@ -124,9 +122,20 @@ final class LeaderElection {
         return core.random.below(spanNanos);
     }
 
-    /** The leader's connection closed: probe within a heartbeat instead of after a timeout. */
-    void hurry() {
-        deadlineNanos = Math.min(deadlineNanos, core.nowNanos + jitter(core.options.heartbeatNanos()));
+    /** A connection closed. If it was the leader's, the voter probes soon instead of after a timeout. */
+    void linkClosed(UUID peer) {
+        if (core.role != Role.LEADER && (peer.equals(core.leader) || awaitsCandidate(peer))) {
+            core.forgetLeader();
+            long soon = core.nowNanos + jitter(Punctuality.spreadNanosMin(core.options));
+            deadlineNanos = Math.min(deadlineNanos, soon);
+        }
+    }
+
+    /** Whether this voter has promised {@code peer}, and waits only for that one to lead. */
+    private boolean awaitsCandidate(UUID peer) {
+        MemberRef candidate = core.configuration.voterNumbered(core.promised.member());
+        return core.role == Role.FOLLOWER && core.leader == null && !waitedForSnapshot && !gaveWay
+                && candidate != null && candidate.uuid().equals(peer);
     }
 
     long nextDeadlineNanos() {
@@ -543,6 +552,7 @@ final class LeaderElection {
         }
         core.role = Role.LEADER;
         core.leader = core.self;
+        core.punctuality.leads();
         waitedForSnapshot = false;
         core.leadership.begin(ballot, adoptedBallot, adoptedLast, leaderStart);
         for (Vote vote : votes) {

@@ -34,8 +34,9 @@ final class Punctuality {
     private long leaderNanos;
     private @Nullable UUID replaced;
     private long replacedNanos;
+    private boolean foundLeader;
 
-    /** Processes that start keep a machine busy, so every leader gets the whole timeout for one period. */
+    /** Members that start together keep a machine busy, so a leader gets the whole timeout for one period. */
     Punctuality(Options options, long nowNanos) {
         this.options = options;
         this.periodFromNanos = nowNanos;
@@ -50,7 +51,28 @@ final class Punctuality {
         copy.leaderNanos = leaderNanos;
         copy.replaced = replaced;
         copy.replacedNanos = replacedNanos;
+        copy.foundLeader = foundLeader;
         return copy;
+    }
+
+    /**
+     * A leader was elected without this process, so the cluster is not starting: only measured delays count.
+     * Otherwise this voter would refuse the probes of the others after each of its restarts.
+     */
+    void joinsLeader() {
+        if (!foundLeader) {
+            foundLeader = true;
+            longestBeforeNanos = 0;
+        }
+    }
+
+    /** This member leads. When it follows its previous leader again, that one was not late in between. */
+    void leads() {
+        if (leader != null) {
+            replaced = leader;
+            replacedNanos = leaderNanos;
+            leader = null;
+        }
     }
 
     /** A sign of life of the leader. */
@@ -103,7 +125,15 @@ final class Punctuality {
     /** The random time that this voter waits in addition is below this. */
     long spreadNanos() {
         long timeout = options.electionTimeoutNanos();
-        return between(Math.min(options.heartbeatNanos(), timeout), timeout);
+        return between(Math.min(spreadNanosMin(options), timeout), timeout);
+    }
+
+    /**
+     * Voters that have a reason to probe at the same moment do so within this time. It is short, because two
+     * candidates at once cost only one more write: the higher ballot wins.
+     */
+    static long spreadNanosMin(Options options) {
+        return options.heartbeatNanos() / 4;
     }
 
     private long between(long punctualNanos, long lateNanos) {

@@ -55,7 +55,7 @@ public final class Replica {
             case Event.Tick tick -> tick();
             case Event.Received received -> receive(received.frame());
             case Event.Durable durable -> durable(durable.sequence());
-            case Event.LinkClosed closed -> linkClosed(closed.peer());
+            case Event.LinkClosed closed -> core.election.linkClosed(closed.peer());
             case Event.Propose propose -> core.leadership.propose(propose);
             case Event.Read read -> core.reads.onRead(read.id());
             case Event.AddObserver add -> addObserver(add);
@@ -117,13 +117,6 @@ public final class Replica {
         }
         core.acceptor.adoptStaged(); // even a full disk may have more space than when these entries arrived
         core.election.tryAdopt();
-    }
-
-    private void linkClosed(UUID peer) {
-        if (peer.equals(core.leader) && core.role != Role.LEADER) {
-            core.forgetLeader();
-            core.election.hurry();
-        }
     }
 
     private void addObserver(Event.AddObserver add) {

@@ -20,10 +20,20 @@ final class PunctualityTest {
     }
 
     @Test
+    void aMemberThatJoinsALeaderCountsOnlyTheDelaysThatItMeasures() {
+        punctuality.joinsLeader();
+        assertThat(silence()).isEqualTo(400);
+        hear(1, 200);
+        hear(100, 100);
+        punctuality.joinsLeader();
+        assertThat(silence()).isEqualTo(1_000);
+    }
+
+    @Test
     void aPunctualLeaderIsSilentAfterFourHeartbeats() {
         hear(100, 100);
         assertThat(silence()).isEqualTo(400);
-        assertThat(spread()).isEqualTo(100);
+        assertThat(spread()).isEqualTo(25);
         hear(10, 149);
         assertThat(silence()).as("with small delays").isEqualTo(400);
     }
@@ -33,7 +43,7 @@ final class PunctualityTest {
         hear(100, 100);
         hear(1, 175);
         assertThat(silence()).isEqualTo(700);
-        assertThat(spread()).isEqualTo(550);
+        assertThat(spread()).isEqualTo(512);
         hear(1, 200);
         assertThat(silence()).isEqualTo(1_000);
         assertThat(spread()).isEqualTo(1_000);

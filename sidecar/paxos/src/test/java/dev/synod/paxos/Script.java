@@ -274,7 +274,7 @@ final class Script {
     }
 
     /** I20: a command that nobody proposed before is decided within {@code limitNanos} of virtual time. */
-    private void await(long limitNanos) {
+    long await(long limitNanos) {
         ScriptedGroup group = group();
         String fresh = "fresh" + ++awaited;
         List<String> asked = new ArrayList<>();
@@ -288,7 +288,7 @@ final class Script {
                 trace.say("        a fresh command is decided after "
                         + (group.nowNanos() - began) / MILLISECOND_NANOS
                         + " ms");
-                return;
+                return group.nowNanos() - began;
             }
         }
         throw new AssertionError("nothing is decided within " + limitNanos / MILLISECOND_NANOS + " ms");
