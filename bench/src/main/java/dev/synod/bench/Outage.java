@@ -35,7 +35,11 @@ final class Outage {
     /** With 2 ms, the answers to the probes would take a tenth of the processor time of a start. */
     private static final Duration PROBE_PAUSE = Duration.ofMillis(20);
     private static final long BEFORE_MILLIS = 500;
-    private static final long AFTER_MILLIS = 500;
+    /**
+     * The leader stays away for longer than an election timeout. One that is back sooner was only late, and
+     * Synod then gives the leader of the next round more time.
+     */
+    private static final long AFTER_MILLIS = 1_000;
     private static final int UNDER_WAY_MAX = 4_000;
 
     private final Cluster cluster;
