@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
  *   <li>Three members, with TLS as in production, form a cluster. One of them gets data and is shut down.
  *   <li>This member is started again for the training. It reads its volume, follows, becomes the leader,
  *   serves each part of the API, takes snapshots, transfers the leadership, and serves again as a follower.
+ *   Then its leader is killed, and it takes part in the election.
  *   <li>synodctl acquires a lock through this member. This is the training of its cache.
  *   <li>After SIGTERM, the member shuts down, exits with 0, and its JVM writes the cache.
  * </ol>
@@ -76,6 +77,9 @@ public final class Training {
                 application.useEverything();
                 application.write(WRITES / 4);
             }
+            second.handle().destroyForcibly(); // or the first failure of a leader would load classes
+            Patience.await("another leader; see the logs in " + work, () -> first.leads() || third.leads());
+            first.awaitReady();
             if (!first.scrape()) {
                 throw new IllegalStateException("the member returned no metrics");
             }
