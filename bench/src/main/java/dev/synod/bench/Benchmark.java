@@ -1,6 +1,7 @@
 package dev.synod.bench;
 
 import dev.synod.bench.cluster.Cluster;
+import dev.synod.bench.cluster.SynodCluster;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -8,8 +9,10 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * Runs the scenarios on all systems in turn. Each round has every scenario on every system, and begins with
@@ -21,18 +24,24 @@ final class Benchmark {
     /** The approximate time of a fault or a start in seconds, for the progress. */
     private static final double FAULT_SECONDS = 6;
     private static final double OBJECTS_SECONDS = 15;
-    private static final double OBJECTS_PER_SECOND = 3_000;
+    private static final double OBJECTS_PER_SECOND = 10_000;
     private static final int IDLE = 10_000;
     private static final Duration REST = Duration.ofSeconds(1);
     /** Fixed rates are this part of what the slowest system can do, so that all can sustain them. */
     private static final double SUSTAINABLE = 0.5;
+    /** A peer needs up to 15 s for each fault, and only its median is compared. */
+    private static final int FAULTS_OF_PEERS = 3;
+    private static final int KEY_VALUE_BYTES = 10;
+    private static final int NODE_BYTES = 300;
 
     private final Systems systems;
+    private final Options options;
     private final List<Cluster> clusters;
+    /** The clusters that have started, and have not failed in a fault. */
+    private final List<Cluster> running = new ArrayList<>();
     private final Set<Scenario> scenarios;
-    private final int rounds;
-    private final int rate;
     private final Duration time;
+    private final Duration longTime;
     private final Progress progress;
     private final Figures figures = new Figures();
     private final List<String> failures = new ArrayList<>();
@@ -40,28 +49,48 @@ final class Benchmark {
 
     Benchmark(Systems systems, Options options, boolean terminal) throws Exception {
         this.systems = systems;
+        this.options = options;
         this.clusters = systems.create("loads", 0);
         this.scenarios = options.scenarios();
-        this.rounds = options.rounds();
-        this.rate = options.rate();
         this.time = Duration.ofSeconds(options.seconds());
-        progress = new Progress(terminal,
-                clusters.size() * scenarios.stream().mapToDouble(this::secondsInAll).sum());
+        this.longTime = Duration.ofSeconds(options.longSeconds());
+        progress = new Progress(terminal, clusters.stream().flatMapToDouble(cluster -> scenarios.stream()
+                .mapToDouble(scenario -> rounds(scenario, cluster) * seconds(scenario))).sum());
     }
 
-    private double secondsInAll(Scenario scenario) {
-        int warmUps = scenario.load().isPresent() ? 1 : 0;
-        return (scenario.isMeasuredOnce() ? 1 : rounds + warmUps) * seconds(scenario);
+    /** How often a scenario is measured on a cluster. */
+    private int rounds(Scenario scenario, Cluster cluster) {
+        boolean isSynod = cluster instanceof SynodCluster;
+        boolean applies = switch (scenario.protocol) {
+            case OWN -> true;
+            case GRPC -> cluster.servesGrpc();
+            case ZOOKEEPER -> cluster.servesZooKeeper();
+        };
+        if (scenario.isOnlyForSynod()) {
+            return applies && isSynod && !cluster.name().equals(Report.WITH_RULES) ? 1 : 0;
+        }
+        if (!applies || !isSynod && options.goals() && Goals.WITHOUT_PEERS.contains(scenario)) {
+            return 0;
+        }
+        if (scenario.needsAnotherLeader()) {
+            int ofPeers = Math.max(FAULTS_OF_PEERS, options.rounds());
+            return isSynod ? options.faults() : Math.min(options.faults(), ofPeers);
+        }
+        return scenario.isMeasuredOnce() ? 1 : options.rounds();
     }
 
     /** The approximate time of one measurement. */
     private double seconds(Scenario scenario) {
         if (scenario.load().isPresent()) {
-            return time.toSeconds() + 0.5;
+            return timeOf(scenario.load().get()).toSeconds() + 0.5;
         }
-        return scenario.objects()
-                .map(objects -> OBJECTS_SECONDS + 3 * time.toSeconds() + objects.count() / OBJECTS_PER_SECOND)
-                .orElse(FAULT_SECONDS);
+        return scenario.objects().map(objects -> objects.count() / OBJECTS_PER_SECOND + OBJECTS_SECONDS
+                + longTime.toSeconds() / 2.0 + 2 * time.toSeconds())
+                .orElse(scenario.isOnlyForSynod() ? OBJECTS_SECONDS : FAULT_SECONDS);
+    }
+
+    private Duration timeOf(Load load) {
+        return load.hasFixedRate() ? longTime : time;
     }
 
     Figures figures() {
@@ -86,22 +115,26 @@ final class Benchmark {
     }
 
     void run() throws Exception {
-        if (scenarios.stream().anyMatch(scenario -> scenario.objects().isEmpty())) {
+        if (!scenarios.stream().allMatch(Scenario::needsNewCluster)) {
             for (Cluster cluster : clusters) {
-                progress.begin("starting the members", cluster.name());
-                start(cluster);
+                if (attempt("starting the members", cluster.name(), () -> start(cluster))) {
+                    running.add(cluster);
+                }
             }
             // Many sessions, which would put load on all other measurements.
             loads(Scenario.Protocol.OWN, scenario -> !scenario.hasManySessions());
             loads(Scenario.Protocol.ZOOKEEPER, scenario -> true);
             loads(Scenario.Protocol.OWN, Scenario::hasManySessions);
+            loads(Scenario.Protocol.GRPC, scenario -> true);
             faults();
-            clusters.forEach(Restart::kill);
+            for (Cluster cluster : clusters) {
+                attempt("ending the members", cluster.name(), () -> Restart.kill(cluster));
+            }
         }
         figures.beginRound(0);
         for (Scenario scenario : scenarios) {
-            if (scenario.objects().isPresent()) {
-                objects(scenario, scenario.objects().get());
+            if (scenario.needsNewCluster()) {
+                onNewClusters(scenario);
             }
         }
         progress.end();
@@ -114,14 +147,19 @@ final class Benchmark {
     }
 
     private void faults() throws InterruptedException {
+        int rounds = Math.max(options.rounds(), options.faults());
         for (int round = 0; round < rounds; round++) {
             figures.beginRound(round);
             String stage = "round " + (round + 1) + " of " + rounds + " of faults";
             for (Scenario scenario : scenarios) {
-                if (scenario.load().isEmpty() && scenario.objects().isEmpty()
-                        && (round == 0 || !scenario.isMeasuredOnce())) {
-                    for (Cluster cluster : inTurn(round)) {
-                        measure(scenario, cluster, stage, () -> upset(scenario, cluster));
+                if (scenario.load().isPresent() || scenario.needsNewCluster()) {
+                    continue;
+                }
+                for (Cluster cluster : inTurn(round)) {
+                    if (round < rounds(scenario, cluster)
+                            && !measure(scenario, cluster, stage, () -> upset(scenario, cluster))
+                            && !IntStream.range(0, cluster.members()).allMatch(cluster::serves)) {
+                        running.remove(cluster); // each further fault would wait for it for minutes
                     }
                 }
             }
@@ -129,12 +167,23 @@ final class Benchmark {
     }
 
     /** Only one cluster runs at a time. */
-    private void objects(Scenario scenario, StoredObjects objects) throws Exception {
-        for (Cluster cluster : systems.create(scenario.id, objects.stateMib())) {
-            measure(scenario, cluster, "many objects", () -> {
-                start(cluster);
+    private void onNewClusters(Scenario scenario) throws Exception {
+        Optional<StoredObjects> objects = scenario.objects();
+        for (Cluster cluster : systems.create(scenario.id, objects.map(StoredObjects::stateMib).orElse(0))) {
+            if (rounds(scenario, cluster) == 0) {
+                continue;
+            }
+            measure(scenario, cluster, "new clusters for " + scenario.id, () -> {
                 try {
-                    new ObjectsRun(cluster, objects).measure(time, scenario, figures);
+                    start(cluster);
+                    if (objects.isPresent()) {
+                        new ObjectsRun(cluster, objects.get())
+                                .measure(longTime.dividedBy(2), time, scenario, figures);
+                    } else {
+                        figures.add(scenario, Quantity.OBJECTS, cluster.name(),
+                                Capacity.measure(cluster, scenario.protocol,
+                                        scenario == Scenario.CAPACITY_KEYS ? KEY_VALUE_BYTES : NODE_BYTES));
+                    }
                 } finally {
                     Restart.kill(cluster);
                 }
@@ -151,35 +200,23 @@ final class Benchmark {
         }
         Map<Cluster, Clients> clients = new LinkedHashMap<>();
         try {
-            for (Cluster cluster : clusters) {
-                if (protocol == Scenario.Protocol.ZOOKEEPER && !cluster.servesZooKeeper()) {
-                    continue;
+            for (Cluster cluster : running) {
+                if (rounds(wanted.getFirst(), cluster) > 0) {
+                    Clients connected = new Clients(cluster, protocol);
+                    clients.put(cluster, connected);
+                    attempt("writing the first values", cluster.name(),
+                            () -> connected.createValues(Load.VALUES, LoadRun.VALUE));
                 }
-                Clients connected = new Clients(cluster, protocol);
-                clients.put(cluster, connected);
-                connected.createValues(Load.VALUES, LoadRun.VALUE);
             }
             Figures warmUps = new Figures();
-            for (int round = -1; round < rounds; round++) {
+            for (int round = -1; round < options.rounds(); round++) {
                 figures.beginRound(round);
-                boolean warmUp = round < 0;
-                String stage = warmUp ? "warming up" : "round " + (round + 1) + " of " + rounds + " of loads";
                 for (Scenario scenario : wanted) {
-                    Load load = scenario.load().orElseThrow();
-                    if (scenario.isMeasuredOnce() && round != 0) {
-                        continue;
-                    }
                     for (Cluster cluster : inTurn(round + 1)) {
                         Clients connected = clients.get(cluster);
-                        if (connected == null) {
-                            continue;
+                        if (connected != null && (round == 0 || !scenario.isMeasuredOnce())) {
+                            load(scenario, cluster, connected, round, warmUps);
                         }
-                        measure(scenario, cluster, stage, () -> {
-                            double fixed = load.hasFixedRate() && !warmUp ? rate(scenario, warmUps) : 0;
-                            new LoadRun(load, connected, fixed)
-                                    .measure(cluster, warmUp ? time.dividedBy(2) : time, scenario,
-                                            warmUp ? warmUps : figures);
-                        });
                     }
                 }
             }
@@ -188,10 +225,26 @@ final class Benchmark {
         }
     }
 
+    /** @param round -1 for the warm-up, in which no load has a fixed rate */
+    private void load(Scenario scenario, Cluster cluster, Clients clients, int round, Figures warmUps)
+            throws InterruptedException {
+        Load load = scenario.load().orElseThrow();
+        if (round < 0) {
+            // A fixed rate is derived from this, so the code must be compiled by then.
+            Duration warmUp = load.hasFixedRate() ? time : time.dividedBy(2);
+            attempt("warming up", scenario.id + ", " + cluster.name(),
+                    () -> new LoadRun(load, clients).measure(cluster, warmUp, scenario, warmUps));
+            return;
+        }
+        measure(scenario, cluster, "round " + (round + 1) + " of " + options.rounds() + " of loads",
+                () -> new LoadRun(load, clients, load.hasFixedRate() ? rate(scenario, warmUps) : 0)
+                        .measure(cluster, timeOf(load), scenario, figures));
+    }
+
     /** Returns the requested rate, or one that all systems can sustain according to the warm-up. */
     private double rate(Scenario scenario, Figures warmUps) {
-        return rate > 0
-                ? rate
+        return options.rate() > 0
+                ? options.rate()
                 : SUSTAINABLE * clusters.stream()
                         .flatMap(cluster -> warmUps.of(scenario, Quantity.RATE, cluster.name()).values()
                                 .stream())
@@ -200,7 +253,7 @@ final class Benchmark {
     }
 
     private List<Cluster> inTurn(int round) {
-        List<Cluster> turned = new ArrayList<>(clusters);
+        List<Cluster> turned = new ArrayList<>(running);
         Collections.rotate(turned, -round);
         return turned;
     }
@@ -210,12 +263,21 @@ final class Benchmark {
         void run() throws Exception;
     }
 
-    private void measure(Scenario scenario, Cluster cluster, String stage, Step step)
+    /** Returns whether the measurement has succeeded. */
+    private boolean measure(Scenario scenario, Cluster cluster, String stage, Step step)
             throws InterruptedException {
-        progress.begin(stage, scenario.id + ", " + cluster.name());
+        boolean succeeded = attempt(stage, scenario.id + ", " + cluster.name(), step);
+        passed += succeeded ? 1 : 0;
+        progress.did(seconds(scenario));
+        return succeeded;
+    }
+
+    /** Runs a step, and returns whether it has succeeded. A failure is recorded, and the run continues. */
+    private boolean attempt(String stage, String what, Step step) throws InterruptedException {
+        progress.begin(stage, what);
         try {
             step.run();
-            passed++;
+            return true;
         } catch (InterruptedException e) {
             throw e;
         } catch (Exception e) {
@@ -223,12 +285,12 @@ final class Benchmark {
             while (cause.getCause() != null) {
                 cause = cause.getCause();
             }
-            String failure = scenario.id + ", " + cluster.name() + ", " + stage + ": " + e.getMessage()
+            String failure = what + ", " + stage + ": " + e.getMessage()
                     + (cause == e ? "" : ": " + cause);
             failures.add(failure);
             progress.failed(failure);
+            return false;
         }
-        progress.did(seconds(scenario));
     }
 
     private void upset(Scenario scenario, Cluster cluster) throws Exception {
@@ -240,6 +302,7 @@ final class Benchmark {
                     new Outage(cluster).measure(Outage.Fault.STOP));
             case DROPPED -> figures.add(scenario, Quantity.OUTAGE, cluster.name(),
                     new Outage(cluster).measure(Outage.Fault.DROP));
+            case AGENT -> IdleAgent.measure((SynodCluster) cluster, figures);
             case START -> Restart.measure(cluster, scenario, figures);
             default -> throw new IllegalArgumentException(scenario + " is not a fault");
         }

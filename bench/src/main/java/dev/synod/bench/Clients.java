@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * Connections to one cluster, which are opened when they are first needed, and then kept. Not thread-safe.
  */
 final class Clients implements AutoCloseable {
-    private static final int AT_ONCE = 256;
+    private static final int KEYS_PER_CALL = 32;
+    private static final int CALLS_AT_ONCE = 8;
 
     private final Cluster cluster;
     private final Scenario.Protocol protocol;
@@ -42,6 +43,7 @@ final class Clients implements AutoCloseable {
             if (there.size() <= i / cluster.members()) {
                 there.add(switch (protocol) {
                     case OWN -> cluster.connect(member);
+                    case GRPC -> cluster.connectGrpc(member);
                     case ZOOKEEPER -> cluster.connectZooKeeper(member);
                 });
             }
@@ -61,8 +63,12 @@ final class Clients implements AutoCloseable {
     /** Writes the values for the loads, from {@code value-0} on. */
     void createValues(int count, byte[] value) throws Exception {
         List<Client> writers = take(cluster.members());
-        Parallel.run(count, AT_ONCE,
-                i -> writers.get(i % writers.size()).create("value-" + i, value).join());
+        Parallel.run(Math.ceilDiv(count, KEYS_PER_CALL), CALLS_AT_ONCE, call -> {
+            List<String> keys =
+                    IntStream.range(call * KEYS_PER_CALL, Math.min(count, (call + 1) * KEYS_PER_CALL))
+                            .mapToObj(i -> "value-" + i).toList();
+            writers.get(call % writers.size()).createAll(keys, value).join();
+        });
     }
 
     /** Closes all in parallel, because each waits until its session has ended. */

@@ -16,10 +16,11 @@ final class Json {
         JsonObject json = new JsonObject();
         json.add("machine", new GsonBuilder().create().toJsonTree(report.machine()));
         json.add("versions", new GsonBuilder().create().toJsonTree(report.systems()));
-        json.addProperty("rounds", report.rounds());
-        json.addProperty("seconds", report.seconds());
-        json.addProperty("members", report.members());
-        json.addProperty("tls", report.tls());
+        json.addProperty("rounds", report.options().rounds());
+        json.addProperty("seconds", report.options().seconds());
+        json.addProperty("longSeconds", report.options().longSeconds());
+        json.addProperty("members", report.options().members());
+        json.addProperty("tls", report.options().tls());
         json.addProperty("disturbed", report.disturbed());
         JsonObject scenarios = new JsonObject();
         for (Scenario scenario : Scenario.values()) {
@@ -45,7 +46,8 @@ final class Json {
         for (String name : report.systems().keySet()) {
             SortedMap<Integer, Double> seen = report.figures().of(scenario, quantity, name);
             JsonArray rounds = new JsonArray();
-            for (int round = 0; round < report.rounds(); round++) {
+            int count = Math.max(report.options().rounds(), seen.isEmpty() ? 0 : seen.lastKey() + 1);
+            for (int round = 0; round < count; round++) {
                 Double value = seen.get(round);
                 rounds.add(value == null ? JsonNull.INSTANCE : new JsonPrimitive(value));
             }

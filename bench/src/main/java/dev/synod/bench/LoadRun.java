@@ -58,7 +58,7 @@ final class LoadRun {
         DoubleSupplier seconds = () -> System.nanoTime() / 1e9;
         Usage before = Usage.before(cluster, seconds);
         Thread.sleep(time.compareTo(IDLE_LEAST) < 0 ? IDLE_LEAST : time);
-        Usage.after(cluster, seconds).addSince(before, scenario, cluster.name(), figures);
+        Usage.after(cluster, seconds).addSince(before, scenario, cluster, figures);
         figures.add(scenario, Quantity.MEMORY, cluster.name(), residentMib(cluster));
     }
 
@@ -89,7 +89,7 @@ final class LoadRun {
             throw new IllegalStateException(wrong == null ? "no operation ended" : "an operation failed",
                     wrong);
         }
-        after.addSince(before, scenario, cluster.name(), figures);
+        after.addSince(before, scenario, cluster, figures);
         figures.add(scenario, Quantity.MEMORY, cluster.name(), residentMib(cluster));
         figures.add(scenario, Quantity.P50, cluster.name(), seen.getValueAtPercentile(50) / 1e6);
         figures.add(scenario, Quantity.P99, cluster.name(), seen.getValueAtPercentile(99) / 1e6);

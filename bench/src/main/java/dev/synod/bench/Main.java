@@ -3,6 +3,7 @@ package dev.synod.bench;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.List;
 
@@ -50,20 +51,16 @@ public final class Main {
         Systems systems = new Systems(options, work, Path.of(arguments[1]), Path.of(arguments[2]));
         Benchmark benchmark = new Benchmark(systems, options, Boolean.getBoolean("synod.bench.terminal"));
         benchmark.run();
-        Report report =
-                new Report(machine, benchmark.versions(), options.rounds(), options.seconds(),
-                        options.members(),
-                        options.tls(),
-                        benchmark.figures());
+        Report report = new Report(machine, benchmark.versions(), options, benchmark.figures());
         System.out.print(Text.plain(report));
-        boolean written = write(options, report, benchmark.failures().isEmpty());
+        boolean written = write(options, report, work);
         benchmark.failures().forEach(failure -> System.out.println("FAILED: " + failure));
         System.out.printf("%n%d passed, %d failed%n", benchmark.passed(), benchmark.failures().size());
         return benchmark.failures().isEmpty() && written ? 0 : 1;
     }
 
     /** Writes the requested files, and returns whether all were written. */
-    private static boolean write(Options options, Report report, boolean whole) throws IOException {
+    private static boolean write(Options options, Report report, Path work) throws IOException {
         if (options.json().isPresent()) {
             Files.writeString(options.json().get(), Json.of(report));
         }
@@ -73,13 +70,15 @@ public final class Main {
         if (options.docs().isEmpty()) {
             return true;
         }
-        if (report.disturbed() || !whole) {
-            System.out.println("The results were not written to " + options.docs().get() + ": "
-                    + (whole ? "other processes kept the machine busy" : "some measurements failed"));
-            return false;
+        Path page = options.docs().get();
+        if (report.disturbed()) {
+            Path copy = work.resolveSibling(page.getFileName());
+            System.out.printf(
+                    "Other processes kept the machine busy, so the results are in %s, and not in %s%n",
+                    copy, page);
+            page = Files.copy(page, copy, StandardCopyOption.REPLACE_EXISTING);
         }
-        Document.replaceFigures(options.docs().get(), Text.markdownSummary(report),
-                Text.markdown(report.tables()));
-        return true;
+        Document.replaceFigures(page, Text.markdownSummary(report), Text.markdown(report.tables()));
+        return !report.disturbed();
     }
 }

@@ -30,8 +30,13 @@ final class ObjectsRun {
         this.objects = objects;
     }
 
-    /** Creates the objects, and adds the measured values. */
-    void measure(Duration time, Scenario scenario, Figures figures) throws Exception {
+    /**
+     * Creates the objects, and adds the measured values.
+     *
+     * @param writeTime the time of the writes, which should include snapshots
+     * @param time the time of the other loads
+     */
+    void measure(Duration writeTime, Duration time, Scenario scenario, Figures figures) throws Exception {
         try (Clients clients = new Clients(cluster, Scenario.Protocol.OWN)) {
             int keys = objects.kind() == StoredObjects.Kind.KEYS ? objects.count() : Load.VALUES;
             clients.createValues(keys, LoadRun.VALUE);
@@ -43,11 +48,16 @@ final class ObjectsRun {
             }
             for (Map.Entry<Quantity, Load> each : LOADS.entrySet()) {
                 Load load = each.getValue();
+                boolean writes = load.work() == Load.Work.WRITE;
                 Figures seen = new Figures();
                 new LoadRun(load.work() == Load.Work.LOCK ? load : load.withNames(keys), clients)
-                        .measure(cluster, time, scenario, seen);
+                        .measure(cluster, writes ? writeTime : time, scenario, seen);
                 figures.add(scenario, each.getKey(), cluster.name(),
                         seen.median(scenario, Quantity.RATE, cluster.name()));
+                for (Quantity cost : writes ? Quantity.COSTS : List.<Quantity>of()) {
+                    seen.of(scenario, cost, cluster.name()).values()
+                            .forEach(value -> figures.add(scenario, cost, cluster.name(), value));
+                }
             }
             Restart.measure(cluster, scenario, figures);
         }

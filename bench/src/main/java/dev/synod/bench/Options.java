@@ -18,6 +18,9 @@ import picocli.CommandLine.ParameterException;
  * The options of the command line, as described in {@code bench/run --help}.
  *
  * @param seconds the time for each load in each round
+ * @param longSeconds the time for each load with a fixed rate
+ * @param faults how often the leader of Synod is killed and stopped
+ * @param goals whether the results are compared with the goals
  * @param rate the operations that the scenarios with a fixed rate start in a second; 0 to find a rate
  * @param members the number of members of each system
  * @param tls whether members use TLS between each other
@@ -26,16 +29,20 @@ import picocli.CommandLine.ParameterException;
  * @param docs the page whose results are replaced
  */
 record Options(
-        Set<Scenario> scenarios, Set<String> systems, int rounds, int seconds, int rate, int members,
-        boolean tls,
-        boolean rules,
+        Set<Scenario> scenarios, Set<String> systems, int rounds, int seconds, int longSeconds, int faults,
+        boolean goals, int rate, int members, boolean tls, boolean rules,
         Optional<Path> json, Optional<Path> html, Optional<Path> against, Optional<Path> docs) {
     /** All systems, in the order of the report. */
     static final List<String> SYSTEMS = List.of("synod", "etcd", "zookeeper");
 
     private static final int ROUNDS = 3;
     private static final int SECONDS = 2;
-    private static final int QUICK_ROUNDS = 1;
+    private static final int LONG_SECONDS = 30;
+    private static final int GOAL_SECONDS = 3;
+    private static final int GOAL_FAULTS = 20;
+    /** The scenarios that would make a run for the goals too long, and that no goal needs. */
+    private static final Set<Scenario> SLOW =
+            Set.of(Scenario.READ_RATE, Scenario.IDLE_1000, Scenario.IDLE_10000, Scenario.DROPPED);
     private static final int QUICK_SECONDS = 1;
     private static final int MOST = 1_000;
     private static final int RATE_MOST = 1_000_000;
@@ -49,7 +56,10 @@ record Options(
         @Option(names = "--rate") Optional<String> rate = Optional.empty();
         @Option(names = "--members") String members = "3";
         @Option(names = "--quick") boolean quick;
+        @Option(names = "--goals") boolean goals;
+        @Option(names = "--faults") Optional<String> faults = Optional.empty();
         @Option(names = "--tls") boolean tls;
+        @Option(names = "--no-tls") boolean noTls;
         @Option(names = "--rules") boolean rules;
         @Option(names = "--json") Optional<String> json = Optional.empty();
         @Option(names = "--html") Optional<String> html = Optional.empty();
@@ -68,25 +78,38 @@ record Options(
         int members = members(given.members);
         boolean quick = given.quick;
         List<String> systems = given.systems.stream().map(Options::system).toList();
-        return new Options(scenarios(given.scenarios, members, quick),
+        if (given.tls && given.noTls) {
+            throw new UsageException("--tls and --no-tls exclude each other");
+        }
+        int rounds =
+                given.rounds.map(n -> number("--rounds", n, MOST)).orElse(quick || given.goals ? 1 : ROUNDS);
+        Optional<Integer> seconds = given.seconds.map(n -> number("--seconds", n, MOST))
+                .or(() -> quick ? Optional.of(QUICK_SECONDS) : Optional.empty());
+        int faults = given.faults.map(n -> number("--faults", n, MOST))
+                .orElse(given.goals && !quick ? GOAL_FAULTS : rounds);
+        return new Options(scenarios(given.scenarios, members, quick, given.goals),
                 new LinkedHashSet<>(systems.isEmpty() ? SYSTEMS : systems),
-                given.rounds.map(n -> number("--rounds", n, MOST)).orElse(quick ? QUICK_ROUNDS : ROUNDS),
-                given.seconds.map(n -> number("--seconds", n, MOST)).orElse(quick ? QUICK_SECONDS : SECONDS),
+                rounds, seconds.orElse(given.goals ? GOAL_SECONDS : SECONDS), seconds.orElse(LONG_SECONDS),
+                faults, given.goals,
                 given.rate.map(n -> number("--rate", n, RATE_MOST)).orElse(0), members,
-                given.tls, given.rules,
+                !given.noTls, given.rules,
                 given.json.map(name -> file("--json", name)), given.html.map(name -> file("--html", name)),
                 given.against, given.docs.map(name -> file("--docs", name)));
     }
 
     /** The named scenarios, or all that fit the other options. */
-    private static Set<Scenario> scenarios(List<String> names, int members, boolean quick) {
+    private static Set<Scenario> scenarios(List<String> names, int members, boolean quick, boolean goals) {
         Set<Scenario> scenarios = EnumSet.noneOf(Scenario.class);
         names.forEach(name -> scenarios.add(Scenario.of(name)));
         if (scenarios.isEmpty()) {
             scenarios.addAll(EnumSet.allOf(Scenario.class));
-            scenarios.removeIf(Scenario::isOnRequest);
+            scenarios.removeIf(Scenario::needsNewCluster);
+            if (goals) {
+                scenarios.removeAll(SLOW);
+                scenarios.addAll(Goals.SCENARIOS);
+            }
             if (quick) {
-                scenarios.removeIf(Scenario::hasManySessions);
+                scenarios.removeIf(scenario -> scenario.hasManySessions() || scenario.needsNewCluster());
             }
             if (members == 1) {
                 scenarios.removeIf(Scenario::needsAnotherLeader);

@@ -2,7 +2,7 @@ package dev.synod.bench;
 
 import dev.synod.bench.cluster.Cluster;
 import dev.synod.bench.cluster.SynodCluster;
-import dev.synod.image.Credentials;
+import dev.synod.image.Certificate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,11 +34,11 @@ public final class Profile {
             Path work = Path.of(arguments[0]);
             try (Cluster cluster =
                     new SynodCluster(Report.SYNOD, Path.of(arguments[1]), work.resolve("synod"),
-                            options.members(), new SynodCluster.Settings(new Credentials.None(), false,
+                            options.members(), new SynodCluster.Settings(Certificate.make(work), false,
                                     Systems.zooKeeperPort(options, 0), 0))) {
                 Runtime.getRuntime().addShutdownHook(new Thread(cluster::close));
                 Path recording = work.resolve("member.jfr");
-                record(cluster, load, scenario.protocol, Duration.ofSeconds(options.seconds()),
+                record(cluster, load, scenario.protocol, options,
                         arguments[OWN_ARGUMENTS].equals("leader"), recording);
                 String title = scenario.title + ", the " + arguments[OWN_ARGUMENTS];
                 Flames.write(recording, title, options.html().orElseThrow());
@@ -54,8 +54,9 @@ public final class Profile {
         }
     }
 
-    private static void record(Cluster cluster, Load load, Scenario.Protocol protocol, Duration time,
+    private static void record(Cluster cluster, Load load, Scenario.Protocol protocol, Options options,
             boolean ofLeader, Path recording) throws Exception {
+        Duration time = Duration.ofSeconds(options.seconds());
         System.err.println("starting the members");
         cluster.create();
         Outage.awaitServing(cluster);
@@ -69,7 +70,8 @@ public final class Profile {
             System.err.println("recording for " + time.toSeconds() + " s");
             command(cluster.process(member), "JFR.start", Flames.EVENT + "#enabled=true",
                     Flames.EVENT + "#throttle=1ms", "name=member");
-            new LoadRun(load, clients).measure(cluster, time, any, new Figures());
+            new LoadRun(load, clients, load.hasFixedRate() ? options.rate() : 0)
+                    .measure(cluster, time, any, new Figures());
             command(cluster.process(member), "JFR.stop", "name=member", "filename=" + recording);
         }
     }

@@ -1,5 +1,7 @@
 package dev.synod.bench;
 
+import java.util.List;
+
 /** A measured quantity of a scenario, with its unit. */
 enum Quantity {
     P50("median", "ms", false),
@@ -16,10 +18,19 @@ enum Quantity {
     WIRE_BYTES("bytes on the wire for each operation, clients and members", "B", false),
     /** The memory of one member. */
     MEMORY("resident memory of a member", "MiB", false),
+    /** The memory that a process does not share with others. */
+    PRIVATE_MEMORY("private memory", "MiB", false),
+    PROMOTED_BYTES("promoted to the old generation for each operation", "B", false),
+    FULL_COLLECTIONS("full collections for a million operations", "", false),
+    SNAPSHOT_BYTES("written to snapshots for each operation", "B", false),
+    OBJECTS("objects", "", true),
     OUTAGE("time without a write", "ms", false),
     START("start to serving", "s", false),
     /** The processor time of other processes, including the idle members of the other systems. */
     OTHERS("processor time that other processes took", "%", false);
+
+    /** The costs that only the members of Synod report. */
+    static final List<Quantity> COSTS = List.of(PROMOTED_BYTES, FULL_COLLECTIONS, SNAPSHOT_BYTES);
 
     final String title;
     final String unit;

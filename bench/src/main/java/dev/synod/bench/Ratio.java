@@ -42,11 +42,16 @@ record Ratio(double median, double least, double most) {
                 : (sorted.get(middle - 1) + sorted.get(middle)) / 2;
     }
 
-    /** {@code 1.93× (1.70–2.14)}; a dash if nothing could be compared. */
+    /**
+     * {@code 1.93× (1.70–2.14)}, without a range if all rounds agree; a dash if nothing could be compared.
+     */
     @Override
     public String toString() {
-        return Double.isNaN(median)
-                ? "–"
+        if (Double.isNaN(median)) {
+            return "–";
+        }
+        return least == most
+                ? String.format(Locale.ROOT, "%.2f×", median)
                 : String.format(Locale.ROOT, "%.2f× (%.2f–%.2f)", median, least, most);
     }
 }

@@ -13,12 +13,8 @@ import java.util.stream.Stream;
  * The results of one run.
  *
  * @param systems the versions of the systems by name, in the order of the columns
- * @param members the number of members of each system
- * @param tls whether members used TLS between each other
  */
-record Report(
-        Machine machine, Map<String, String> systems, int rounds, int seconds, int members, boolean tls,
-        Figures figures) {
+record Report(Machine machine, Map<String, String> systems, Options options, Figures figures) {
     /** The measured build of Synod. */
     static final String SYNOD = "Synod";
     /** The other build of Synod, for comparison. */
@@ -27,13 +23,28 @@ record Report(
     static final String WITH_RULES = "cluster with access rules";
     /** If other processes use more of the processors, they may have changed the results. */
     private static final double OTHERS_MOST_PERCENT = 10;
-    private static final Row LOADED_MEMORY =
-            new Row("resident memory of a member, loaded", Scenario.WRITE_256, Quantity.MEMORY);
+    /** The writes with a fixed rate follow those at full speed, so this is the memory after both. */
+    static final Row LOADED_MEMORY =
+            new Row("resident memory of a member, loaded", Scenario.WRITE_RATE, Quantity.MEMORY);
 
     /** A row with one value for each system. */
     record Row(String title, Scenario scenario, Quantity quantity) {
         Row(Scenario scenario, Quantity quantity) {
             this(scenario.title, scenario, quantity);
+        }
+
+        Row(Scenario scenario) {
+            this(scenario, scenario.headline);
+        }
+
+        /** A row whose title also names the quantity. */
+        static Row titled(Scenario scenario, Quantity quantity) {
+            return new Row(scenario.title + ": " + quantity.title, scenario, quantity);
+        }
+
+        /** The title with the unit. */
+        String heading() {
+            return title + (quantity.unit.isEmpty() ? "" : ", " + quantity.unit);
         }
     }
 
@@ -49,8 +60,7 @@ record Report(
 
     /** The rows with measured values. */
     List<Section> sections() {
-        List<Row> speed = new ArrayList<>(
-                headlines(Scenario.Protocol.OWN));
+        List<Row> speed = new ArrayList<>(headlines(false));
         speed.add(new Row("write of 256 B, 256 in flight, with snapshots: 99th percentile",
                 Scenario.WRITE_256,
                 Quantity.P99));
@@ -68,10 +78,13 @@ record Report(
         all.add(new Section("With many objects", true, rows(Scenario.withObjects(), Quantity.WRITES,
                 Quantity.READS, Quantity.LOCKS, Quantity.START, Quantity.MEMORY)));
         all.add(new Section("Speed with the client of ZooKeeper", false,
-                headlines(Scenario.Protocol.ZOOKEEPER)));
+                headlines(true)));
         all.add(new Section("Processor time of the members for each operation", false,
                 Scenario.loads().stream().filter(load -> load.headline != Quantity.MEMBERS_TIME)
                         .map(load -> new Row(load, Quantity.MEMBERS_TIME)).toList()));
+        all.add(new Section("Garbage and snapshots of one member", false,
+                rows(Stream.concat(Stream.of(Scenario.WRITE_256, Scenario.LOCKS_RATE, Scenario.WRITE_RATE),
+                        Scenario.withObjects().stream()).toList(), Quantity.COSTS.toArray(Quantity[]::new))));
         all.add(new Section("Syncs to disk of all members for each operation", false,
                 writes(Quantity.SYNCS)));
         all.add(new Section("Bytes to disk of all members for each operation", false,
@@ -80,11 +93,12 @@ record Report(
         return all.stream().map(this::measured).filter(section -> !section.rows().isEmpty()).toList();
     }
 
-    private static List<Row> headlines(Scenario.Protocol protocol) {
+    private static List<Row> headlines(boolean ofZooKeeper) {
         return Stream.of(Scenario.values())
-                .filter(scenario -> scenario.protocol == protocol && scenario.objects().isEmpty())
+                .filter(scenario -> (scenario.protocol == Scenario.Protocol.ZOOKEEPER) == ofZooKeeper)
+                .filter(scenario -> scenario.objects().isEmpty())
                 .filter(scenario -> !Scenario.atFixedRate().contains(scenario))
-                .map(scenario -> new Row(scenario, scenario.headline)).toList();
+                .map(Row::new).toList();
     }
 
     private static List<Row> writes(Quantity quantity) {
@@ -94,7 +108,7 @@ record Report(
 
     private static List<Row> rows(List<Scenario> scenarios, Quantity... quantities) {
         return scenarios.stream().flatMap(scenario -> Stream.of(quantities)
-                .map(quantity -> new Row(scenario.title + ": " + quantity.title, scenario, quantity)))
+                .map(quantity -> Row.titled(scenario, quantity)))
                 .toList();
     }
 
@@ -103,17 +117,21 @@ record Report(
                 .filter(row -> figures.has(row.scenario(), row.quantity())).toList());
     }
 
-    /** The sections with medians, and ratios to the better peer and to another build. */
+    /** The sections with medians, and ratios to the better peer and to another build, and then the goals. */
     List<Table> tables() {
-        return tables(sections());
+        List<Table> tables = tables(sections());
+        if (options.goals()) {
+            tables.add(Goals.of(this));
+        }
+        return tables;
     }
 
-    /** The ten figures with which the documentation begins; none if none of them was measured. */
+    /** The figures with which the documentation begins; none if none of them was measured. */
     List<Table> summary() {
-        List<Row> rows = new ArrayList<>();
-        Stream.of(Scenario.LOCK_1, Scenario.LOCKS_64, Scenario.WRITE_1, Scenario.WRITE_256, Scenario.READ_1,
-                Scenario.READ_256, Scenario.WATCH_1000, Scenario.KILLED, Scenario.STOPPED)
-                .forEach(scenario -> rows.add(new Row(scenario, scenario.headline)));
+        List<Row> rows = new ArrayList<>(rows(List.of(Scenario.WRITE_RATE, Scenario.LOCKS_RATE), Quantity.P50,
+                Quantity.P99, Quantity.MEMBERS_TIME));
+        Stream.of(Scenario.WRITE_256, Scenario.LOCKS_64, Scenario.READ_256, Scenario.WATCH_1000,
+                Scenario.KILLED, Scenario.STOPPED).forEach(scenario -> rows.add(new Row(scenario)));
         rows.add(LOADED_MEMORY);
         Section summary = measured(new Section("Summary", false, rows));
         return tables(summary.rows().isEmpty() ? List.of() : List.of(summary));
@@ -148,7 +166,7 @@ record Report(
 
     private List<String> cells(Row row) {
         List<String> cells = new ArrayList<>();
-        cells.add(row.title() + (row.quantity().unit.isEmpty() ? "" : ", " + row.quantity().unit));
+        cells.add(row.heading());
         systems.keySet().forEach(name -> cells.add(number(
                 figures.median(row.scenario(), row.quantity(), name), row.quantity())));
         if (systems.containsKey(SYNOD)) {
@@ -160,7 +178,8 @@ record Report(
         return cells;
     }
 
-    private Optional<String> betterPeer(Row row) {
+    /** The peer with the better median; empty if none was measured. */
+    Optional<String> betterPeer(Row row) {
         Comparator<String> byMedian =
                 Comparator.comparingDouble(name -> figures.median(row.scenario(), row.quantity(), name));
         return peers().stream()
@@ -208,13 +227,11 @@ record Report(
         sentences.add("Measured: " + String.join(", ", versions.entrySet().stream()
                 .map(system -> system.getKey() + " " + system.getValue()).toList()) + ".");
         sentences.add("%d %s of each and all clients on one machine: %s."
-                .formatted(members, members == 1 ? "member" : "members", machine));
-        if (tls) {
-            sentences.add("Members use TLS between each other.");
-        }
-        sentences.add(
-                "Rounds: %d, with loads of %d s. Figures are medians; in brackets the ratios of the rounds."
-                        .formatted(rounds, seconds));
+                .formatted(options.members(), options.members() == 1 ? "member" : "members", machine));
+        sentences.add("Members use " + (options.tls() ? "" : "no ") + "TLS between each other.");
+        sentences.add("Rounds: %d, with loads of %d s, and of %d s at a fixed rate."
+                .formatted(options.rounds(), options.seconds(), options.longSeconds()));
+        sentences.add("Figures are medians; in brackets the lowest and the highest ratio of several rounds.");
         if (!Double.isNaN(othersPercent())) {
             sentences.add("Other processes, idle members among them, took %.0f %% of the processors%s."
                     .formatted(othersPercent(), disturbed() ? ": too much for figures to rely on" : ""));

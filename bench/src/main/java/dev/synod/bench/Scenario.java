@@ -29,6 +29,8 @@ enum Scenario {
             new Load(Work.LEAD, 3, 3, 1)),
     WATCH_1000("watch-1000", "write until 1,000 watching clients know of it", Quantity.P50,
             new Load(Work.WATCH, 1_000, 1, 1)),
+    BARE_WATCH_1000("grpc-watch-1000", "write until 1,000 watching clients with bare gRPC know of it",
+            Quantity.P50, new Load(Work.WATCH, 1_000, 1, 1), Protocol.GRPC),
     IDLE_1000("idle-1000", "processor time of the members, a second with 1,000 idle sessions",
             Quantity.MEMBERS_TIME, new Load(Work.IDLE, 1_000, 0, 1)),
     ZOOKEEPER_LOCK_1("zk-lock-1", "lock and unlock with Curator, 1 client", Quantity.P50,
@@ -47,6 +49,10 @@ enum Scenario {
     STOPPED("stopped", "leader stopped (SIGSTOP), time without a write", Quantity.OUTAGE, null),
     DROPPED("dropped", "packets of the leader dropped, time without a write", Quantity.OUTAGE, null),
     START("start", "all members, start to serving", Quantity.START, null),
+    AGENT("agent", "private memory of an idle agent", Quantity.PRIVATE_MEMORY, null),
+    CAPACITY_KEYS("capacity-keys", "keys of 20 bytes in the default state", Quantity.OBJECTS, null),
+    CAPACITY_NODES("capacity-nodes", "ZooKeeper nodes of 300 bytes in the default state", Quantity.OBJECTS,
+            null, Protocol.ZOOKEEPER),
     KEYS_1000(StoredObjects.Kind.KEYS, 1_000),
     KEYS_10000(StoredObjects.Kind.KEYS, 10_000),
     KEYS_100000(StoredObjects.Kind.KEYS, 100_000),
@@ -64,6 +70,8 @@ enum Scenario {
     enum Protocol {
         /** Each system with its own client. */
         OWN,
+        /** gRPC without a client library, for all systems that serve it. */
+        GRPC,
         /** The client of ZooKeeper, for all systems that serve it. */
         ZOOKEEPER
     }
@@ -111,14 +119,19 @@ enum Scenario {
         return Optional.ofNullable(objects);
     }
 
-    /** Whether the scenario is measured only if it is named, because it takes long. */
-    boolean isOnRequest() {
-        return objects != null;
+    /** Whether the scenario needs a new cluster. That takes long, so it is measured only on request. */
+    boolean needsNewCluster() {
+        return objects != null || headline == Quantity.OBJECTS;
+    }
+
+    /** Whether the peers have nothing like it. */
+    boolean isOnlyForSynod() {
+        return this == AGENT || headline == Quantity.OBJECTS;
     }
 
     /** Whether the scenario has only one round, because it takes long and hardly varies. */
     boolean isMeasuredOnce() {
-        return this == IDLE_1000 || this == IDLE_10000 || objects != null;
+        return this == IDLE_1000 || this == IDLE_10000 || this == AGENT || needsNewCluster();
     }
 
     /** Whether the scenario needs so many sessions that they would put load on other scenarios. */

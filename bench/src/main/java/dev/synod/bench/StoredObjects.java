@@ -4,7 +4,9 @@ package dev.synod.bench;
 record StoredObjects(Kind kind, int count) {
     /** Synod needs a larger state than its default for more objects. */
     private static final int DEFAULT_STATE_MOST = 10_000;
-    private static final int LARGEST_STATE_MIB = 256;
+    private static final int LARGE_STATE_MOST = 100_000;
+    private static final int LARGE_STATE_MIB = 256;
+    private static final int LARGEST_STATE_MIB = 1_024;
 
     /** The kind of object. */
     enum Kind {
@@ -24,6 +26,8 @@ record StoredObjects(Kind kind, int count) {
 
     /** The size of Synod's state that these objects need; 0 for its default. */
     int stateMib() {
-        return count > DEFAULT_STATE_MOST ? LARGEST_STATE_MIB : 0;
+        return count > LARGE_STATE_MOST
+                ? LARGEST_STATE_MIB
+                : count > DEFAULT_STATE_MOST ? LARGE_STATE_MIB : 0;
     }
 }

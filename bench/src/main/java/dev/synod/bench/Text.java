@@ -7,6 +7,8 @@ import java.util.stream.IntStream;
 
 /** A report for terminals, and for pages in Markdown. */
 final class Text {
+    private static final int COLUMNS = 120;
+
     private Text() {}
 
     static String plain(Report report) {
@@ -39,7 +41,8 @@ final class Text {
 
     /** The conditions of the run and the summary, as Markdown. */
     static String markdownSummary(Report report) {
-        return String.join("\n", report.conditions()) + "\n" + markdown(report.summary());
+        return String.join(" ", report.conditions()).replaceAll("(.{1," + COLUMNS + "})( |$)", "$1\n")
+                + markdown(report.summary());
     }
 
     /** Tables as Markdown. */

@@ -1,36 +1,41 @@
 package dev.synod.bench;
 
 import dev.synod.bench.cluster.Cluster;
+import dev.synod.bench.cluster.Cluster.Counter;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.function.DoubleSupplier;
 
 /** The resources that one cluster and its clients have used so far, and the number of operations. */
 record Usage(
-        long nanos, double operations, Duration members, Duration clients, Duration machine, long syncs,
-        long diskBytes, long wireBytes) {
+        long nanos, double operations, Duration members, Duration clients, Duration machine,
+        Map<Counter, Double> counters, long diskBytes, long wireBytes) {
     /** The usage at the beginning of a measurement. */
     static Usage before(Cluster cluster, DoubleSupplier operations) throws IOException {
-        long syncs = syncs(cluster); // first, because members use processor time to answer this
-        return of(cluster, operations.getAsDouble()).with(syncs);
+        // First, because members use processor time to answer this.
+        Map<Counter, Double> counters = counters(cluster);
+        return of(cluster, operations.getAsDouble()).with(counters);
     }
 
     /** The usage at the end of a measurement. */
     static Usage after(Cluster cluster, DoubleSupplier operations) throws IOException {
         Usage usage = of(cluster, operations.getAsDouble());
-        return usage.with(syncs(cluster));
+        return usage.with(counters(cluster));
     }
 
-    private Usage with(long counted) {
+    private Usage with(Map<Counter, Double> counted) {
         return new Usage(nanos, operations, members, clients, machine, counted, diskBytes, wireBytes);
     }
 
-    private static long syncs(Cluster cluster) throws IOException {
-        long syncs = 0;
+    /** The sums of all members. */
+    private static Map<Counter, Double> counters(Cluster cluster) throws IOException {
+        Map<Counter, Double> sums = new EnumMap<>(Counter.class);
         for (int i = 0; i < cluster.members(); i++) {
-            syncs += cluster.syncs(i);
+            cluster.counters(i).forEach((counter, value) -> sums.merge(counter, value, Double::sum));
         }
-        return syncs;
+        return sums;
     }
 
     private static Usage of(Cluster cluster, double operations) throws IOException {
@@ -42,18 +47,29 @@ record Usage(
         }
         return new Usage(System.nanoTime(), operations, members,
                 Kernel.processorTime(ProcessHandle.current()),
-                Kernel.busy(), 0, diskBytes, Kernel.wireBytes());
+                Kernel.busy(), Map.of(), diskBytes, Kernel.wireBytes());
     }
 
     /** Adds the difference from an earlier measurement. */
-    void addSince(Usage before, Scenario scenario, String system, Figures figures) {
+    void addSince(Usage before, Scenario scenario, Cluster cluster, Figures figures) {
+        String system = cluster.name();
         double count = operations - before.operations;
         double ours = micros(members, before.members) + micros(clients, before.clients);
         double elapsed = (nanos - before.nanos) / 1e3 * Runtime.getRuntime().availableProcessors();
         figures.add(scenario, Quantity.RATE, system, count / (nanos - before.nanos) * 1e9);
         figures.add(scenario, Quantity.MEMBERS_TIME, system, micros(members, before.members) / count);
         figures.add(scenario, Quantity.CLIENTS_TIME, system, micros(clients, before.clients) / count);
-        figures.add(scenario, Quantity.SYNCS, system, (syncs - before.syncs) / count);
+        counters.forEach((counter, sum) -> {
+            double ofAll = (sum - before.counters.getOrDefault(counter, 0.0)) / count;
+            double ofOne = ofAll / cluster.members();
+            switch (counter) {
+                case SYNCS -> figures.add(scenario, Quantity.SYNCS, system, ofAll);
+                case PROMOTED_BYTES -> figures.add(scenario, Quantity.PROMOTED_BYTES, system, ofOne);
+                case FULL_COLLECTIONS ->
+                        figures.add(scenario, Quantity.FULL_COLLECTIONS, system, ofOne * 1e6);
+                case SNAPSHOT_BYTES -> figures.add(scenario, Quantity.SNAPSHOT_BYTES, system, ofOne);
+            }
+        });
         figures.add(scenario, Quantity.DISK_BYTES, system, (diskBytes - before.diskBytes) / count);
         figures.add(scenario, Quantity.WIRE_BYTES, system, (wireBytes - before.wireBytes) / count);
         figures.add(scenario, Quantity.OTHERS, system,

@@ -19,9 +19,30 @@ final class OptionsTest {
         Options options = Options.parse(List.of());
         Set<Scenario> leftOut = EnumSet.complementOf(EnumSet.copyOf(options.scenarios()));
         leftOut.remove(Scenario.DROPPED); // without root, no packets can be dropped
-        assertThat(leftOut).containsExactlyElementsOf(Scenario.withObjects());
+        assertThat(leftOut).containsAll(Scenario.withObjects()).allMatch(Scenario::needsNewCluster);
         assertThat(options.systems()).containsExactly("synod", "etcd", "zookeeper");
         assertThat(options.rounds()).isEqualTo(3);
+    }
+
+    @Test
+    void membersUseTlsUnlessItIsTurnedOff() {
+        assertThat(Options.parse(List.of()).tls()).isTrue();
+        assertThat(Options.parse(List.of("--tls")).tls()).isTrue();
+        assertThat(Options.parse(List.of("--no-tls")).tls()).isFalse();
+    }
+
+    @Test
+    void fixedRatesLastLongerUnlessTheSecondsAreGiven() {
+        assertThat(Options.parse(List.of()).longSeconds()).isEqualTo(30);
+        assertThat(Options.parse(List.of("--seconds", "4")).longSeconds()).isEqualTo(4);
+    }
+
+    @Test
+    void theGoalsHaveOneRoundAndManyFaults() {
+        Options options = Options.parse(List.of("--goals"));
+        assertThat(options.scenarios()).containsAll(Goals.SCENARIOS);
+        assertThat(options.rounds()).isEqualTo(1);
+        assertThat(options.faults()).isEqualTo(20);
     }
 
     @Test

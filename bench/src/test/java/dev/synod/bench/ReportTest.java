@@ -34,14 +34,14 @@ final class ReportTest {
     }
 
     private Report report() {
-        return new Report(MACHINE, systems, 2, 4, 3, false, figures);
+        return new Report(MACHINE, systems, Options.parse(List.of("--rounds", "2")), figures);
     }
 
     @Test
     void synodIsComparedWithTheBetterPeerInEachRow() {
         List<List<String>> rows = report().tables().getFirst().rows();
         assertThat(rows.getFirst()).containsExactly("write of 256 B, 1 client, ms", "1.50", "3.50", "3.00",
-                "2.00× (2.00–2.00)");
+                "2.00×");
     }
 
     @Test
@@ -51,7 +51,7 @@ final class ReportTest {
         Report.Table table = report().tables().get(1);
         assertThat(table.title()).isEqualTo("Speed with the client of ZooKeeper");
         assertThat(table.rows()).containsExactly(
-                List.of("setData of 256 B, 1 client, ms", "2.00", "–", "3.00", "1.50× (1.50–1.50)"));
+                List.of("setData of 256 B, 1 client, ms", "2.00", "–", "3.00", "1.50×"));
     }
 
     @Test
@@ -72,7 +72,7 @@ final class ReportTest {
         Report.Table table = report().tables().get(1);
         assertThat(table.title()).isEqualTo("With many objects");
         assertThat(table.rows()).containsExactly(
-                List.of("10,000 locks: start to serving, s", "2.00", "1.00", "–", "0.50× (0.50–0.50)"));
+                List.of("10,000 locks: start to serving, s", "2.00", "1.00", "–", "0.50×"));
     }
 
     @Test
@@ -89,7 +89,7 @@ final class ReportTest {
         figures.add(Scenario.WRITE_1, Quantity.P50, Report.OTHER_BUILD, 0.5);
         Report.Table table = report().tables().getFirst();
         assertThat(table.header()).endsWith("against the better peer", "against the other build");
-        assertThat(table.rows().getFirst()).endsWith("2.00× (2.00–2.00)", "0.50× (0.50–0.50)");
+        assertThat(table.rows().getFirst()).endsWith("2.00×", "0.50×");
     }
 
     @Test

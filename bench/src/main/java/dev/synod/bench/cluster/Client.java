@@ -1,11 +1,18 @@
 package dev.synod.bench.cluster;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** The connection of an application to one member. Thread-safe. */
 public interface Client extends AutoCloseable {
     /** Writes a value, which is created if it does not exist. */
     CompletableFuture<?> create(String key, byte[] value);
+
+    /** Writes several values, with one call if that is faster. */
+    default CompletableFuture<?> createAll(List<String> keys, byte[] value) {
+        return CompletableFuture
+                .allOf(keys.stream().map(key -> create(key, value)).toArray(CompletableFuture<?>[]::new));
+    }
 
     /** Overwrites a value that exists. */
     CompletableFuture<?> write(String key, byte[] value);

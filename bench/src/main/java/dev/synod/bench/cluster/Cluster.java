@@ -1,12 +1,25 @@
 package dev.synod.bench.cluster;
 
 import java.io.IOException;
+import java.util.Map;
 
 /**
  * The members of one system on loopback, each a process with its own folder. Members are numbered from 0. Not
  * thread-safe.
  */
 public interface Cluster extends AutoCloseable {
+    /** The counters in the metrics of a member. */
+    enum Counter {
+        /** Syncs to disk. */
+        SYNCS,
+        /** Bytes that have reached the old generation of the heap. */
+        PROMOTED_BYTES,
+        /** Collections of the whole heap. */
+        FULL_COLLECTIONS,
+        /** Bytes of the snapshots that the member has written. */
+        SNAPSHOT_BYTES
+    }
+
     /** The number of members. */
     int members();
 
@@ -34,6 +47,11 @@ public interface Cluster extends AutoCloseable {
     /** The number of syncs to disk since the start of the member, according to its metrics. */
     long syncs(int member) throws IOException;
 
+    /** The counters that a member reports. */
+    default Map<Counter, Double> counters(int member) throws IOException {
+        return Map.of(Counter.SYNCS, (double) syncs(member));
+    }
+
     /** Connects a client with its own session to one member. */
     Client connect(int member) throws Exception;
 
@@ -45,6 +63,16 @@ public interface Cluster extends AutoCloseable {
 
     /** Opens sessions over one connection at a time, and leaves them. They last for an hour. */
     void leaveSessions(int member, int count) throws Exception;
+
+    /** Whether the members serve gRPC. */
+    default boolean servesGrpc() {
+        return false;
+    }
+
+    /** Connects a client that uses gRPC without a client library to one member. */
+    default Client connectGrpc(int member) throws Exception {
+        return connect(member);
+    }
 
     /** Whether the members serve clients of ZooKeeper. */
     default boolean servesZooKeeper() {

@@ -106,6 +106,11 @@ public final class EtcdCluster extends ProcessCluster {
     }
 
     @Override
+    public boolean servesGrpc() {
+        return true;
+    }
+
+    @Override
     public Client connect(int member) {
         return new EtcdClient(EtcdClient.channel("127.0.0.1:" + (CLIENT_PORT + member)));
     }

@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.stream.DoubleStream;
 
 /** A plain-text request to a port on loopback. The answer ends when the connection is closed. */
 record Question(int port, String text) {
@@ -30,6 +31,12 @@ record Question(int port, String text) {
     /** The number after this name at the beginning of a line. */
     double number(String name) throws IOException {
         return numberIn(answer(), name);
+    }
+
+    /** The values of the lines of metrics that begin with this text. */
+    static DoubleStream series(String answer, String beginning) {
+        return answer.lines().filter(line -> line.startsWith(beginning))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)));
     }
 
     static double numberIn(String answer, String name) throws IOException {

@@ -4,6 +4,7 @@ import dev.synod.client.Candidacy;
 import dev.synod.client.Coordination;
 import dev.synod.client.KeyRange;
 import dev.synod.client.LockHandle;
+import dev.synod.client.Operation;
 import dev.synod.client.Value;
 import dev.synod.client.ValueChange;
 import dev.synod.client.ValueListener;
@@ -16,7 +17,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -52,6 +55,7 @@ public final class SynodCluster implements Cluster {
     private final String name;
     private final String version;
     private final List<MemberProcess> members = new ArrayList<>();
+    private final MemberProcess agent;
     private final Optional<Path> token;
     private final int zooKeeperPort;
 
@@ -90,6 +94,8 @@ public final class SynodCluster implements Cluster {
             members.add(new MemberProcess(Distribution.in(started.toString()), work.resolve("member-" + i),
                     settings.credentials(), own));
         }
+        agent = new MemberProcess(distribution, work.resolve("agent"), settings.credentials(),
+                MemberProcess.agentFlags(members));
     }
 
     private static boolean hasFlag(Path home, String flag) throws IOException {
@@ -158,8 +164,45 @@ public final class SynodCluster implements Cluster {
     }
 
     @Override
+    public Map<Counter, Double> counters(int member) throws IOException {
+        String metrics = Question.http(members.get(member).probesPort(), "/metrics").answer();
+        Map<Counter, Double> counters = new EnumMap<>(Counter.class);
+        counters.put(Counter.SYNCS, (double) syncs(member));
+        counters.put(Counter.PROMOTED_BYTES,
+                Question.numberIn(metrics, "jvm_gc_memory_promoted_bytes_total"));
+        counters.put(Counter.FULL_COLLECTIONS,
+                Question.series(metrics, "jvm_gc_pause_seconds_count{action=\"end of major GC\"").sum());
+        // Release 0.2.0 does not have this metric.
+        Question.series(metrics, "synod_snapshot_written_bytes_total")
+                .forEach(bytes -> counters.put(Counter.SNAPSHOT_BYTES, bytes));
+        return counters;
+    }
+
+    /** Starts an agent of the members, and waits until it is ready. The caller closes it. */
+    public MemberProcess startAgent() throws IOException {
+        agent.start(new Distribution.Start.Shipped());
+        agent.awaitReady();
+        return agent;
+    }
+
+    @Override
+    public boolean servesGrpc() {
+        return true;
+    }
+
+    @Override
+    public Client connectGrpc(int member) throws IOException {
+        return new BareSynodClient(members.get(member).endpoint(), tokenText());
+    }
+
+    @Override
     public Client connect(int member) {
-        Coordination.Builder builder = Coordination.builder().endpoint(members.get(member).endpoint())
+        return connect(members.get(member));
+    }
+
+    /** Connects a client to a member or an agent. */
+    public Client connect(MemberProcess sidecar) {
+        Coordination.Builder builder = Coordination.builder().endpoint(sidecar.endpoint())
                 .connectTimeout(PATIENCE).callTimeout(PATIENCE);
         token.ifPresent(builder::tokenFile);
         return new Application(builder.connect());
@@ -196,12 +239,21 @@ public final class SynodCluster implements Cluster {
     @Override
     public void close() {
         members.forEach(MemberProcess::close);
+        agent.close();
     }
 
     private record Application(Coordination coordination) implements Client {
         @Override
         public CompletableFuture<?> create(String key, byte[] value) {
             return write(key, value);
+        }
+
+        @Override
+        public CompletableFuture<?> createAll(List<String> keys, byte[] value) {
+            return coordination.values().commit()
+                    .then(keys.stream().map(key -> Operation.put(key, Value.of(value)))
+                            .toArray(Operation[]::new))
+                    .runAsync();
         }
 
         @Override

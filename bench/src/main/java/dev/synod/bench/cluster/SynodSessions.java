@@ -30,7 +30,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class SynodSessions implements AutoCloseable {
     private static final long TTL_SECONDS = 10;
-    private static final String NAMESPACE = "default";
+    static final String NAMESPACE = "default";
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
     private static final ScheduledExecutorService TIMER = Executors
@@ -54,11 +54,11 @@ final class SynodSessions implements AutoCloseable {
                 clock.restNanos(), TimeUnit.NANOSECONDS);
     }
 
-    private static ManagedChannel connect(String endpoint) {
+    static ManagedChannel connect(String endpoint) {
         return Grpc.newChannelBuilder(endpoint, InsecureChannelCredentials.create()).build();
     }
 
-    private static Channel with(String token, Channel connection) {
+    static Channel with(String token, Channel connection) {
         Metadata headers = new Metadata();
         if (!token.isEmpty()) {
             headers.put(AUTHORIZATION, "Bearer " + token);

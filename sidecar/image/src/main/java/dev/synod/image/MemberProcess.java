@@ -89,6 +89,12 @@ public final class MemberProcess implements AutoCloseable {
         }
     }
 
+    /** The settings that make a process an agent of these members. */
+    public static List<String> agentFlags(List<MemberProcess> members) {
+        return List.of("--form", "agent", "--members",
+                String.join(",", members.stream().map(MemberProcess::peerAddress).toList()));
+    }
+
     /** The address for applications. */
     public String endpoint() {
         return "127.0.0.1:" + ports.get(0);
@@ -206,7 +212,7 @@ public final class MemberProcess implements AutoCloseable {
     }
 
     /** The resident memory without pages of files, which are shared with other members and can be dropped. */
-    double ownMib() throws IOException {
+    public double ownMib() throws IOException {
         return memoryMib("RssAnon:");
     }
 
