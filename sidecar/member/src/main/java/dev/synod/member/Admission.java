@@ -148,10 +148,12 @@ final class Admission {
                     values, delete some, or raise the size of the state"""
                     .formatted(memory, memoryMax, kindOf(growth));
         }
-        boolean bytesAreShort = (double) bytes / bytesMax > (double) memory / memoryMax;
-        long max = bytesAreShort ? bytesMax : memoryMax;
-        boolean nearlyFull = (bytesAreShort ? bytes : memory) >= max / SHARED_PART * (SHARED_PART - 1);
-        return nearlyFull && !growth.namespace().isEmpty() ? reasonAgainstNamespace(growth, max) : null;
+        // The memory that the state will take when it reaches the nearer of its two limits.
+        double used = Math.max((double) bytes / bytesMax, (double) memory / memoryMax);
+        boolean nearlyFull = used >= 1 - 1.0 / SHARED_PART;
+        return nearlyFull && !growth.namespace().isEmpty()
+                ? reasonAgainstNamespace(growth, (long) (memory / used))
+                : null;
     }
 
     /** The store checks the bytes of the state, but values may have used up the memory. */
@@ -170,7 +172,7 @@ final class Admission {
         long own = state.memoryBytesOf(growth.namespace());
         int namespaces = state.namespaces() + (own == 0 ? 1 : 0);
         long share = max / namespaces;
-        if (own + growth.memoryBytes() <= share) {
+        if (namespaces == 1 || own + growth.memoryBytes() <= share) {
             return null;
         }
         return """

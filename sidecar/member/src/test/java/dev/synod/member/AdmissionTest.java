@@ -23,8 +23,8 @@ final class AdmissionTest {
     private static final int SMALL = 10;
     private static final int LARGE = 1_000_000;
 
-    private final Cluster cluster = new Cluster(1);
-    private final Cluster.Node node = cluster.leader();
+    private Cluster cluster = new Cluster(1);
+    private Cluster.Node node = cluster.leader();
     private int puts;
 
     private Command put(Request request, String namespace, int keys, int valueBytes) {
@@ -65,7 +65,19 @@ final class AdmissionTest {
     }
 
     @Test
-    void smallValuesCountWithTheMemoryThatTheyUse() {
+    void theDefaultStateHoldsMoreThan200000KeysOfTwentyBytes() {
+        puts = 10_000_000;
+        assertThat(fill("d", Limits.OPERATIONS_MAX, SMALL).text()).contains("raise the size of the state");
+
+        var all = (Reply.Ranged) state().range(new Operation.Range(KeyRange.ALL, 1, true), 0);
+        assertThat(all.found().count()).isGreaterThan(200_000);
+        assertThat(state().memoryBytes()).isLessThan(Limits.memoryMax(Limits.STATE_BYTES_MAX));
+    }
+
+    @Test
+    void belowLevel5SmallValuesCountWithTheMemoryThatTheyUseAtAnOlderMember() {
+        cluster = new Cluster(1, MemberOptions.DEFAULT.knowing(4, 0, Limits.STATE_BYTES_MAX));
+        node = cluster.leader();
         assertThat(fill("default", Limits.OPERATIONS_MAX, SMALL).text()).contains("bytes of memory");
 
         assertThat(state().bytes()).isLessThan(Limits.STATE_BYTES_MAX / 2);
@@ -135,6 +147,16 @@ final class AdmissionTest {
         }
         assertThat(node.member.requestsWaiting()).isEqualTo(7);
         assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(LARGE);
+    }
+
+    @Test
+    void aNamespaceBelowItsShareOfTheBytesGrowsUntilTheStateIsFull() {
+        for (int i = 0; i < 70; i++) {
+            node.reply(put(Request.NONE, "first", 1, LARGE / 10));
+        }
+        fill("second", 1, LARGE / 10);
+
+        assertThat(state().bytes()).isGreaterThan(14_000_000);
     }
 
     @Test

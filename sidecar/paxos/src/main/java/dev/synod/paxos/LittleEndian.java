@@ -5,7 +5,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /** Numbers in byte arrays, lowest byte first. */
-final class LittleEndian {
+public final class LittleEndian {
     private static final VarHandle SHORT =
             MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.LITTLE_ENDIAN);
     private static final VarHandle INT =
@@ -16,7 +16,7 @@ final class LittleEndian {
     private LittleEndian() {}
 
     /** Two bytes at {@code at}, from 0 to 65,535. */
-    static int getShort(byte[] array, int at) {
+    public static int getShort(byte[] array, int at) {
         return (short) SHORT.get(array, at) & 0xFFFF;
     }
 
@@ -26,12 +26,12 @@ final class LittleEndian {
     }
 
     /** Eight bytes at {@code at}. */
-    static long getLong(byte[] array, int at) {
+    public static long getLong(byte[] array, int at) {
         return (long) LONG.get(array, at);
     }
 
     /** The lowest 16 bits to {@code at}. */
-    static void putShort(byte[] array, int at, int value) {
+    public static void putShort(byte[] array, int at, int value) {
         SHORT.set(array, at, (short) value);
     }
 

@@ -56,7 +56,6 @@ final class ElementCodec {
                 w.writeLong(e.candidate().ticket());
                 w.writeSizedBytes(e.candidate().value());
             }
-            case Element.OfVersion e -> writeVersion(w, e.key(), e.version());
             case Element.OfStore e -> throw new AssertionError("written above");
         }
     }
@@ -78,7 +77,7 @@ final class ElementCodec {
                     new Leader(Forms.readClaimant(r), r.readLong(), Forms.readValue(r)));
             case CANDIDATE -> new Element.OfCandidate(Forms.readName(r),
                     new Candidate(Forms.readClaimant(r), r.readLong(), Forms.readValue(r)));
-            case VERSION -> new Element.OfVersion(Forms.readName(r), readVersion(r));
+            case VERSION -> throw new MalformedException("a value in the place of another element");
             default -> new Element.OfStore(stores.readElement(r, type));
         };
     }
@@ -126,24 +125,5 @@ final class ElementCodec {
         return new Session(r.readLong(), r.readInt(), Forms.readText(r),
                 Forms.readList(r, Forms.LABEL_BYTES_MIN, Forms::readLabel), r.readSizedBytes(),
                 r.readLong(), r.readLong());
-    }
-
-    private static void writeVersion(ByteWriter w, String key, Version version) {
-        Forms.writeName(w, key);
-        w.writeLong(version.modRevision());
-        w.writeBoolean(version.isDeletion());
-        if (version.value() != null) {
-            w.writeLong(version.createRevision());
-            w.writeLong(version.number());
-            w.writeSizedBytes(version.value());
-            w.writeLong(version.session());
-        }
-    }
-
-    private static Version readVersion(ByteReader r) {
-        long modRevision = r.readLong();
-        return r.readBoolean()
-                ? Version.deletion(modRevision)
-                : new Version(modRevision, r.readLong(), r.readLong(), Forms.readValue(r), r.readLong());
     }
 }

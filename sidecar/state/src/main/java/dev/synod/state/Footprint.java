@@ -3,9 +3,8 @@ package dev.synod.state;
 import java.util.TreeMap;
 
 /**
- * Estimates the memory that the state takes, including objects, strings and maps. A key of ten bytes takes
- * six times as much memory as space in a snapshot. Like {@link Tally} it is a sum over all elements, but it
- * is not part of the digest: members may run on JVMs with different object layouts, and only the leader uses
+ * Estimates the memory that the state takes, including objects, strings and maps. Like {@link Tally} it is a
+ * sum over all elements, but it is not part of the digest: members may run on JVMs with different object layouts, and only the leader uses
  * it.
  *
  * <p>The estimates are for a 64-bit JVM with compressed references and compact object headers, and are never
@@ -21,13 +20,10 @@ final class Footprint {
     /** An entry of a sorted map, and the object that holds the element while a snapshot is written. */
     private static final int ENTRY_BYTES = 32 + 24;
 
-    /**
-     * A version with its history and its entries in the maps of keys and revisions, and the version that its
-     * deletion will add, so that every value that fits can also be deleted.
-     */
-    private static final int VERSION_BYTES = 2 * ENTRY_BYTES + 96 + 48 + 32 + 96;
+    /** A version without its key and value at a member of release 0.2, which keeps values as objects. */
+    private static final int VERSION_OBJECTS_BYTES = 462;
 
-    /** Index entry by session, for values that are bound to a session and for claims. */
+    /** An entry of an index by session. */
     private static final int BELONGING_BYTES = 32 + 32;
 
     /** A session, and its number in the map of keys. */
@@ -37,6 +33,9 @@ final class Footprint {
 
     /** A claim with a whole lock or election, as if no other claim shared it. */
     private static final int CLAIM_BYTES = 3 * ENTRY_BYTES + BELONGING_BYTES + 48 + 24 + 2 * 56 + 3 * 24 + 16;
+
+    /** An entry of {@link #byNamespace}, without the characters of the name. */
+    private static final int NAMESPACE_BYTES = 32 + 16 + STRING_BYTES;
 
     private final TreeMap<String, Long> byNamespace = new TreeMap<>();
     private long total;
@@ -69,13 +68,36 @@ final class Footprint {
         total += bytes;
     }
 
-    private void change(Element element, long bytes) {
-        total += bytes;
-        String name = element.place().name();
-        if (!name.isEmpty() && bytes != 0) {
-            byNamespace.merge(namespaceOf(name), bytes,
-                    (before, more) -> before + more == 0 ? null : before + more);
+    /** Counts memory that a lock, an election or a value has taken or freed. */
+    void change(String name, long bytes) {
+        String namespace = namespaceOf(name);
+        long before = of(namespace);
+        long after = before + bytes;
+        if (after == 0) {
+            byNamespace.remove(namespace);
+        } else {
+            byNamespace.put(namespace, after);
         }
+        total += bytes + (Long.signum(after) - Long.signum(before)) * ofNamespace(namespace);
+    }
+
+    private void change(Element element, long bytes) {
+        String name = element.place().name();
+        if (name.isEmpty()) {
+            change(bytes);
+        } else {
+            change(name, bytes);
+        }
+    }
+
+    /** The memory for the namespace of {@code name}; 0 if it is already counted. */
+    long ofNewNamespace(String name) {
+        String namespace = namespaceOf(name);
+        return byNamespace.containsKey(namespace) ? 0 : ofNamespace(namespace);
+    }
+
+    private static long ofNamespace(String namespace) {
+        return (long) NAMESPACE_BYTES + namespace.length();
     }
 
     /** The part of a name before its first '/'; empty for a name without one. */
@@ -94,7 +116,6 @@ final class Footprint {
             case Element.OfLeader e -> ofClaim(e.name(), e.leader().claimant(), e.leader().value().length());
             case Element.OfCandidate e ->
                     ofClaim(e.name(), e.candidate().claimant(), e.candidate().value().length());
-            case Element.OfVersion e -> ofVersion(e.key(), e.version());
             case Element.OfStore e -> throw new IllegalArgumentException("a store counts its own elements");
         };
     }
@@ -121,12 +142,9 @@ final class Footprint {
                 + valueBytes;
     }
 
-    static long ofVersion(String key, Version version) {
-        if (version.value() == null) {
-            return 0; // already counted with the version that it deletes
-        }
+    /** The memory of a version at a member of release 0.2 or earlier. */
+    static long asObjects(Version version) {
         int bound = version.session() == 0 ? 0 : BELONGING_BYTES;
-        return (long) VERSION_BYTES + STRING_BYTES + key.length() + ARRAY_BYTES + version.value().length()
-                + bound;
+        return (long) VERSION_OBJECTS_BYTES + version.key().length() + version.valueBytes() + bound;
     }
 }

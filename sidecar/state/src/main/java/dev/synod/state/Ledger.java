@@ -1,8 +1,6 @@
 package dev.synod.state;
 
 import dev.synod.state.pages.PagePool;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 
 /**
@@ -19,7 +17,7 @@ final class Ledger {
     private long revision = FIRST_REVISION;
     private int level = Level.FIRST;
     private long stateBytesMax = Limits.STATE_BYTES_MAX;
-    private List<StateEvent> events = new ArrayList<>();
+    private EventList events = new EventList();
 
     Ledger(PagePool pages) {
         this.pages = pages;
@@ -98,14 +96,14 @@ final class Ledger {
     }
 
     void report(StateEvent event) {
-        events.add(event);
+        events.append(event);
     }
 
     /** Returns the effects of the command, with all events that were reported since the last call. */
     Applied applied(Reply reply) {
-        List<StateEvent> reported = events.isEmpty() ? List.of() : Collections.unmodifiableList(events);
+        List<StateEvent> reported = events.isEmpty() ? List.of() : events;
         if (!reported.isEmpty()) {
-            events = new ArrayList<>();
+            events = new EventList();
         }
         return new Applied(index, revision, reply, reported);
     }

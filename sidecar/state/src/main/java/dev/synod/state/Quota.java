@@ -92,7 +92,7 @@ final class Quota {
         for (Operation operation : operations) {
             reply += OUTCOME_BYTES;
             if (operation instanceof Operation.Put o) {
-                state += Footprint.ofVersion(o.key(), new Version(0, 0, 0, o.value(), o.session()));
+                state += values.memoryOf(o) + ledger.tally().footprint().ofNewNamespace(o.key());
             } else if (operation instanceof Operation.Range o && remembered) {
                 reply += values.foundBytes(o, Limits.RANGE_BYTES_MAX - reply);
             }

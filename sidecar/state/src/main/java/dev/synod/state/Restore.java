@@ -18,6 +18,8 @@ public final class Restore {
     /** Maximum size of a frame: a stored reply to a commit with the largest allowed result, and a reserve. */
     private static final int FRAME_BYTES_MAX = 4 << 20;
 
+    private static final Place VERSIONS = new Place(ElementCodec.VERSION, 0, "", 0, "");
+
     private final Stores stores;
     private final StateMachine state;
     private final ByteWriter pending = new ByteWriter(StateSnapshot.CHUNK_BYTES);
@@ -44,9 +46,9 @@ public final class Restore {
      */
     public void accept(byte[] chunk, int from, int length) {
         pending.writeBytes(chunk, from, length);
-        var reader = new ByteReader(pending.array(), 0, pending.size());
         int consumed = 0;
-        while (reader.remaining() >= Integer.BYTES) {
+        while (pending.size() - consumed >= Integer.BYTES) {
+            var reader = new ByteReader(pending.array(), consumed, pending.size());
             int frameBytes = reader.readInt();
             if (frameBytes < 1 || frameBytes > FRAME_BYTES_MAX) {
                 throw new MalformedException("a frame of " + frameBytes + " bytes");
@@ -54,9 +56,8 @@ public final class Restore {
             if (frameBytes > reader.remaining()) {
                 break;
             }
-            int at = reader.position();
-            acceptFrame(new ByteReader(reader.readBytes(frameBytes).array()));
-            consumed = at + frameBytes;
+            consumed = reader.position() + frameBytes;
+            acceptFrame(new ByteReader(pending.array(), reader.position(), consumed));
         }
         keepFrom(consumed);
     }
@@ -79,6 +80,8 @@ public final class Restore {
             acceptHeader(ElementCodec.read(reader, type, stores));
         } else if (type == StateSnapshot.END) {
             acceptEnd(reader);
+        } else if (type == ElementCodec.VERSION) {
+            acceptVersion(reader);
         } else {
             acceptElement(ElementCodec.read(reader, type, stores));
         }
@@ -109,6 +112,16 @@ public final class Restore {
         last = place;
         elements++;
         state.restore(element);
+    }
+
+    /** The state checks the order of versions among themselves. */
+    private void acceptVersion(ByteReader reader) {
+        if (last != null && last.type() > ElementCodec.VERSION) {
+            throw new MalformedException("elements are out of order");
+        }
+        last = VERSIONS;
+        elements++;
+        state.restoreVersion(reader);
     }
 
     private void acceptEnd(ByteReader reader) {

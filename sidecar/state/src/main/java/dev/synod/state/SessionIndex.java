@@ -5,16 +5,16 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * An index of claims or keys by session, so that the end of a session costs only as much as it owns. It is
+ * An index of claims by session, so that the end of a session costs only as much as it owns. It is
  * derived from the elements, and updated by the class that stores them.
  */
 final class SessionIndex {
     /**
-     * One claim, or one bound key.
+     * One claim.
      *
      * @param session number of the session
-     * @param name name of the lock, election or key
-     * @param owner name of the owner within the session; empty for a key
+     * @param name name of the lock or election
+     * @param owner name of the owner within the session
      */
     private record Belonging(long session, String name, String owner) implements Comparable<Belonging> {
         @Override
@@ -35,7 +35,7 @@ final class SessionIndex {
         all.remove(new Belonging(session, name, owner));
     }
 
-    /** The names of all locks, elections or keys of a session, ascending and without duplicates. */
+    /** The names of all locks or elections of a session, ascending and without duplicates. */
     List<String> namesOf(long session) {
         List<String> names = new ArrayList<>();
         for (Belonging belonging : of(session)) {

@@ -30,11 +30,11 @@ public final class SnapshotParts {
         }
     }
 
-    private record Single(Element element) implements Part {
+    private record Listed(ArrayDeque<Element> elements) implements Part {
         @Override
         public boolean writeNext(ByteWriter writer) {
-            ElementCodec.write(writer, element);
-            return false;
+            ElementCodec.write(writer, elements.removeFirst());
+            return !elements.isEmpty();
         }
     }
 
@@ -57,7 +57,11 @@ public final class SnapshotParts {
     }
 
     void add(Element element) {
-        add(new Single(element), 1);
+        if (!(parts.peekLast() instanceof Listed)) {
+            parts.addLast(new Listed(new ArrayDeque<>()));
+        }
+        ((Listed) parts.getLast()).elements().addLast(element);
+        count++;
     }
 
     /** Adds a part with at least one element. */

@@ -1,6 +1,7 @@
 package dev.synod.state;
 
 import dev.synod.paxos.Ballot;
+import dev.synod.paxos.ByteReader;
 import dev.synod.paxos.Bytes;
 import dev.synod.paxos.Entry;
 import dev.synod.paxos.MalformedException;
@@ -24,6 +25,7 @@ public final class StateMachine {
     private final Replies replies;
     private final Locks locks;
     private final Elections elections;
+    private final Versions versions;
     private final Values values;
     private final Stores storeTypes;
     private final List<Store> stores;
@@ -45,7 +47,8 @@ public final class StateMachine {
         sessions = new Sessions(ledger);
         replies = new Replies(ledger, sessions);
         locks = new Locks(ledger);
-        values = new Values(ledger);
+        versions = new Versions(ledger);
+        values = new Values(ledger, versions);
         this.storeTypes = storeTypes;
         stores = storeTypes.create(new LedgerHost(ledger, sessions));
         fences = new Fences(ledger, locks, elections);
@@ -90,6 +93,7 @@ public final class StateMachine {
                 if (ledger.level() > Level.FIRST) {
                     sessions.beginKeys();
                 }
+                versions.agreed();
                 stores.forEach(Store::agreed);
             }
             case Payload.LeaderStart other -> skip(entry.index());
@@ -231,7 +235,7 @@ public final class StateMachine {
 
     /** The lowest revision that can be read; replays begin above it. */
     public long compactedRevision() {
-        return values.compacted();
+        return versions.compacted();
     }
 
     /** The id of the cluster. */
@@ -293,12 +297,12 @@ public final class StateMachine {
 
     /** The part of {@link #bytes()} that is history of values, which compaction can free. */
     public long historyBytes() {
-        return values.historyBytes();
+        return versions.historyBytes();
     }
 
     /** The part of {@link #memoryBytes()} that is history of values. */
     public long historyMemoryBytes() {
-        return values.historyMemoryBytes();
+        return versions.historyMemoryBytes();
     }
 
     /** A digest of 64 bits, which detects members with different states. It is cheap to call. */
@@ -440,7 +444,7 @@ public final class StateMachine {
         locks.forEachWaiter(elements::add);
         elections.forEachLeader(elements::add);
         elections.forEachCandidate(elements::add);
-        values.forEach(elements::add);
+        versions.capture(elements);
         stores.forEach(store -> store.capture(elements));
         return new StateSnapshot(header(), elements, bytes(), digest());
     }
@@ -451,7 +455,7 @@ public final class StateMachine {
     }
 
     Element.Header header() {
-        return new Element.Header(clusterId, ledger.index(), ledger.revision(), values.compacted(),
+        return new Element.Header(clusterId, ledger.index(), ledger.revision(), versions.compacted(),
                 sessions.next(), sessions.term(), ledger.level(), ledger.stateBytesMax(),
                 sessions.firstWithKey());
     }
@@ -461,7 +465,7 @@ public final class StateMachine {
         clusterId = header.clusterId();
         ledger.restore(header);
         sessions.restore(header);
-        values.restore(header);
+        versions.restore(header);
     }
 
     /** Restores an element of a snapshot, after the elements to which it refers. */
@@ -474,10 +478,14 @@ public final class StateMachine {
             case Element.OfWaiter e -> locks.restore(e);
             case Element.OfLeader e -> elections.restore(e);
             case Element.OfCandidate e -> elections.restore(e);
-            case Element.OfVersion e -> values.restore(e);
             case Element.OfStore(StoreElement e) ->
                     stores.get(storeTypes.ownerOfElements(e.place().type())).restore(e);
         }
+    }
+
+    /** Restores the version of a value that follows its type in {@code reader}. */
+    void restoreVersion(ByteReader reader) {
+        versions.restore(reader);
     }
 
     /** Checks what can be checked only when all elements are restored. */

@@ -54,6 +54,11 @@ final class Tally {
         footprint.change(-memoryBytes);
     }
 
+    /** Removes an element that was added by its form, and without memory. */
+    void remove(ByteWriter form) {
+        remove(hash(new ByteReader(form.array(), 0, form.size())), form.size(), 0);
+    }
+
     void remove(Element element) {
         sum -= hashOf(element);
         bytes -= scratch.size();

@@ -2,28 +2,19 @@ package dev.synod.state;
 
 import dev.synod.paxos.Bytes;
 import dev.synod.paxos.MalformedException;
+import dev.synod.state.pages.Cursor;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
-import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.function.Consumer;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * All values with their history, as in etcd: each change creates a version, and compaction deletes old
- * versions.
+ * versions. {@link Versions} stores them.
  */
 final class Values {
     /** The size of a key and its numbers in an answer, without the value. */
     private static final int KEY_VALUE_BYTES = 64;
-
-    /** The size of an encoded version without its key and value. */
-    private static final long VERSION_BYTES = 40;
-
-    private static final long DELETION_BYTES = 12;
 
     /**
      * A replay ends after this size. With one more revision, it still fits into the 4 MiB that clients
@@ -32,97 +23,85 @@ final class Values {
     private static final long REPLAY_BYTES_ENOUGH = 1 << 20;
 
     private final Ledger ledger;
-    private final TreeMap<String, History> keys = new TreeMap<>();
-    /**
-     * The changed keys of each revision after the compacted one, sorted by key, for watches that resume. Most
-     * revisions change only one key, which needs no sorted map.
-     */
-    private final TreeMap<Long, Collection<String>> changes = new TreeMap<>();
-    private final SessionIndex bound = new SessionIndex();
-    private long compacted;
-    private long historyBytes;
-    private long historyMemoryBytes;
+    private final Versions versions;
+    private long newestChange;
+    /** The only change of the newest revision, if it is a put that is not reported yet. It saves a search. */
+    private @Nullable KeyValue onlyPut;
 
-    Values(Ledger ledger) {
+    Values(Ledger ledger, Versions versions) {
         this.ledger = ledger;
-    }
-
-    /** Bytes of versions that are not the newest of their key, or deletions. */
-    long historyBytes() {
-        return historyBytes;
-    }
-
-    /** The memory of these versions. */
-    long historyMemoryBytes() {
-        return historyMemoryBytes;
-    }
-
-    private void countHistory(String key, Version version, int sign) {
-        historyBytes += sign * bytesOf(key, version);
-        historyMemoryBytes += sign * Footprint.ofVersion(key, version);
-    }
-
-    /** The bytes that a version adds to {@link Tally}. */
-    private static long bytesOf(String key, Version version) {
-        Bytes value = version.value();
-        return key.length() + (value == null ? DELETION_BYTES : VERSION_BYTES + value.length());
-    }
-
-    /** The lowest revision that can be read. */
-    long compacted() {
-        return compacted;
+        this.versions = versions;
     }
 
     /** Sets a value at {@code revision}, which must not be lower than that of any other change. */
     void put(String key, Bytes value, long session, long revision) {
-        History history = historyOf(key);
-        Version before = history.newest();
-        Version after = before == null || before.isDeletion()
-                ? new Version(revision, revision, 1, value, session)
-                : new Version(revision, before.createRevision(), before.number() + 1, value, session);
-        add(history, after);
+        Version version = versions.put(new Key(key), value, session, revision);
+        onlyPut = changedAt(revision) ? null : version.with(value);
+        newestChange = revision;
+    }
+
+    /** The most memory that {@code put} can add. */
+    long memoryOf(Operation.Put put) {
+        return versions.memoryOfPut(new Key(put.key()), put.value().length(), put.session());
     }
 
     /** Deletes all keys in {@code range} at {@code revision}, and returns their number. */
     int delete(KeyRange range, long revision) {
+        Key end = new Key(range.end());
         int deleted = 0;
-        for (History history : in(range).values()) {
-            Version newest = history.newest();
-            if (newest != null && !newest.isDeletion()) {
-                add(history, Version.deletion(revision));
-                deleted++;
-            }
+        Cursor cursor = versions.from(new Key(range.from()));
+        while ((cursor = versions.firstVisible(cursor, end, revision)) != null) {
+            versions.delete(cursor, revision);
+            newestChange = revision;
+            onlyPut = null;
+            deleted++;
+            cursor.next();
         }
         return deleted;
     }
 
     /** Deletes the keys bound to a session that ended, all at one revision. */
     void end(long session) {
-        List<String> names = bound.namesOf(session);
-        if (names.isEmpty()) {
-            return;
+        long revision = ledger.nextRevision();
+        Cursor pair = versions.boundFrom(session);
+        while (pair.exists() && KeyIndex.numberAt(pair) == session) {
+            versions.delete(Objects.requireNonNull(versions.find(KeyIndex.keyAt(pair), revision)), revision);
+            newestChange = revision;
+            pair = versions.boundFrom(session);
         }
-        long revision = ledger.advance();
-        for (String key : names) {
-            add(historyOf(key), Version.deletion(revision));
+        if (changedAt(revision)) {
+            ledger.advance();
+            reportNewest();
         }
-        reportNewest();
     }
 
     /** Whether the newest change is at {@code revision}. */
     boolean changedAt(long revision) {
-        return !changes.isEmpty() && changes.lastKey() == revision;
+        return newestChange == revision;
     }
 
-    /** Reports the changes of the newest revision that has any to watches. */
+    /** Reports the changes of the revision that was just written to watches. */
     void reportNewest() {
-        for (StateEvent event : eventsOf(changes.lastEntry())) {
-            ledger.report(event);
+        if (onlyPut != null) {
+            ledger.report(new StateEvent.ValuePut(onlyPut));
+            onlyPut = null;
+            return;
         }
+        for (Cursor change = versions.changesFrom(newestChange); change.exists(); change.next()) {
+            ledger.report(eventOf(KeyIndex.keyAt(change), newestChange));
+        }
+    }
+
+    private StateEvent.OfValue eventOf(Key key, long revision) {
+        KeyValue value = get(key, revision);
+        return value == null
+                ? new StateEvent.ValueDeleted(key.text(), revision)
+                : new StateEvent.ValuePut(value);
     }
 
     /** Deletes the versions that only reads below {@code revision} need. */
     Reply compact(long revision) {
+        long compacted = versions.compacted();
         if (revision <= compacted) {
             return new Reply.Refused(Refusal.REVISION_COMPACTED,
                     "history below " + compacted + " is compacted already", compacted);
@@ -130,29 +109,8 @@ final class Values {
         if (revision > ledger.revision()) {
             return future(revision);
         }
-        SortedMap<Long, Collection<String>> old = changes.headMap(revision, true);
-        var touched = new TreeSet<String>();
-        old.values().forEach(touched::addAll);
-        old.clear();
-        for (String key : touched) {
-            compact(key, revision);
-        }
-        compacted = revision;
+        versions.compact(revision);
         return new Reply.Done(true);
-    }
-
-    private void compact(String key, long revision) {
-        History history = keys.get(key);
-        if (history == null) {
-            return;
-        }
-        for (Version version : history.compact(revision)) {
-            ledger.remove(new Element.OfVersion(key, version));
-            countHistory(key, version, -1);
-        }
-        if (history.newest() == null) {
-            keys.remove(key);
-        }
     }
 
     /** The refusal of a read at {@code revision}; null if the revision can be read. */
@@ -160,7 +118,7 @@ final class Values {
         if (revision > ledger.revision()) {
             return future(revision);
         }
-        return revision >= compacted ? null : compactedAway(revision);
+        return revision >= versions.compacted() ? null : compactedAway(revision);
     }
 
     private Reply.Refused future(long revision) {
@@ -170,6 +128,7 @@ final class Values {
     }
 
     private Reply.Refused compactedAway(long revision) {
+        long compacted = versions.compacted();
         return new Reply.Refused(Refusal.REVISION_COMPACTED, "revision " + revision
                 + " is compacted away; " + compacted + " is the lowest that can be read", compacted);
     }
@@ -177,9 +136,12 @@ final class Values {
     /** The key at {@code revision}; null if it did not exist. */
     @Nullable
     KeyValue get(String key, long revision) {
-        History history = keys.get(key);
-        Version version = history == null ? null : history.at(revision);
-        return version == null ? null : version.of(key);
+        return get(new Key(key), revision);
+    }
+
+    private @Nullable KeyValue get(Key key, long revision) {
+        Cursor cursor = versions.find(key, revision);
+        return cursor == null ? null : Version.at(cursor).withValueAt(cursor);
     }
 
     /** The keys in a range at {@code revision}, up to the limit of the request and {@code bytesMax}. */
@@ -188,22 +150,20 @@ final class Values {
         int count = 0;
         long bytes = 0;
         boolean full = false;
-        for (Map.Entry<String, History> entry : in(wanted.range()).entrySet()) {
-            Version version = entry.getValue().at(revision);
-            KeyValue value = version == null ? null : version.of(entry.getKey());
-            if (value == null) {
-                continue;
-            }
+        Key end = new Key(wanted.range().end());
+        Cursor cursor = versions.from(new Key(wanted.range().from()));
+        while ((cursor = versions.firstVisible(cursor, end, revision)) != null) {
             count++;
-            KeyValue told = wanted.keysOnly() ? withoutValue(value) : value;
-            long more = bytesOf(told);
-            full = full
-                    || wanted.limit() != 0 && found.size() == wanted.limit()
-                    || bytes + more > bytesMax;
             if (!full) {
-                found.add(told);
-                bytes += more;
+                Version version = Version.at(cursor);
+                bytes += KEY_VALUE_BYTES + version.key().length();
+                bytes += wanted.keysOnly() ? 0 : version.valueBytes();
+                full = wanted.limit() != 0 && found.size() == wanted.limit() || bytes > bytesMax;
+                if (!full) {
+                    found.add(wanted.keysOnly() ? version.with(Bytes.EMPTY) : version.withValueAt(cursor));
+                }
             }
+            cursor.next();
         }
         return new Outcome.Found(List.copyOf(found), count, found.size() < count);
     }
@@ -230,107 +190,36 @@ final class Values {
         return event instanceof StateEvent.ValuePut put ? bytesOf(put.value()) : KEY_VALUE_BYTES;
     }
 
-    private static KeyValue withoutValue(KeyValue value) {
-        return new KeyValue(value.key(), Bytes.EMPTY, value.createRevision(), value.modRevision(),
-                value.version(), value.session());
-    }
-
     /** The changes in {@code range} since {@code from}, in whole revisions, until there are enough events. */
     Replay replay(KeyRange range, long from, int eventsEnough) {
-        if (from <= compacted) {
+        if (from <= versions.compacted()) {
             return compactedAway(from);
         }
-        List<StateEvent> events = new ArrayList<>();
+        var events = new EventList();
         long bytes = 0;
-        for (Map.Entry<Long, Collection<String>> changed : changes.tailMap(from).entrySet()) {
-            if (events.size() >= eventsEnough || bytes >= REPLAY_BYTES_ENOUGH) {
-                return new Replay.Changes(List.copyOf(events), changed.getKey());
+        long revision = 0;
+        for (Cursor change = versions.changesFrom(from); change.exists(); change.next()) {
+            long next = KeyIndex.numberAt(change);
+            if (next != revision && (events.size() >= eventsEnough || bytes >= REPLAY_BYTES_ENOUGH)) {
+                return new Replay.Changes(events, next);
             }
-            for (StateEvent.OfValue event : eventsOf(changed)) {
-                if (range.contains(event.key())) {
-                    events.add(event);
-                    bytes += bytesOf(event);
-                }
+            revision = next;
+            Key key = KeyIndex.keyAt(change);
+            if (range.contains(key.text())) {
+                StateEvent.OfValue event = eventOf(key, revision);
+                events.append(event);
+                bytes += bytesOf(event);
             }
         }
-        return new Replay.Changes(List.copyOf(events), Math.max(from, ledger.nextRevision()));
-    }
-
-    private List<StateEvent.OfValue> eventsOf(Map.Entry<Long, Collection<String>> changed) {
-        long revision = changed.getKey();
-        List<StateEvent.OfValue> events = new ArrayList<>();
-        for (String key : changed.getValue()) {
-            KeyValue value = get(key, revision);
-            events.add(value == null
-                    ? new StateEvent.ValueDeleted(key, revision)
-                    : new StateEvent.ValuePut(value));
-        }
-        return events;
-    }
-
-    private SortedMap<String, History> in(KeyRange range) {
-        if (range.isEmpty()) {
-            return new TreeMap<>();
-        }
-        return range.end().isEmpty() ? keys.tailMap(range.from()) : keys.subMap(range.from(), range.end());
-    }
-
-    /** The history of a key that gets a new version; an empty one is added for a new key. */
-    private History historyOf(String key) {
-        return keys.computeIfAbsent(key, History::new);
-    }
-
-    private void add(History history, Version version) {
-        String key = history.key();
-        Version before = history.newest();
-        if (before != null && before.session() != 0) {
-            bound.remove(before.session(), key, "");
-        }
-        if (version.session() != 0) {
-            bound.add(version.session(), key, "");
-        }
-        if (before != null && !before.isDeletion()) {
-            countHistory(key, before, 1);
-        }
-        if (version.isDeletion()) {
-            countHistory(key, version, 1);
-        }
-        history.add(version);
-        if (version.modRevision() > compacted) {
-            changes.merge(version.modRevision(), List.of(key), Values::joined);
-        }
-        ledger.add(new Element.OfVersion(key, version));
-    }
-
-    private static Collection<String> joined(Collection<String> there, Collection<String> more) {
-        TreeSet<String> all = there instanceof TreeSet<String> set ? set : new TreeSet<>(there);
-        all.addAll(more);
-        return all;
-    }
-
-    void restore(Element.Header header) {
-        compacted = header.compacted();
-    }
-
-    void restore(Element.OfVersion element) {
-        if (element.version().modRevision() > ledger.revision()) {
-            throw new MalformedException("a value with a revision above that of the state");
-        }
-        add(historyOf(element.key()), element.version());
+        return new Replay.Changes(events, Math.max(from, ledger.nextRevision()));
     }
 
     /** Checks what can be checked only when all elements are restored. */
     void checkRestored(Sessions sessions) {
-        if (!bound.belongTo(sessions)) {
-            throw new MalformedException("a key that belongs to a session that does not exist");
-        }
-    }
-
-    void forEach(Consumer<Element> sink) {
-        keys.forEach((key, history) -> {
-            for (Version version : history.versions()) {
-                sink.accept(new Element.OfVersion(key, version));
+        for (Cursor pair = versions.boundFrom(Long.MIN_VALUE); pair.exists(); pair.next()) {
+            if (sessions.find(KeyIndex.numberAt(pair)) == null) {
+                throw new MalformedException("a key that belongs to a session that does not exist");
             }
-        });
+        }
     }
 }

@@ -2,14 +2,13 @@ package dev.synod.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.synod.paxos.Ballot;
 import dev.synod.paxos.Bytes;
-import dev.synod.paxos.Entry;
-import dev.synod.paxos.Payload;
+import dev.synod.paxos.SeededRandom;
+import dev.synod.state.pages.PagePool;
+import dev.synod.state.registry.StoreRegistry;
 import dev.synod.state.tree.Acl;
 import dev.synod.state.tree.Acls;
 import dev.synod.state.tree.TreeCommand;
-import dev.synod.state.tree.TreeLevel;
 import dev.synod.state.tree.TreeOperation;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryType;
@@ -31,8 +30,8 @@ class FootprintTest {
 
     /** Elements that can fill a state. */
     enum Filling {
-        SMALL_KEYS, SMALL_KEYS_DELETED, DEEP_HISTORY, LONG_KEYS, VALUES_OF_2_KB, BOUND_KEYS, LOCKS,
-        LOCK_QUEUE, ELECTIONS,
+        SMALL_KEYS, SMALL_KEYS_DELETED, DEEP_HISTORY, LONG_KEYS, VALUES_OF_2_KB, BOUND_KEYS, NAMESPACES,
+        LOCKS, LOCK_QUEUE, ELECTIONS,
         ELECTION_QUEUE, SESSIONS, REPLIES, NODES, SEQUENTIAL_NODES, PARENTS, NODES_WITH_A_LIST
     }
 
@@ -78,16 +77,14 @@ class FootprintTest {
     }
 
     private static void fill(Machine machine, long session, Filling filling) {
-        if (filling.ordinal() >= Filling.NODES.ordinal()) {
-            machine.state.apply(new Entry(machine.state.appliedIndex() + 1, Ballot.BOTTOM,
-                    new Payload.Agreement(TreeLevel.NODES, Limits.STATE_BYTES_MAX)));
-        }
+        machine.agree(Level.KNOWN);
         IntConsumer one = switch (filling) {
             case SMALL_KEYS, SMALL_KEYS_DELETED -> i -> machine.put("default/" + i, "0123456789");
             case DEEP_HISTORY -> i -> machine.put("default/one", "0123456789");
             case LONG_KEYS -> i -> machine.put("default/" + "k".repeat(200) + i, "");
             case VALUES_OF_2_KB -> i -> machine.put("default/" + i, "v".repeat(2_000));
             case BOUND_KEYS -> i -> machine.commit(new Operation.Put("default/" + i, Bytes.EMPTY, session));
+            case NAMESPACES -> i -> machine.put(i + "/key", "");
             case LOCKS -> i -> machine.apply(lock(session, "default/" + i, "me"));
             case LOCK_QUEUE -> i -> machine.apply(lock(session, "default/one", "owner-" + i));
             case ELECTIONS -> i -> machine.apply(campaign(session, "default/" + i, "me"));
@@ -141,6 +138,58 @@ class FootprintTest {
         return ManagementFactory.getMemoryPoolMXBeans().stream()
                 .filter(pool -> pool.getType() == MemoryType.HEAP)
                 .mapToLong(pool -> pool.getCollectionUsage().getUsed()).sum();
+    }
+
+    @Test
+    void aFullStateCanBeDeletedDuringASnapshotWithinTwiceItsMemory() {
+        long before = heapUsed();
+        var machine = new Machine();
+        machine.agree(Level.KNOWN);
+        int keys = 30_000;
+        var random = new SeededRandom(1);
+        for (int i = 0; i < keys; i++) {
+            machine.put("default/" + random.below(10 * keys), "0123456789");
+        }
+        machine.apply(new Command.Compact(machine.state.revision()));
+        long booked = machine.state.memoryBytes();
+        try (StateSnapshot snapshot = machine.state.capture()) {
+            machine.commit(new Operation.Delete(KeyRange.ALL));
+            assertThat(machine.state.memoryBytes()).isEqualTo(booked);
+            assertThat(heapUsed() - before).isBetween(booked, 2 * booked);
+            assertThat(machine.events()).hasSizeGreaterThan(keys / 2);
+            assertThat(snapshot.hasNext()).isTrue();
+        }
+    }
+
+    @Test
+    void valuesCountAsObjectsWhileAMemberOfAnEarlierReleaseMayHoldThem() {
+        var machine = new Machine();
+        machine.agree(4);
+        machine.put("0123456789", "0123456789");
+        machine.apply(new Command.Compact(machine.state.revision()));
+        assertThat(machine.state.memoryBytesOf("")).isEqualTo(482);
+
+        machine.agree(5);
+        assertThat(machine.state.memoryBytesOf("")).isLessThan(100);
+    }
+
+    @Test
+    void steadyWritesAndSnapshotsReuseTheirPages() {
+        var pages = new PagePool();
+        var machine = new Machine(new StateMachine(Machine.CLUSTER, StoreRegistry.ALL, pages));
+        var random = new SeededRandom(1);
+        long created = 0;
+        for (int round = 0; round < 20; round++) {
+            created = round == 10 ? pages.createdPages() : created;
+            try (StateSnapshot snapshot = machine.state.capture()) {
+                for (int i = 0; i < 1_000; i++) {
+                    machine.put("default/" + random.below(1_000), "v".repeat(256));
+                }
+                assertThat(snapshot.hasNext()).isTrue();
+            }
+            machine.apply(new Command.Compact(machine.state.revision()));
+        }
+        assertThat(pages.createdPages() - created).isLessThan(created / 20);
     }
 
     @Test

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.synod.paxos.Ballot;
 import dev.synod.paxos.ByteWriter;
 import dev.synod.paxos.Bytes;
+import dev.synod.paxos.Entry;
+import dev.synod.paxos.Payload;
 import dev.synod.state.registry.StoreRegistry;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -41,6 +43,11 @@ final class Machine {
         events = applied.events();
         assertThat(applied.revision()).isEqualTo(state.revision());
         return applied.reply();
+    }
+
+    void agree(int level) {
+        state.apply(new Entry(state.appliedIndex() + 1, Ballot.BOTTOM,
+                new Payload.Agreement(level, Limits.STATE_BYTES_MAX)));
     }
 
     /** The events of the last command. */

@@ -7,6 +7,7 @@ import dev.synod.paxos.ByteWriter;
 import dev.synod.paxos.Bytes;
 import dev.synod.paxos.MalformedException;
 import dev.synod.paxos.SeededRandom;
+import dev.synod.state.pages.PagePool;
 import dev.synod.state.registry.StoreRegistry;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
@@ -137,6 +138,32 @@ final class StateSnapshotTest {
         System.arraycopy(stream, end - content / 2, swapped, end - content, content / 2);
         assertThat(swapped).isNotEqualTo(stream);
         assertThatThrownBy(() -> Machine.restored(swapped)).hasMessage("elements are out of order");
+    }
+
+    @Test
+    void aDeletionWithoutAValueIsRefused() {
+        var machine = new Machine();
+        machine.put("a", "1");
+        int putBytes = Machine.contentOf(machine.state).length();
+        machine.delete("a");
+        byte[] stream = Machine.streamOf(machine.state);
+        int start = stream.length - Machine.END_FRAME_BYTES - Machine.contentOf(machine.state).length();
+        System.arraycopy(stream, start + putBytes, stream, start, stream.length - start - putBytes);
+        assertThatThrownBy(() -> Machine.restored(Arrays.copyOf(stream, stream.length - putBytes)))
+                .hasMessage("a deletion of a key that does not exist");
+    }
+
+    @Test
+    void aSnapshotThatIsGivenUpHasNoMoreChunksAndReturnsItsPages() {
+        var pages = new PagePool();
+        var machine = new Machine(new StateMachine(Machine.CLUSTER, StoreRegistry.ALL, pages));
+        machine.put("a", "1");
+        long created = pages.createdPages();
+        StateSnapshot snapshot = machine.state.capture();
+        snapshot.close();
+        machine.put("a", "2");
+        assertThat(pages.createdPages()).as("no page was copied").isEqualTo(created);
+        assertThatThrownBy(snapshot::next).isInstanceOf(IllegalStateException.class);
     }
 
     @Test

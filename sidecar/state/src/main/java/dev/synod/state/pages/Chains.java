@@ -2,6 +2,7 @@ package dev.synod.state.pages;
 
 import dev.synod.paxos.ByteReader;
 import dev.synod.paxos.ByteWriter;
+import dev.synod.paxos.LittleEndian;
 
 /**
  * The rest of elements that are too large for one record. Such an element has a head, which stands at its
@@ -116,13 +117,7 @@ final class Chains {
     }
 
     private long find(long number) {
-        return pieces.seek((page, slot) -> {
-            int start = page.start(slot);
-            long found = 0;
-            for (int i = Long.BYTES - 1; i >= 0; i--) {
-                found = found << Byte.SIZE | page.array[start + i] & 0xFF;
-            }
-            return Long.compare(number, found);
-        });
+        return pieces.seek(
+                (page, slot) -> Long.compare(number, LittleEndian.getLong(page.array, page.start(slot))));
     }
 }

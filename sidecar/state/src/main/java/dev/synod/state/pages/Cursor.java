@@ -173,6 +173,20 @@ public final class Cursor {
         elements.records.remove(position);
     }
 
+    /** Removes all elements before the cursor. This is much faster than removing one after the other. */
+    public void removeAllBefore() {
+        checkValid();
+        elements.change(0);
+        long end = position == Records.NONE ? 0 : position;
+        int removed = 0;
+        for (Cursor cursor = elements.first(); cursor.position != end; cursor.next()) {
+            cursor.removeChain();
+            removed++;
+        }
+        elements.change(-removed);
+        elements.records.removeAllBefore(end);
+    }
+
     private void removeChain() {
         if (chain != null) {
             elements.chains.remove(chain);

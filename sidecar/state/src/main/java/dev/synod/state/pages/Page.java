@@ -1,5 +1,7 @@
 package dev.synod.state.pages;
 
+import dev.synod.paxos.LittleEndian;
+
 /**
  * Records without gaps from the start of an array, and a table with the end of each record from the end of
  * the array backwards. The number of a record is its slot.
@@ -16,6 +18,8 @@ final class Page {
     int references;
     private int count;
     private int recordBytes;
+    /** A copy of the first entry of the table, which saves a search one cache miss for each page. */
+    private int firstEnd;
 
     Page(int bytes) {
         array = new byte[bytes];
@@ -39,14 +43,12 @@ final class Page {
     }
 
     int end(int slot) {
-        int at = array.length - (slot + 1) * SLOT_BYTES;
-        return array[at] & 0xFF | (array[at + 1] & 0xFF) << Byte.SIZE;
+        return slot == 0 ? firstEnd : LittleEndian.getShort(array, array.length - (slot + 1) * SLOT_BYTES);
     }
 
     private void setEnd(int slot, int end) {
-        int at = array.length - (slot + 1) * SLOT_BYTES;
-        array[at] = (byte) end;
-        array[at + 1] = (byte) (end >>> Byte.SIZE);
+        firstEnd = slot == 0 ? end : firstEnd;
+        LittleEndian.putShort(array, array.length - (slot + 1) * SLOT_BYTES, end);
     }
 
     /** Inserts a record that {@link #fits}. */
@@ -64,20 +66,22 @@ final class Page {
         recordBytes += length;
     }
 
-    void remove(int slot) {
+    /** Removes {@code records} records, at least one, from {@code slot} on. */
+    void remove(int slot, int records) {
         int start = start(slot);
-        int length = end(slot) - start;
-        count--;
+        int length = end(slot + records - 1) - start;
+        count -= records;
         recordBytes -= length;
         System.arraycopy(array, start + length, array, start, recordBytes - start);
         for (int i = slot; i < count; i++) {
-            setEnd(i, end(i + 1) - length);
+            setEnd(i, end(i + records) - length);
         }
     }
 
     void copyFrom(Page other) {
         System.arraycopy(other.array, 0, array, 0, array.length);
         count = other.count;
+        firstEnd = other.firstEnd;
         recordBytes = other.recordBytes;
     }
 

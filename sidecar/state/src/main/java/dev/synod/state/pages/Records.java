@@ -134,7 +134,7 @@ final class Records {
 
     void replace(long position, byte[] record, int length) {
         int index = indexOf(position);
-        writable(index).remove(slotOf(position));
+        writable(index).remove(slotOf(position), 1);
         insertOrSplit(index, slotOf(position), record, length);
         merge(index, index + 1);
     }
@@ -144,9 +144,19 @@ final class Records {
         if (pages.get(index).count() == 1) {
             pool.retire(pages.remove(index));
         } else {
-            writable(index).remove(slotOf(position));
+            writable(index).remove(slotOf(position), 1);
         }
         merge(index, index);
+    }
+
+    void removeAllBefore(long position) {
+        for (int i = indexOf(position); i > 0; i--) {
+            pool.retire(pages.remove(0));
+        }
+        if (slotOf(position) > 0) {
+            writable(0).remove(0, slotOf(position));
+            merge(0, 0);
+        }
     }
 
     /** The page of a record whose bytes are about to change in place. */

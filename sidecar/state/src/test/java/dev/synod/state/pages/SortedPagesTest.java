@@ -42,6 +42,10 @@ final class SortedPagesTest {
             } else {
                 remove(key);
             }
+            if (random.chance(0.002)) {
+                pages.seek(probe(key)).removeAllBefore();
+                model.headMap(key).clear();
+            }
             checkAround(random.below(1_500));
             if (random.chance(0.004)) {
                 open.add(new Open(pages.capture(), List.copyOf(model.values())));

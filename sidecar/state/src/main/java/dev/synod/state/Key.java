@@ -1,0 +1,56 @@
+package dev.synod.state;
+
+import dev.synod.paxos.ByteReader;
+import dev.synod.paxos.ByteWriter;
+import dev.synod.paxos.LittleEndian;
+import java.util.Arrays;
+
+/** The key of a value, or a bound of a range. In pages it has the form of a name: a length and ASCII. */
+final class Key {
+    /** Stands for every character that is not ASCII. Only bounds have them, and they follow all keys alike. */
+    private static final int NOT_ASCII = 0x80;
+
+    private final String text;
+    private final byte[] bytes;
+
+    Key(String text) {
+        this.text = text;
+        bytes = new byte[text.length()];
+        for (int i = 0; i < bytes.length; i++) {
+            bytes[i] = (byte) Math.min(text.charAt(i), NOT_ASCII);
+        }
+    }
+
+    /** The key that is stored at a position. */
+    static Key at(byte[] array, int at) {
+        return new Key(Forms.readName(new ByteReader(array, at, endOf(array, at))));
+    }
+
+    /** The position after the key that is stored at a position. */
+    static int endOf(byte[] array, int at) {
+        return at + Short.BYTES + LittleEndian.getShort(array, at);
+    }
+
+    String text() {
+        return text;
+    }
+
+    int length() {
+        return bytes.length;
+    }
+
+    /** The number of bytes that {@link #write} writes. */
+    int storedBytes() {
+        return Short.BYTES + bytes.length;
+    }
+
+    void write(ByteWriter writer) {
+        writer.writeShort(bytes.length);
+        writer.writeBytes(bytes, 0, bytes.length);
+    }
+
+    /** Compares this key with the one that is stored at a position. */
+    int compareTo(byte[] array, int at) {
+        return Arrays.compareUnsigned(bytes, 0, bytes.length, array, at + Short.BYTES, endOf(array, at));
+    }
+}
