@@ -6,8 +6,8 @@ import java.util.UUID;
 
 /**
  * One immutable part of the state. A state consists of a header and elements, and a snapshot contains their
- * encoded forms, sorted by place. All other data of the state is derived from elements. The
- * elements of values are no objects; see {@link Version}.
+ * encoded forms, sorted by place. All other data of the state is derived from elements. The elements of
+ * values are no objects; see {@link Version}.
  */
 sealed interface Element {
     /** The place in a snapshot. Each element of a state has a different place. */

@@ -34,7 +34,8 @@ final class EventList extends AbstractList<StateEvent> implements RandomAccess {
         var writer = new ByteWriter(0);
         int[] starts = new int[events.size()];
         for (int i = 0; i < starts.length; i++) {
-            if (!(events.get(i) instanceof StateEvent.ValueDeleted deleted) || deleted.revision() != revision) {
+            if (!(events.get(i) instanceof StateEvent.ValueDeleted deleted)
+                    || deleted.revision() != revision) {
                 return List.copyOf(events)::get;
             }
             starts[i] = writer.size();

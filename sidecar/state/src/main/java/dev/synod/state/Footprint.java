@@ -4,8 +4,8 @@ import java.util.TreeMap;
 
 /**
  * Estimates the memory that the state takes, including objects, strings and maps. Like {@link Tally} it is a
- * sum over all elements, but it is not part of the digest: members may run on JVMs with different object layouts, and only the leader uses
- * it.
+ * sum over all elements, but it is not part of the digest: members may run on JVMs with different object
+ * layouts, and only the leader uses it.
  *
  * <p>The estimates are for a 64-bit JVM with compressed references and compact object headers, and are never
  * too low: {@code FootprintTest} measures them.

@@ -7,7 +7,9 @@ import java.util.Arrays;
 
 /** The key of a value, or a bound of a range. In pages it has the form of a name: a length and ASCII. */
 final class Key {
-    /** Stands for every character that is not ASCII. Only bounds have them, and they follow all keys alike. */
+    /**
+     * Stands for every character that is not ASCII. Only bounds have them, and they follow all keys alike.
+     */
     private static final int NOT_ASCII = 0x80;
 
     private final String text;

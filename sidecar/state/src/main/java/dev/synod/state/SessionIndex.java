@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * An index of claims by session, so that the end of a session costs only as much as it owns. It is
- * derived from the elements, and updated by the class that stores them.
+ * An index of claims by session, so that the end of a session costs only as much as it owns. It is derived
+ * from the elements, and updated by the class that stores them.
  */
 final class SessionIndex {
     /**

@@ -10,8 +10,8 @@ import dev.synod.state.pages.Cursor;
  * A version of a key without its value, as it is read from a page or written to one.
  *
  * <p>In a page, a version consists of the key, the revision, the end, three numbers of variable length, and
- * the value. A snapshot has numbers of eight bytes instead, and a deletion is an element of its own there.
- * In a page, a deletion only sets the end of the deleted version, so a full state has space for it.
+ * the value. A snapshot has numbers of eight bytes instead, and a deletion is an element of its own there. In
+ * a page, a deletion only sets the end of the deleted version, so a full state has space for it.
  *
  * @param key the key
  * @param modRevision the revision of the put
@@ -72,7 +72,8 @@ record Version(Key key, long modRevision, long endRevision, boolean deleted, lon
 
     /** The number of bytes that {@link #writeHead} writes. The end does not change it. */
     int headBytes() {
-        return key.storedBytes() + 2 * Long.BYTES + 1 + bytesOf(modRevision - createRevision) + bytesOf(number)
+        return key.storedBytes() + 2 * Long.BYTES + 1 + bytesOf(modRevision - createRevision)
+                + bytesOf(number)
                 + bytesOf(session);
     }
 
@@ -145,7 +146,8 @@ record Version(Key key, long modRevision, long endRevision, boolean deleted, lon
     }
 
     Version endedAt(long revision, boolean byDeletion) {
-        return new Version(key, modRevision, revision, byDeletion, createRevision, number, session, valueBytes);
+        return new Version(key, modRevision, revision, byDeletion, createRevision, number, session,
+                valueBytes);
     }
 
     /** The key with the value at the cursor. */

@@ -12,8 +12,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The values as release 0.2 keeps them, in objects and sorted maps. {@link Values} must give the same replies,
- * events, digests and snapshots, because members of both releases work in one cluster.
+ * The values as release 0.2 keeps them, in objects and sorted maps. {@link Values} must give the same
+ * replies, events, digests and snapshots, because members of both releases work in one cluster.
  */
 final class ModelValues {
     /** The size of a key and its numbers in an answer, without the value. */

@@ -125,7 +125,8 @@ final class ModelValuesTest {
         assertThat(values.get(key, revision)).isEqualTo(model.get(key, revision));
         var wanted = new Operation.Range(range(), random.below(5), random.chance(0.3));
         long bytesMax = random.below(3_000);
-        assertThat(values.range(wanted, revision, bytesMax)).isEqualTo(model.range(wanted, revision, bytesMax));
+        assertThat(values.range(wanted, revision, bytesMax))
+                .isEqualTo(model.range(wanted, revision, bytesMax));
         if (random.chance(0.1)) {
             long from = revision + random.below(3);
             int enough = random.below(600);

@@ -35,6 +35,7 @@ import dev.synod.state.Level;
 import dev.synod.state.Limits;
 import dev.synod.state.Restore;
 import dev.synod.state.StateMachine;
+import dev.synod.state.pages.PagePool;
 import dev.synod.state.registry.StoreRegistry;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,8 +98,10 @@ public final class CoordinationMember
     @Override
     public void recovered(Recovered recovered) {
         Snapshot snapshot = recovered.snapshot();
-        StateMachine restored = snapshot == null ? null : read(snapshot);
-        if (snapshot != null && restored == null) {
+        StateMachine restored = snapshot == null
+                ? new StateMachine(recovered.cluster(), StoreRegistry.ALL, pages())
+                : read(snapshot);
+        if (restored == null) {
             return;
         }
         levelMax = levelMax(recovered, restored);
@@ -115,9 +118,9 @@ public final class CoordinationMember
      * random. The members of the first configuration begin with the first release. A member is not downgraded
      * once its volume has data of a higher level, which the first release could not read.
      */
-    private int levelMax(Recovered recovered, @Nullable StateMachine restored) {
+    private int levelMax(Recovered recovered, StateMachine restored) {
         if (recovered.incarnation() > knobs.count(Knob.OLD_STARTS)
-                || restored != null && restored.level() > Level.FIRST
+                || restored.level() > Level.FIRST
                 || recovered.log().stream().anyMatch(entry -> entry.payload() instanceof Payload.Agreement)) {
             return Level.KNOWN;
         }
@@ -175,6 +178,14 @@ public final class CoordinationMember
         return queues;
     }
 
+    /** Pages that a few values fill, with another size at each member. Free ones are overwritten. */
+    private PagePool pages() {
+        int bytes = knobs.get(Knob.VALUE_BYTES) > 0
+                ? PagePool.PAGE_BYTES
+                : PagePool.PAGE_BYTES_MIN << machine.random().child("pages").below(3);
+        return new PagePool(bytes, true);
+    }
+
     /** The state in a snapshot; null if the snapshot is damaged. */
     private @Nullable StateMachine read(Snapshot snapshot) {
         byte[] bytes = driver.read(snapshot);
@@ -182,7 +193,7 @@ public final class CoordinationMember
             return null;
         }
         try {
-            Restore restore = new Restore(StoreRegistry.ALL);
+            Restore restore = new Restore(StoreRegistry.ALL, pages());
             restore.accept(bytes, 0, bytes.length);
             return restore.finish();
         } catch (MalformedException e) {
@@ -342,7 +353,7 @@ public final class CoordinationMember
         MemberEffects.WriteSnapshot wanted = effects.writeSnapshot();
         if (wanted != null) {
             driver.snapshots().write(wanted.state().index(), wanted.configuration(), wanted.seal(),
-                    bytes(wanted.state()), wanted.base());
+                    () -> bytes(wanted.state()), wanted.base());
         }
         driver.send(effects.outgoing());
         if (effects.fault() != null) {

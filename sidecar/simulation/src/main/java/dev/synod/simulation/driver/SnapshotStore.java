@@ -14,6 +14,7 @@ import dev.synod.storage.SnapshotFormat;
 import dev.synod.storage.Volume;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,6 +66,12 @@ public final class SnapshotStore {
 
     /** Writes a snapshot of the state at {@code index}. */
     public void write(long index, Configuration configuration, Seal seal, byte[] state, long base) {
+        write(index, configuration, seal, () -> state, base);
+    }
+
+    /** Writes a snapshot whose state is encoded only when the disk gets to it, after further commands. */
+    public void write(long index, Configuration configuration, Seal seal, Supplier<byte[]> encoder,
+            long base) {
         Volume disk = volume;
         if (disk == null) {
             return;
@@ -73,6 +80,7 @@ public final class SnapshotStore {
         machine.count(Effect.SNAPSHOT_TAKEN.text());
         machine.onDiskThread(DiskWork.SYNC, () -> {
             writing = false;
+            byte[] state = encoder.get();
             // Simulated members can read both formats, so every run stores and transfers both.
             SnapshotFormat format = index % 2 == 0 ? SnapshotFormat.SHA_256 : SnapshotFormat.CRC_32C;
             Snapshot snapshot = onDisk(() -> disk.writeSnapshot(format, index, configuration, seal, state));
