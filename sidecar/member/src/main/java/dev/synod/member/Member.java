@@ -454,6 +454,11 @@ public final class Member {
         return replica;
     }
 
+    /** The UUID of this member. */
+    public UUID self() {
+        return self;
+    }
+
     /** Why this member is FAULTY; null while it is not. */
     public @Nullable String fault() {
         return fault;
@@ -550,10 +555,6 @@ public final class Member {
 
     MemberOptions options() {
         return options;
-    }
-
-    UUID self() {
-        return self;
     }
 
     long nonce() {

@@ -125,7 +125,7 @@ public final class Node implements Running {
             links.tell(host.loop()::received, host.loop()::linkClosed);
             links.secure(security, host.loop()::led);
             host.start();
-            NativeApi api = new NativeApi(host.coordinator(), forApplications, ready, loop);
+            NativeApi api = new NativeApi(host.coordinator(), forApplications, ready, links::connected, loop);
             Offers offers = new Offers();
             Sidecar sidecar = new Sidecar(settings, api, runtime.loops(), metrics, offers);
             FrontEndRegistry.ALL.forEach(front -> front.atMember(sidecar, host));

@@ -3,6 +3,7 @@ package dev.synod.node;
 import dev.synod.member.Answer;
 import dev.synod.member.Consistency;
 import dev.synod.member.Failure;
+import dev.synod.member.Member;
 import dev.synod.member.MemberEffects.ClaimNotice;
 import dev.synod.member.MemberEffects.SessionNotice;
 import dev.synod.member.MemberEffects.WatchNotice;
@@ -315,6 +316,11 @@ public final class InMemoryCoordinator implements Coordinator {
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    @Override
+    public @Nullable Member member() {
+        return null;
     }
 
     @Override

@@ -16,6 +16,7 @@ import dev.synod.coordination.v1.ExchangeCallsRequest;
 import dev.synod.coordination.v1.GetValueRequest;
 import dev.synod.coordination.v1.HoldServiceGrpc;
 import dev.synod.coordination.v1.LockServiceGrpc;
+import dev.synod.coordination.v1.OverviewServiceGrpc;
 import dev.synod.coordination.v1.PutValueRequest;
 import dev.synod.coordination.v1.SessionServiceGrpc;
 import dev.synod.coordination.v1.ValueServiceGrpc;
@@ -65,7 +66,7 @@ final class UnusualRequestsTest {
     private static final List<ServiceDescriptor> SERVICES = List.of(SessionServiceGrpc.getServiceDescriptor(),
             LockServiceGrpc.getServiceDescriptor(), ElectionServiceGrpc.getServiceDescriptor(),
             ValueServiceGrpc.getServiceDescriptor(), AccessServiceGrpc.getServiceDescriptor(),
-            HoldServiceGrpc.getServiceDescriptor());
+            OverviewServiceGrpc.getServiceDescriptor(), HoldServiceGrpc.getServiceDescriptor());
     private static final Marshaller<byte[]> BYTES = new Marshaller<>() {
         @Override
         public InputStream stream(byte[] message) {

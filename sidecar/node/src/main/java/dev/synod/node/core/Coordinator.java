@@ -2,6 +2,7 @@ package dev.synod.node.core;
 
 import dev.synod.member.Answer;
 import dev.synod.member.Consistency;
+import dev.synod.member.Member;
 import dev.synod.member.MemberEffects.ClaimNotice;
 import dev.synod.member.MemberEffects.SessionNotice;
 import dev.synod.member.MemberEffects.WatchNotice;
@@ -53,6 +54,10 @@ public interface Coordinator {
      * @return the result of {@code query}, or {@link RequestFailedException}
      */
     <T> CompletableFuture<T> read(Consistency consistency, Duration timeout, Function<StateMachine, T> query);
+
+    /** The member, to be read only within the query of {@link #read}; null if none runs. */
+    @Nullable
+    Member member();
 
     /**
      * Starts a watch; see {@link dev.synod.member.MemberEvent.Watch}.

@@ -101,6 +101,11 @@ final class LoopCoordinator implements Coordinator {
     }
 
     @Override
+    public @Nullable Member member() {
+        return loop.member();
+    }
+
+    @Override
     public Registration watch(WatchTarget target, BiConsumer<StateMachine, WatchNotice> notices) {
         long id = ids.incrementAndGet();
         Runnable fail = () -> notices.accept(new StateMachine(new UUID(0, 0), StoreRegistry.ALL),

@@ -16,7 +16,7 @@ public enum CallKind {
     READ,
     /** Opens a session, which counts towards the limit of its connection. */
     CREATE_SESSION,
-    /** Asks for the name and the rights of the client. */
+    /** A unary read whose answer depends on the name and the rights of the client. */
     IDENTITY,
     /** All other calls of the coordination services. */
     COMMAND,
@@ -26,6 +26,11 @@ public enum CallKind {
     /** Whether it counts towards the limit of watches of its connection. */
     boolean isWatch() {
         return this == WATCH || this == CAMPAIGN;
+    }
+
+    /** Whether it is a unary call that changes nothing. */
+    boolean isRead() {
+        return this == READ || this == IDENTITY;
     }
 
     /** Whether it is a unary call that changes the state. */

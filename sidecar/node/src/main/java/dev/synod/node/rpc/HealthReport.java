@@ -3,6 +3,7 @@ package dev.synod.node.rpc;
 import dev.synod.coordination.v1.AccessServiceGrpc;
 import dev.synod.coordination.v1.ElectionServiceGrpc;
 import dev.synod.coordination.v1.LockServiceGrpc;
+import dev.synod.coordination.v1.OverviewServiceGrpc;
 import dev.synod.coordination.v1.SessionServiceGrpc;
 import dev.synod.coordination.v1.ValueServiceGrpc;
 import io.grpc.BindableService;
@@ -21,7 +22,7 @@ final class HealthReport {
 
     private static final List<String> NAMES = List.of(READY, SessionServiceGrpc.SERVICE_NAME,
             LockServiceGrpc.SERVICE_NAME, ElectionServiceGrpc.SERVICE_NAME, ValueServiceGrpc.SERVICE_NAME,
-            AccessServiceGrpc.SERVICE_NAME);
+            AccessServiceGrpc.SERVICE_NAME, OverviewServiceGrpc.SERVICE_NAME);
 
     private final HealthStatusManager statuses = new HealthStatusManager();
 

@@ -37,6 +37,7 @@ import dev.synod.coordination.v1.ElectionServiceGrpc;
 import dev.synod.coordination.v1.ExchangeCallsRequest;
 import dev.synod.coordination.v1.GetLeaderRequest;
 import dev.synod.coordination.v1.GetLockRequest;
+import dev.synod.coordination.v1.GetOverviewRequest;
 import dev.synod.coordination.v1.GetSessionRequest;
 import dev.synod.coordination.v1.GetValueRequest;
 import dev.synod.coordination.v1.HoldRequest;
@@ -49,6 +50,7 @@ import dev.synod.coordination.v1.ListValuesRequest;
 import dev.synod.coordination.v1.LockServiceGrpc;
 import dev.synod.coordination.v1.ObserveElectionRequest;
 import dev.synod.coordination.v1.Operation;
+import dev.synod.coordination.v1.OverviewServiceGrpc;
 import dev.synod.coordination.v1.ProclaimRequest;
 import dev.synod.coordination.v1.PutValueRequest;
 import dev.synod.coordination.v1.ReleaseLockRequest;
@@ -84,6 +86,12 @@ public final class Methods {
             method(AccessServiceGrpc.getCheckAccessMethod(), CheckAccessRequest.class,
                     IDENTITY, READS,
                     "a known name", (request, needs) -> {}));
+
+    private static final List<Method> OVERVIEW = List.of(
+            method(OverviewServiceGrpc.getGetOverviewMethod(), GetOverviewRequest.class,
+                    IDENTITY, READS,
+                    "a known name; it shows only names with `read`, and sessions only with `administer`",
+                    (request, needs) -> {}));
 
     private static final List<Method> SESSIONS = List.of(
             method(SessionServiceGrpc.getCreateSessionMethod(), CreateSessionRequest.class,
@@ -246,8 +254,8 @@ public final class Methods {
             .toList();
 
     private static final List<Method> ALL = Stream
-            .of(VALUES, LOCKS, ELECTIONS, SESSIONS, ACCESS, CALL_STREAMS, PUBLIC).flatMap(List::stream)
-            .toList();
+            .of(VALUES, LOCKS, ELECTIONS, SESSIONS, ACCESS, OVERVIEW, CALL_STREAMS, PUBLIC)
+            .flatMap(List::stream).toList();
 
     private static final Map<String, Method> BY_NAME =
             ALL.stream().collect(Collectors.toUnmodifiableMap(Method::name, method -> method));

@@ -114,14 +114,13 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     /** Starts the handler. gRPC must pass all events of the call to the listener that this returns. */
     ServerCall.Listener<Q> begin(Metadata headers) {
         viewer = Viewer.of(connection, headers);
-        if (kind == CallKind.IDENTITY) {
-            Context inner = Callers.context(authorization.caller());
-            run(() -> listener = Contexts.interceptCall(inner, this, headers, handler));
-            return new Guard();
-        }
-        Context own = Context.current();
+        Context own = kind == CallKind.IDENTITY ? Callers.context(authorization.caller()) : Context.current();
         restart = () -> listener = Contexts.interceptCall(own, this, headers, handler);
-        run(() -> listener = handler.startCall(this, headers)); // gRPC runs it in this context already
+        if (kind == CallKind.IDENTITY) {
+            run(restart);
+        } else {
+            run(() -> listener = handler.startCall(this, headers)); // gRPC runs it in this context already
+        }
         return new Guard();
     }
 
@@ -296,7 +295,7 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         if (kind == CallKind.SESSION) {
             giveUp(Errors.draining());
         } else if (!over && kind != CallKind.CALLS) {
-            end(Errors.failed(new Answer.Failed(Failure.UNAVAILABLE, kind != CallKind.READ, null, 0)));
+            end(Errors.failed(new Answer.Failed(Failure.UNAVAILABLE, !kind.isRead(), null, 0)));
             leave();
         }
     }
@@ -374,7 +373,7 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
                 giveUp(denial);
                 return;
             }
-            if (kind == CallKind.READ) {
+            if (kind.isRead()) {
                 request = message;
             }
             run(() -> super.onMessage(message));

@@ -14,9 +14,11 @@ import io.grpc.ServerServiceDefinition;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /** The native API of a member. */
 public final class NativeApi implements ServedApi {
@@ -31,10 +33,11 @@ public final class NativeApi implements ServedApi {
      *
      * @param settings limits and access rules
      * @param ready whether the member can serve clients; called often, on the event loop
+     * @param connected whether the member has a connection with another one; called on the event loop
      * @param eventLoop the event loop on which the API runs
      */
     public NativeApi(Coordinator coordinator, ApiSettings settings, BooleanSupplier ready,
-            ScheduledExecutorService eventLoop) {
+            Predicate<UUID> connected, ScheduledExecutorService eventLoop) {
         this.settings = settings;
         this.calls = new UnaryCalls(coordinator, settings.unaryTimeout(), this::attached, this::viewer);
         this.attachments = new AttachedSessions(coordinator, calls, eventLoop);
@@ -46,6 +49,7 @@ public final class NativeApi implements ServedApi {
         all.add(new ElectionService(coordinator, calls, backlog).bindService());
         all.add(new ValueService(coordinator, calls, backlog).bindService());
         all.add(new AccessService(settings.access(), calls).bindService());
+        all.add(new OverviewService(coordinator, calls, settings, connected).bindService());
         all.add(HoldService.of(all, common, settings, eventLoop));
         this.services = Methods.declared(all);
     }

@@ -48,8 +48,12 @@ final class Views {
     }
 
     static Session session(dev.synod.state.Session session, Viewer viewer) {
+        return session(session, viewer.shown(session.id()));
+    }
+
+    static Session session(dev.synod.state.Session session, long shownId) {
         var view = Session.newBuilder()
-                .setSessionId(viewer.shown(session.id()))
+                .setSessionId(shownId)
                 .setTtl(millis(session.ttlMillis()))
                 .setIdentity(session.identity())
                 .setAttachGeneration(session.attachGeneration());
@@ -88,7 +92,7 @@ final class Views {
         };
     }
 
-    private static LockMode mode(dev.synod.state.LockMode mode) {
+    static LockMode mode(dev.synod.state.LockMode mode) {
         return switch (mode) {
             case EXCLUSIVE -> LockMode.LOCK_MODE_EXCLUSIVE;
             case SHARED -> LockMode.LOCK_MODE_SHARED;

@@ -99,7 +99,7 @@ public final class ServedCoordinator implements AutoCloseable {
             return thread;
         }, sockets.handlers());
         coordinator = new InMemoryCoordinator(group.next());
-        api = new NativeApi(coordinator, settings, ready::get, group.next());
+        api = new NativeApi(coordinator, settings, ready::get, peer -> false, group.next());
         sidecar = form == Form.MEMBER ? api : agent(settings);
         server = serve(sidecar, 0);
         channel = connect();
@@ -149,7 +149,8 @@ public final class ServedCoordinator implements AutoCloseable {
     /** Creates another API with the same state. */
     public NativeApi another(ApiSettings settings, AtomicBoolean fit) {
         return CompletableFuture.supplyAsync(
-                () -> new NativeApi(coordinator, settings, fit::get, group.next()), group).join();
+                () -> new NativeApi(coordinator, settings, fit::get, peer -> false, group.next()),
+                group).join();
     }
 
     /** Opens another connection. */

@@ -103,6 +103,7 @@ class HttpAccessTest {
         }
         assertThat(open).containsExactlyInAnyOrder("SessionService/CreateSession",
                 "SessionService/CloseSession", "AccessService/WhoAmI", "AccessService/CheckAccess",
+                "OverviewService/GetOverview", // which shows only what the client may read
                 "ValueService/Commit"); // which is empty, so this does nothing
     }
 }

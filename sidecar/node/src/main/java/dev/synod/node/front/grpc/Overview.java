@@ -1,0 +1,162 @@
+package dev.synod.node.front.grpc;
+
+import com.google.protobuf.MessageLite;
+import dev.synod.coordination.v1.ClaimKind;
+import dev.synod.coordination.v1.Claimant;
+import dev.synod.coordination.v1.GetOverviewResponse;
+import dev.synod.coordination.v1.GetOverviewResponse.Age;
+import dev.synod.coordination.v1.GetOverviewResponse.Entry;
+import dev.synod.coordination.v1.GetOverviewResponse.Grant;
+import dev.synod.coordination.v1.GetOverviewResponse.Handover;
+import dev.synod.member.Handovers;
+import dev.synod.member.Member;
+import dev.synod.member.Usage;
+import dev.synod.paxos.Configuration;
+import dev.synod.paxos.MemberRef;
+import dev.synod.state.Claim;
+import dev.synod.state.Domain;
+import dev.synod.state.ElectionView;
+import dev.synod.state.KeyRange;
+import dev.synod.state.Leader;
+import dev.synod.state.LockView;
+import dev.synod.state.StateMachine;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/** Builds one overview of a member, on the event loop. */
+final class Overview {
+    private static final int ITEMS_MAX = 2_000;
+    private static final int CLAIMANTS_MAX = 16;
+    /** An eighth of a response. */
+    private static final int SHARE_BYTES = 128 << 10;
+
+    private final Member member;
+    private final StateMachine state;
+    private final List<String> prefixes;
+    private final long nowNanos;
+
+    /** Shows the stored names that begin with one of {@code prefixes}, which are sorted and disjoint. */
+    Overview(Member member, List<String> prefixes, long nowNanos) {
+        this.member = member;
+        this.state = member.state();
+        this.prefixes = prefixes;
+        this.nowNanos = nowNanos;
+    }
+
+    GetOverviewResponse.Builder build(Predicate<UUID> connected, boolean withSessions) {
+        var view = GetOverviewResponse.newBuilder().setRevision(state.revision());
+        Configuration configuration = member.replica().configuration();
+        configuration.voters().forEach(it -> view.addMembers(member(it, connected).setVoter(true)));
+        configuration.observers().forEach(it -> view.addMembers(member(it, connected)));
+        view.setMoreLocks(fill(names(state::locks), this::lock, 4 * SHARE_BYTES, view::addLocks));
+        view.setMoreElections(fill(names(state::elections), this::election, SHARE_BYTES, view::addElections));
+        view.setSessionsDenied(!withSessions);
+        if (withSessions) {
+            view.setMoreSessions(fill(state.sessions(), session -> Views.session(session, session.id()),
+                    2 * SHARE_BYTES, view::addSessions));
+        }
+        fill(member.part(Handovers.class).recent().stream()
+                .filter(it -> prefixes.stream().anyMatch(it.name()::startsWith)).toList(),
+                this::handover, SHARE_BYTES, view::addHandovers);
+        return view;
+    }
+
+    /** Adds the messages of the first items, and returns whether items were left out. */
+    private static <T, M extends MessageLite> boolean fill(List<T> items, Function<T, M> message,
+            int bytesMax,
+            Consumer<M> add) {
+        long bytes = 0;
+        for (T item : items.subList(0, Math.min(items.size(), ITEMS_MAX))) {
+            M next = message.apply(item);
+            bytes += next.getSerializedSize();
+            if (bytes > bytesMax) {
+                return true;
+            }
+            add.accept(next);
+        }
+        return items.size() > ITEMS_MAX;
+    }
+
+    private List<String> names(BiFunction<KeyRange, Integer, List<String>> list) {
+        List<String> names = new ArrayList<>();
+        for (String prefix : prefixes) {
+            names.addAll(list.apply(KeyRange.prefix(prefix), ITEMS_MAX + 1 - names.size()));
+        }
+        return names;
+    }
+
+    private GetOverviewResponse.Member.Builder member(MemberRef other, Predicate<UUID> connected) {
+        boolean self = other.uuid().equals(member.self());
+        return GetOverviewResponse.Member.newBuilder().setAddress(other.address())
+                .setLeader(other.uuid().equals(member.leader()))
+                .setAnswering(self).setConnected(self || connected.test(other.uuid()));
+    }
+
+    private Entry lock(String name) {
+        LockView lock = state.lock(name);
+        Claim claim = lock.holders().getFirst().claim(); // a lock in use has a holder
+        var view = Entry.newBuilder().setName(name).setMode(Views.mode(claim.mode()))
+                .setMaxHolders(claim.holdersMax())
+                .setHolderCount(lock.holders().size()).setQueueLength(lock.queue().size());
+        first(lock.holders()).forEach(it -> view.addHolders(grant(it.claimant(), it.token())));
+        first(lock.queue()).forEach(it -> view.addQueue(claimant(it.claimant())));
+        return view.build();
+    }
+
+    private Entry election(String name) {
+        ElectionView election = state.election(name);
+        var view = Entry.newBuilder().setName(name).setQueueLength(election.candidates().size());
+        Leader leader = election.leader();
+        if (leader != null) {
+            view.setHolderCount(1).addHolders(grant(leader.claimant(), leader.token()));
+        }
+        first(election.candidates()).forEach(it -> view.addQueue(claimant(it.claimant())));
+        return view.build();
+    }
+
+    private static <T> List<T> first(List<T> claimants) {
+        return claimants.subList(0, Math.min(claimants.size(), CLAIMANTS_MAX));
+    }
+
+    private Grant.Builder grant(dev.synod.state.Claimant claimant, long token) {
+        Usage.Age age = member.part(Usage.class).age(claimant.session(), token, nowNanos);
+        return Grant.newBuilder().setClaimant(claimant(claimant)).setFencingToken(token)
+                .setAge(age(age.nanos(), age.exact()));
+    }
+
+    private Handover handover(Handovers.Handover handover) {
+        var view = Handover.newBuilder().setName(handover.name()).setFencingToken(handover.token())
+                .setKind(handover.domain() == Domain.LOCK
+                        ? ClaimKind.CLAIM_KIND_LOCK
+                        : ClaimKind.CLAIM_KIND_ELECTION)
+                .setAge(age(nowNanos - handover.atNanos(), handover.exact()));
+        if (handover.previous() != null && handover.cause() != null) {
+            view.setPrevious(client(handover.previous())).setCause(Views.cause(handover.cause()));
+        }
+        if (handover.next() != null) {
+            view.setNext(client(handover.next()));
+        }
+        return view.build();
+    }
+
+    private Claimant.Builder claimant(dev.synod.state.Claimant claimant) {
+        return client(Handovers.Client.of(Objects.requireNonNull(state.session(claimant.session()))))
+                .setOwnerId(claimant.owner());
+    }
+
+    private static Claimant.Builder client(Handovers.Client client) {
+        var view = Claimant.newBuilder().setSessionId(client.session()).setIdentity(client.identity());
+        return client.pod().isEmpty() ? view : view.putLabels("pod", client.pod());
+    }
+
+    private static Age.Builder age(long nanos, boolean exact) {
+        return Age.newBuilder().setDuration(Views.duration(Duration.ofNanos(nanos))).setAtLeast(!exact);
+    }
+}

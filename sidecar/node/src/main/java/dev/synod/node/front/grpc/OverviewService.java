@@ -1,0 +1,69 @@
+package dev.synod.node.front.grpc;
+
+import dev.synod.coordination.v1.GetOverviewRequest;
+import dev.synod.coordination.v1.GetOverviewResponse;
+import dev.synod.coordination.v1.OverviewServiceGrpc;
+import dev.synod.member.Answer;
+import dev.synod.member.Consistency;
+import dev.synod.member.Failure;
+import dev.synod.member.Member;
+import dev.synod.node.access.Mode;
+import dev.synod.node.access.Rights;
+import dev.synod.node.access.Verb;
+import dev.synod.node.core.Coordinator;
+import dev.synod.node.rpc.ApiSettings;
+import dev.synod.node.rpc.Callers;
+import dev.synod.node.rpc.Errors;
+import io.grpc.stub.StreamObserver;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Predicate;
+
+/** The service for overviews. It also answers without a quorum, when people need it most. */
+final class OverviewService extends OverviewServiceGrpc.OverviewServiceImplBase {
+    private static final Duration CONFIRMATION_MAX = Duration.ofSeconds(2);
+
+    private final Coordinator coordinator;
+    private final UnaryCalls calls;
+    private final ApiSettings settings;
+    private final Predicate<UUID> connected;
+
+    OverviewService(Coordinator coordinator, UnaryCalls calls, ApiSettings settings,
+            Predicate<UUID> connected) {
+        this.coordinator = coordinator;
+        this.calls = calls;
+        this.settings = settings;
+        this.connected = connected;
+    }
+
+    @Override
+    public void getOverview(GetOverviewRequest request, StreamObserver<GetOverviewResponse> out) {
+        Rights given = settings.access().rightsOf(Callers.current());
+        Rights rights = given.mode() == Mode.ENFORCE ? given : Rights.ALL;
+        calls.answer(out, fields -> {
+            String prefix = request.getPrefix().isEmpty() ? "" : fields.name("prefix", request.getPrefix());
+            fields.check();
+            Duration timeout = Collections.min(List.of(CONFIRMATION_MAX, calls.timeout().dividedBy(2)));
+            return coordinator.read(Consistency.linearizable(), timeout, state -> true)
+                    .exceptionally(failure -> false)
+                    .thenCompose(confirmed -> coordinator.read(Consistency.stale(), timeout,
+                            state -> overview(rights, prefix).setConfirmed(confirmed).build()));
+        });
+    }
+
+    private GetOverviewResponse.Builder overview(Rights rights, String prefix) {
+        Member member = coordinator.member();
+        if (member == null) {
+            throw Errors.failed(new Answer.Failed(Failure.UNAVAILABLE, false, null, 0));
+        }
+        // The prefixes of the rights are sorted, and none begins with another.
+        List<String> readable = rights.prefixes(Verb.READ).stream()
+                .filter(allowed -> allowed.startsWith(prefix) || prefix.startsWith(allowed))
+                .map(allowed -> allowed.length() > prefix.length() ? allowed : prefix).toList();
+        return new Overview(member, readable, System.nanoTime())
+                .build(connected, rights.prefixes(Verb.ADMINISTER).contains(""))
+                .setClusterName(settings.clusterName());
+    }
+}
