@@ -7,4 +7,5 @@ export default [
     languageOptions: { globals: globals.nodeBuiltin },
     rules: { eqeqeq: "error", "prefer-const": "error", "no-var": "error" },
   },
+  { files: ["page.js"], languageOptions: { globals: globals.browser } },
 ];

@@ -106,6 +106,16 @@
                 <!-- The version. -->
                 <directory>src/main/resources</directory>
                 <filtering>true</filtering>
+                <includes>
+                    <include>**/version.txt</include>
+                </includes>
+            </resource>
+            <resource>
+                <!-- Not filtered, because the script of the live page contains ${...}. -->
+                <directory>src/main/resources</directory>
+                <excludes>
+                    <exclude>**/version.txt</exclude>
+                </excludes>
             </resource>
         </resources>
         <plugins>

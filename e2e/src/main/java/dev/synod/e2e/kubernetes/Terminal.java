@@ -11,8 +11,8 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * The terminal of a reader: a shell in the source tree with kubectl, helm and a default namespace. It writes
- * nothing to the home folder of the user.
+ * The terminal of a reader: a shell in the source tree with kubectl, its plugin, helm and a default
+ * namespace. It writes nothing to the home folder of the user.
  */
 public final class Terminal implements AutoCloseable {
     /** The source tree. */
@@ -61,6 +61,8 @@ public final class Terminal implements AutoCloseable {
         if (helm != null) {
             environment.merge("PATH", helm.toString(), (path, first) -> first + File.pathSeparator + path);
         }
+        environment.merge("PATH", TREE.resolve("sidecar/image/target/synod/bin").toString(),
+                (path, first) -> first + File.pathSeparator + path);
         return ProgramResult.of(shell, home);
     }
 

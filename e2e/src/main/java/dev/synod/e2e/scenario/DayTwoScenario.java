@@ -6,6 +6,7 @@ import dev.synod.crd.Annotations;
 import dev.synod.crd.CoordinationClusterStatus.Truth;
 import dev.synod.e2e.kubernetes.ClusterUnderTest;
 import dev.synod.e2e.kubernetes.Scenario;
+import dev.synod.e2e.kubernetes.Terminal;
 import dev.synod.e2e.kubernetes.Waiting;
 import dev.synod.e2e.kubernetes.Workloads;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -92,19 +93,29 @@ final class DayTwoScenario extends Scenario {
 
     @Test
     @Order(4)
-    void theLeaderIsReplacedWhenAnAnnotationNamesItsId() {
+    void thePluginRestartsAllPodsAndReplacesTheLeader() {
+        Map<String, String> pods = pods();
+        figure("to the end of kubectl synod restart", plugin("restart"));
+        assertThat(pods().values()).hasSize(3).doesNotContainAnyElementsOf(pods.values());
+        cluster.awaitReady(3);
+
         String leader = cluster.leader();
         Map<String, String> members = cluster.memberIds();
         cluster.announceReplacement(leader);
-        cluster.annotate(Annotations.REPLACE_MEMBER, members.get(leader));
-        Duration took = Waiting.until("another member in " + leader, Duration.ofMinutes(3), () -> {
-            String now = cluster.memberIds().get(leader);
-            return now != null && !now.equals(members.get(leader));
-        }, cluster::described);
+        Duration took = plugin("replace " + leader);
+        assertThat(cluster.memberIds().get(leader)).isNotNull().isNotEqualTo(members.get(leader));
         figure("to ready with another member", took.plus(cluster.awaitReady(3)));
         members.remove(leader);
         assertThat(cluster.memberIds()).containsAllEntriesOf(members).hasSize(3);
         judge(cluster);
+    }
+
+    private Duration plugin(String command) {
+        try (Terminal terminal = new Terminal(cluster.namespace())) {
+            long began = System.nanoTime();
+            terminal.type("kubectl synod " + command + " --cluster " + cluster.name());
+            return Duration.ofNanos(System.nanoTime() - began);
+        }
     }
 
     @Test

@@ -191,6 +191,15 @@ final class ManyTeamsScenario extends Scenario {
 
     @Test
     @Order(3)
+    void thePluginShowsTheClusterAndWritesAReportWithoutSecrets() throws IOException {
+        cluster.awaitMembers(3);
+        PluginSteps plugin = new PluginSteps(terminal(), cluster);
+        plugin.showTheCluster();
+        plugin.writeAReportWithoutSecrets(client().secrets().inNamespace(PLATFORM).list().getItems());
+    }
+
+    @Test
+    @Order(4)
     @Tag(LONG)
     void withoutTheOperatorOnlyPodsWithTheLabelAreRefused() {
         Moment before = Moment.now();
@@ -207,7 +216,7 @@ final class ManyTeamsScenario extends Scenario {
     }
 
     @Test
-    @Order(4)
+    @Order(5)
     @Tag(LONG)
     void withoutTheApiServerTheLeaderFailsAndBothTeamsContinue() throws Exception {
         String leader = cluster.leader();
@@ -239,7 +248,7 @@ final class ManyTeamsScenario extends Scenario {
     }
 
     @Test
-    @Order(5)
+    @Order(6)
     void aRemovedTeamIsCutOffAndTheOtherOneGetsAllLocks() {
         Map<String, String> members = cluster.podUids();
         assertThat(type(SESSIONS)).contains(REMOVED);
@@ -268,7 +277,7 @@ final class ManyTeamsScenario extends Scenario {
 
     /** The same happens at the end of a restore: a new cluster with a new authority adopts volumes. */
     @Test
-    @Order(6)
+    @Order(7)
     @Tag(LONG)
     void runningAgentsReturnToAClusterThatIsCreatedAgainAndAllowsBothTeams() {
         List<Pod> before = workloads();
@@ -291,7 +300,7 @@ final class ManyTeamsScenario extends Scenario {
     }
 
     @Test
-    @Order(7)
+    @Order(8)
     void withoutTheReleaseTheClusterAndItsTeamContinue() {
         String made = definition.uid();
         Map<String, String> members = cluster.podUids();

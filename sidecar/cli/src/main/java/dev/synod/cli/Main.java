@@ -3,6 +3,7 @@ package dev.synod.cli;
 import dev.synod.cli.cluster.WaitCommand;
 import dev.synod.cli.command.CommandException;
 import dev.synod.cli.command.ExitStatus;
+import dev.synod.cli.command.Version;
 import dev.synod.cli.election.ElectionCommand;
 import dev.synod.cli.lock.LockCommand;
 import dev.synod.cli.output.Notices;
@@ -28,7 +29,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** Starts {@code synodctl}. */
+/** Starts {@code synodctl}, or {@code kubectl synod}. */
 public final class Main {
     private Main() {}
 
@@ -40,7 +41,7 @@ public final class Main {
             System.setProperty("slf4j.internal.verbosity", "ERROR");
             LogManager.getLogManager().reset();
         }
-        CommandLine line = commandLine();
+        CommandLine line = Version.isPlugin() ? plugin() : commandLine();
         String[] words = withoutScript(arguments);
         if (isGarbled(words)) {
             Notices.say(line.getErr(), """
@@ -91,6 +92,15 @@ public final class Main {
         ZkCommand.addUnlistedForms(below(line, "zk"));
         ElectionCommand.keepFormerForms(line);
         WaitCommand.describeTimeout(below(line, "wait"));
+        return configured(line);
+    }
+
+    /** Creates the command line of {@code kubectl synod}. */
+    public static CommandLine plugin() {
+        return configured(new CommandLine(new KubectlSynod()));
+    }
+
+    private static CommandLine configured(CommandLine line) {
         line.setOut(Output.ofProcess());
         line.setCaseInsensitiveEnumValuesAllowed(true);
         line.setExpandAtFiles(false); // lock run NAME -- curl -d @body.json passes @body.json to curl

@@ -14,6 +14,8 @@ import dev.synod.cli.election.ElectionCommand;
 import dev.synod.cli.inject.InjectCommand;
 import dev.synod.cli.lock.LockCommand;
 import dev.synod.cli.output.Output;
+import dev.synod.cli.overview.FeedCommand;
+import dev.synod.cli.overview.UiCommand;
 import dev.synod.cli.quickstart.QuickstartCommand;
 import dev.synod.cli.session.SessionCommand;
 import dev.synod.cli.values.KvCommand;
@@ -33,7 +35,8 @@ import picocli.CommandLine.Spec;
                 Use and administer Synod clusters: locks, leader elections, values, members and backups.""",
         subcommands = {LockCommand.class, ElectionCommand.class, KvCommand.class, SessionCommand.class,
             ZkCommand.class, ZooKeeperCommand.class, WhoamiCommand.class, CanCommand.class,
-            StatusCommand.class, MembersCommand.class, WaitCommand.class, BackupCommand.class,
+            StatusCommand.class, MembersCommand.class, UiCommand.class, FeedCommand.class,
+            WaitCommand.class, BackupCommand.class,
             UpgradeCommand.class, VolumeCommand.class, DevCommand.class, InjectCommand.class,
             DemoCommand.class,
             QuickstartCommand.class, CompletionCommand.class},

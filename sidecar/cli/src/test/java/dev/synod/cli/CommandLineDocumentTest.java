@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,9 +31,14 @@ final class CommandLineDocumentTest {
         return text.append('\n').toString();
     }
 
+    private static List<CommandLine> everyCommand() {
+        return Stream.of(Main.commandLine(), Main.plugin())
+                .flatMap(program -> Synodctl.everyCommand(program).stream()).toList();
+    }
+
     private static String commands() {
         StringBuilder text = new StringBuilder("## Commands\n");
-        for (CommandLine command : Synodctl.everyCommand(Main.commandLine())) {
+        for (CommandLine command : everyCommand()) {
             if (!command.getCommandSpec().usageMessage().hidden()) {
                 text.append("\n### ").append(command.getCommandSpec().qualifiedName()).append("\n\n```text\n")
                         .append(command.getUsageMessage(Ansi.OFF).stripTrailing().replaceAll("[ \\t]+\n",
@@ -61,17 +67,18 @@ final class CommandLineDocumentTest {
 
     @Test
     void everyCommandSaysWhatItDoesAndGivesAnExample() {
-        for (CommandLine command : Synodctl.everyCommand(Main.commandLine())) {
+        for (CommandLine command : everyCommand()) {
             CommandSpec spec = command.getCommandSpec();
             assertThat(spec.usageMessage().description()).as(spec.qualifiedName()).isNotEmpty();
             assertThat(spec.usageMessage().footer()).as(spec.qualifiedName()).anyMatch(
-                    line -> line.contains("synodctl ") || line.contains("./quickstart"));
+                    line -> line.contains("synodctl ") || line.contains("kubectl synod ")
+                            || line.contains("./quickstart"));
         }
     }
 
     @Test
     void theSummaryOfACommandIsOneLine() {
-        for (CommandLine command : Synodctl.everyCommand(Main.commandLine())) {
+        for (CommandLine command : everyCommand()) {
             long listed = command.getSubcommands().values().stream()
                     .filter(below -> !below.getCommandSpec().usageMessage().hidden()).distinct().count();
             String list = command.getHelp().commandList();

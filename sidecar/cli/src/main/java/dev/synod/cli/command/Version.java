@@ -17,8 +17,18 @@ public final class Version implements IVersionProvider {
         }
     }
 
+    /** Whether this program was started as the plugin of kubectl. */
+    public static boolean isPlugin() {
+        return Boolean.getBoolean("synod.plugin");
+    }
+
+    /** The name with which the user has started this program. */
+    public static String program() {
+        return isPlugin() ? "kubectl synod" : "synodctl";
+    }
+
     @Override
     public String[] getVersion() {
-        return new String[] {"synodctl " + current()};
+        return new String[] {program() + " " + current()};
     }
 }

@@ -196,6 +196,7 @@ public final class DevCommand implements Callable<Integer> {
             cluster.clients().say(first, console);
         } else {
             console.say("try: " + hint(first.endpoint()));
+            console.say("live page: %s ui --endpoint %s".formatted(program(), first.endpoint()));
         }
         // Scripts wait for this line and read the addresses above it, so its text stays.
         console.say(console.faint("Ctrl-C ends it"));

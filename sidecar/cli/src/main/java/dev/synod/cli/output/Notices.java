@@ -1,5 +1,6 @@
 package dev.synod.cli.output;
 
+import dev.synod.cli.command.Version;
 import java.io.PrintWriter;
 import java.util.function.Consumer;
 import picocli.CommandLine;
@@ -18,8 +19,8 @@ public final class Notices {
     /** Prints one message after the name of the program. */
     public static void say(PrintWriter err, String message) {
         String line = Printable.line(message.replaceAll("\\s*\\R\\s*", " "));
-        err.println(Ansi.AUTO.new Text("@|bold synodctl:|@ ", CommandLine.Help.defaultColorScheme(Ansi.AUTO))
-                + line);
+        String program = "@|bold " + Version.program() + ":|@ ";
+        err.println(Ansi.AUTO.new Text(program, CommandLine.Help.defaultColorScheme(Ansi.AUTO)) + line);
         err.flush();
     }
 }

@@ -115,7 +115,8 @@ public final class QuickstartCommand implements Callable<Integer> {
                     List.of("sidecar/cli/synodctl dev -f deploy/examples/minimal.yaml", "only a cluster"),
                     List.of("sidecar/cli/synodctl lock run demo -- printenv SYNOD_FENCING_TOKEN",
                             "a lock, while one of them runs"),
-                    List.of("docs/use/local-mode.md, docs/use/cli.md", "more about both")))
+                    List.of("sidecar/cli/synodctl ui", "a live page with its members and locks"),
+                    List.of("docs/use/local-mode.md, docs/use/cli.md", "more about all this")))
                     .forEach(console::say);
             if (keep) {
                 DevCommand.runUntilInterrupted(cluster, console);

@@ -9,6 +9,8 @@ import dev.synod.coordination.v1.ElectionServiceGrpc;
 import dev.synod.coordination.v1.ElectionServiceGrpc.ElectionServiceBlockingStub;
 import dev.synod.coordination.v1.LockServiceGrpc;
 import dev.synod.coordination.v1.LockServiceGrpc.LockServiceBlockingStub;
+import dev.synod.coordination.v1.OverviewServiceGrpc;
+import dev.synod.coordination.v1.OverviewServiceGrpc.OverviewServiceBlockingStub;
 import dev.synod.coordination.v1.SessionServiceGrpc;
 import dev.synod.coordination.v1.SessionServiceGrpc.SessionServiceBlockingStub;
 import dev.synod.coordination.v1.ValueServiceGrpc;
@@ -177,6 +179,11 @@ public final class Sidecar implements AutoCloseable {
     /** The access service, with the same timeout. */
     public AccessServiceBlockingStub access() {
         return within(AccessServiceGrpc.newBlockingStub(channel()));
+    }
+
+    /** The overview service, with the same timeout. */
+    public OverviewServiceBlockingStub overview() {
+        return within(OverviewServiceGrpc.newBlockingStub(channel()));
     }
 
     @Override

@@ -53,13 +53,13 @@ final class HostileTextTest {
     static final List<String> REFUSED = Stream.concat(ASKING.stream(), HOLDING.stream()).toList();
 
     /**
-     * Commands that do not call this server, but read files, start members, or ask for nodes. They print in
-     * the same way.
+     * Commands that do not call this server, but read files, start members, ask for nodes, or print no names.
+     * They print in the same way.
      */
     private static final Set<String> OTHERS = Set.of("completion", "dev", "inject", "quickstart",
             "volume inspect", "volume recover", "volume restore", "volume verify", "zk ls", "zk get",
             "zk stat", "zk acl", "zk create", "zk set", "zk delete", "zookeeper import",
-            "zookeeper export", "zookeeper set-acl", "zk list");
+            "zookeeper export", "zookeeper set-acl", "zk list", "ui", "overview-feed");
 
     private static final Set<String> ADMINISTRATION = Set.of("status", "members", "upgrade", "backup");
 

@@ -1,0 +1,91 @@
+// Tests the live page of synodctl in Chromium. Each test continues where the previous one ended.
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { startSidecar } from "../src/testing.js";
+import { startBrowser, startPage } from "./stage.js";
+
+const MARKUP = `<img src=x onerror="document.title='broken'"><b>bold</b>`;
+
+let sidecar, served, browser, page;
+const errors = [];
+const requests = [];
+
+const client = (identity, namespace = "shop") => sidecar.client({ identity, namespace, ttlMs: 60_000 });
+const shows = (selector, text) => page.locator(selector).filter({ hasText: text }).first().waitFor();
+const rows = (id) => page.locator(`#${id} .rows > *`);
+
+before(async () => {
+  [sidecar, browser] = await Promise.all([startSidecar(), startBrowser()]);
+  served = await startPage(["--endpoint", sidecar.endpoint], { ...process.env, SYNOD_TOKEN_FILE: "" });
+  page = await browser.newPage();
+  page.setDefaultTimeout(120_000);
+  page.on("pageerror", (error) => errors.push(error.message));
+  page.on("console", (message) => message.type() === "error" && errors.push(message.text()));
+  page.on("request", (request) => requests.push(request.url()));
+  await page.goto(served.url);
+});
+
+after(() => Promise.all([browser?.close(), served?.stop(), sidecar?.stop()]));
+
+test("an empty cluster shows its leader", async () => {
+  await shows("#state", "Live");
+  await shows("#members li", "Leader");
+  await shows("#locks .note", "No lock is held.");
+});
+
+test("a lock shows its holder, token and queue, and then its handover", async () => {
+  const first = await client("web-0").lock("orders/42");
+  const second = client("web-1").lock("orders/42");
+  await client("cron-0", "jobs").lead("scheduler");
+
+  await shows("#locks tr", new RegExp(`^shop/orders/42web-0\\d+ (s|min)${first.token}web-1$`));
+  await shows("#elections tr", /^jobs\/schedulercron-0/);
+  await shows("#sessions tr", /^web-1\d+60 s–1$/);
+  await first.release();
+  await second;
+  await shows("#handovers li:first-child", "web-0 released it; web-1 acquired it");
+});
+
+test("markup in the name of a client stays text", async () => {
+  await client(`${MARKUP}\u202e`).lock("markup");
+
+  for (const id of ["locks", "sessions", "handovers"]) await shows(`#${id}`, `${MARKUP}\ufffd`);
+  assert.equal(await page.locator("main img, main b").count(), 0);
+  assert.match(await page.title(), /Synod$/);
+});
+
+test("1,000 locks are counted, filtered and shown, and a refresh keeps selected text", async () => {
+  await Promise.all([0, 1, 2, 3, 4, 5, 6, 7, 8, 9].map(async (worker) => {
+    const own = client(`worker-${worker}`);
+    for (let index = 0; index < 100; index++) await own.lock(`batch/${worker}/${index}`);
+  }));
+
+  await shows("#locks .count", "1,002");
+  assert.equal(await rows("locks").count(), 12);
+  await page.click("#locks button");
+  assert.equal(await rows("locks").count(), 1002);
+  await page.fill("#filter", "WORKER-7");
+  assert.equal(await rows("locks").count(), 100);
+  await shows("#elections .note", "Nothing matches the filter.");
+
+  await page.locator("#locks .name").first().selectText();
+  const row = await rows("locks").first().textContent();
+  await client("worker-7b").lock("later");
+  await shows("#locks .count", "101 of 1,003");
+  assert.ok(row.startsWith(await page.evaluate("String(getSelection())") || "nothing"));
+});
+
+test("the page has no errors, and loads nothing from elsewhere", () => {
+  assert.deepEqual(errors, []);
+  assert.deepEqual(requests.filter((url) => !url.startsWith(served.url)), []);
+});
+
+test("the page says when the cluster is unreachable, and when its command has ended", async () => {
+  await sidecar.stop();
+  await shows("#state", "Unreachable");
+  await shows("#problem", sidecar.endpoint);
+  await shows("main.outdated #members", "Leader");
+
+  await served.stop();
+  await shows("#problem", "the command that serves this page has ended");
+});

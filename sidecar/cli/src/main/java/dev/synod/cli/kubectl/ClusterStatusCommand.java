@@ -1,0 +1,136 @@
+package dev.synod.cli.kubectl;
+
+import dev.synod.cli.command.ExitStatus;
+import dev.synod.cli.command.Spans;
+import dev.synod.cli.output.Output;
+import dev.synod.cli.output.Printable;
+import dev.synod.cli.output.Table;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/** Shows what the operator and Kubernetes report about a cluster. */
+@Command(name = "status",
+        description = {"Show the state of a cluster, its members, and what needs attention.", ""},
+        exitCodeListHeading = "Exit status:%n",
+        exitCodeList = {"0:the cluster is ready", "1:the cluster is not ready, or does not exist"},
+        footer = {"", "Examples:",
+            "  kubectl synod status",
+            "  kubectl synod status -n platform --cluster shared"})
+public final class ClusterStatusCommand implements Callable<Integer> {
+    /** These conditions are False if all is well. The others are True. */
+    private static final Set<String> NORMALLY_FALSE =
+            Set.of("Progressing", "Degraded", "Reconciling", "Stalled", "ReconciliationPaused", "Hibernated");
+    /** The operator writes the status at least every ten minutes. */
+    private static final Duration MAINTAINED = Duration.ofMinutes(15);
+
+    @Spec CommandSpec spec = CommandSpec.create();
+
+    @Mixin private ClusterOptions options = new ClusterOptions();
+
+    private final StringBuilder text = new StringBuilder();
+
+    @Override
+    public Integer call() {
+        Cluster cluster = options.find();
+        summary(cluster);
+        members(cluster);
+        attention(cluster);
+        Output.text(spec, text.toString());
+        return (cluster.isReady() && !isOutdated(cluster) ? ExitStatus.OK : ExitStatus.NO).status();
+    }
+
+    private void summary(Cluster cluster) {
+        Json status = cluster.status();
+        line("cluster", cluster.toString());
+        line("state", (cluster.isReady() ? "ready" : "not ready") + ", "
+                + switch (cluster.condition("Available").text("status")) {
+                    case "True" -> "a quorum responds";
+                    case "False" -> "no quorum";
+                    default -> "the quorum is unknown";
+                });
+        line("voters", status.text("voters"));
+        line("leader", status.text("leader"));
+        line("image", status.text("image"));
+        String used = status.text("state", "used");
+        line("data", used.isEmpty() ? "" : "about " + used + " of " + status.text("state", "size"));
+        String backup = status.text("backup", "lastSuccessTime");
+        if (cluster.hasBackups()) {
+            line("backup", backup.isEmpty()
+                    ? "none yet"
+                    : age(backup) + " ago, " + status.text("backup", "lastName"));
+        } else {
+            line("backup", "spec.backup is not set");
+        }
+    }
+
+    private void members(Cluster cluster) {
+        List<Json> pods = cluster.pods();
+        Table table = new Table("pod", "role", "health", "version", "restarts", "age", "node");
+        for (Json member : cluster.members()) {
+            String name = member.text("name");
+            Json pod = Json.find(pods, name, "metadata", "name");
+            table.row(name,
+                    name.equals(cluster.status().text("leader"))
+                            ? "leader"
+                            : member.text("role").toLowerCase(Locale.ROOT),
+                    member.text("health"), member.text("version"),
+                    Cluster.sidecarOf(pod).text("restartCount"),
+                    age(pod.text("metadata", "creationTimestamp")), pod.text("spec", "nodeName"));
+        }
+        text.append('\n').append(table);
+    }
+
+    private void attention(Cluster cluster) {
+        Set<String> said = new HashSet<>(); // several conditions often have the same message
+        if (cluster.status().list("conditions").isEmpty() || isOutdated(cluster)) {
+            note(said, "Status", "the operator does not maintain this status; check that it is running");
+        }
+        for (Json condition : cluster.status().list("conditions")) {
+            String type = condition.text("type");
+            if (!condition.text("status").equals(NORMALLY_FALSE.contains(type) ? "False" : "True")) {
+                note(said, "%s=%s (%s)".formatted(type, condition.text("status"), condition.text("reason")),
+                        condition.text("message"));
+            }
+        }
+        cluster.members().forEach(member -> note(said, member.text("name"), member.text("message")));
+    }
+
+    private void note(Set<String> said, String subject, String message) {
+        if (!message.isEmpty() && said.add(message)) {
+            text.append(said.size() == 1 ? "\n" : "").append(Printable.line(subject + ": " + message))
+                    .append('\n');
+        }
+    }
+
+    private void line(String name, String value) {
+        text.append("%-8s %s\n".formatted(name, value.isEmpty() ? "-" : Printable.line(value)));
+    }
+
+    private static boolean isOutdated(Cluster cluster) {
+        return since(cluster.status().text("checkedAt")).compareTo(MAINTAINED) > 0;
+    }
+
+    private static String age(String time) {
+        return time.isEmpty() ? "" : Spans.rough(since(time));
+    }
+
+    /** Zero for a missing time, and for one from a clock that is ahead. */
+    private static Duration since(String time) {
+        try {
+            Duration since = Duration.between(Instant.parse(time), Instant.now());
+            return since.isNegative() ? Duration.ZERO : since;
+        } catch (DateTimeParseException e) {
+            return Duration.ZERO;
+        }
+    }
+}

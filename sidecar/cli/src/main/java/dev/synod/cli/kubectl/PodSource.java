@@ -1,0 +1,117 @@
+package dev.synod.cli.kubectl;
+
+import dev.synod.cli.command.CommandException;
+import dev.synod.cli.command.ExitStatus;
+import dev.synod.cli.overview.FeedCommand;
+import dev.synod.cli.overview.OverviewSource;
+import dev.synod.coordination.v1.GetOverviewResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads overviews through {@code kubectl exec}. Each exec starts a JVM within the memory limit of a member,
+ * so one exec serves all reads, and it uses the leader's pod only if no other member is as healthy.
+ */
+final class PodSource implements OverviewSource, AutoCloseable {
+    private static final int ATTEMPTS_MAX = 3;
+    /** After all attempts have failed, no exec starts for this time. */
+    private static final Duration PAUSE = Duration.ofSeconds(5);
+    /** A member without a quorum is left after this time, because only this member may be cut off. */
+    private static final Duration UNCONFIRMED_MAX = Duration.ofSeconds(30);
+
+    private final Cluster cluster;
+    private final String prefix;
+    private Kubectl.@Nullable Run feed;
+    private String pod = "";
+    private String avoided = "";
+    private long confirmedAtNanos;
+    private @Nullable CommandException failure;
+    private long failedAtNanos;
+
+    PodSource(Cluster cluster, String prefix) {
+        this.cluster = cluster;
+        this.prefix = prefix;
+    }
+
+    @Override
+    public GetOverviewResponse read() {
+        if (feed != null && feed.isAlive()) {
+            try {
+                return next(feed);
+            } catch (CommandException e) {
+                avoided = pod; // connect() reports the problem if it remains
+            }
+        }
+        close();
+        if (failure == null || System.nanoTime() - failedAtNanos > PAUSE.toNanos()) {
+            try {
+                return connect();
+            } catch (CommandException e) {
+                failure = e;
+                failedAtNanos = System.nanoTime();
+            }
+        }
+        throw failure;
+    }
+
+    private GetOverviewResponse connect() {
+        List<CommandException> failures = new ArrayList<>();
+        for (String candidate : candidates(cluster.current())) {
+            pod = candidate;
+            confirmedAtNanos = System.nanoTime();
+            feed = cluster.kubectl().run("exec", "--stdin", pod, "--container=" + Cluster.SIDECAR, "--",
+                    "synodctl", FeedCommand.NAME, "--prefix=" + prefix);
+            try {
+                return next(feed);
+            } catch (CommandException e) {
+                close();
+                if (e.status() == ExitStatus.DENIED) {
+                    throw e;
+                }
+                failures.add(explained(e));
+            }
+        }
+        throw failures.isEmpty()
+                ? new CommandException(ExitStatus.UNAVAILABLE,
+                        "the cluster %s has no members; see kubectl synod status".formatted(cluster))
+                : failures.getFirst();
+    }
+
+    private List<String> candidates(Cluster current) {
+        String leader = current.status().text("leader");
+        return current.members().stream()
+                .sorted(Comparator.comparing((Json member) -> !member.text("health").equals("Healthy"))
+                        .thenComparing(member -> member.text("name").equals(avoided))
+                        .thenComparing(member -> member.text("name").equals(leader)))
+                .limit(ATTEMPTS_MAX).map(member -> member.text("name")).toList();
+    }
+
+    private GetOverviewResponse next(Kubectl.Run running) {
+        GetOverviewResponse overview = FeedCommand.decoded(running.nextLine());
+        if (overview.getConfirmed()) {
+            confirmedAtNanos = System.nanoTime();
+        } else if (System.nanoTime() - confirmedAtNanos > UNCONFIRMED_MAX.toNanos()) {
+            avoided = pod;
+            close();
+        }
+        return overview;
+    }
+
+    private CommandException explained(CommandException cause) {
+        String message = String.valueOf(cause.getMessage());
+        return new CommandException(cause.status(), message.contains("'" + FeedCommand.NAME + "'")
+                ? "the member in %s is older than release 0.3.0; upgrade the cluster first".formatted(pod)
+                : pod + ": " + message, cause);
+    }
+
+    @Override
+    public void close() {
+        if (feed != null) {
+            feed.close();
+            feed = null;
+        }
+    }
+}

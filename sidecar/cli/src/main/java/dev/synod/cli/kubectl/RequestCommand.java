@@ -1,0 +1,231 @@
+package dev.synod.cli.kubectl;
+
+import static java.util.stream.Collectors.joining;
+
+import dev.synod.cli.command.CommandException;
+import dev.synod.cli.command.ExitStatus;
+import dev.synod.cli.command.Spans;
+import dev.synod.cli.output.Output;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/**
+ * A command that requests something from the operator with an annotation, and waits until it is done. The
+ * operator does all the work, so the command can be interrupted at any time.
+ */
+public abstract class RequestCommand implements Callable<Integer> {
+    private static final Duration POLL = Duration.ofSeconds(2);
+
+    @Spec CommandSpec spec = CommandSpec.create();
+
+    @Mixin private ClusterOptions options = new ClusterOptions();
+
+    // spotless:off
+    @Option(names = "--no-wait", description = "Make the request, and do not wait for the operator.")
+    private boolean noWait;
+
+    @Option(names = "--timeout", paramLabel = "DURATION", defaultValue = "15m", converter = Spans.class,
+            description = "How long to wait; default ${DEFAULT-VALUE}. The operator continues after that.")
+    private Duration timeout = Duration.ZERO;
+    // spotless:on
+
+    /** Makes the request, and returns a sentence that says so. */
+    abstract String request(Cluster cluster);
+
+    /** A sentence about the result; null while the operator has not finished. */
+    abstract @Nullable String result(Cluster cluster);
+
+    /** What the operator does or waits for. */
+    String progress(Cluster cluster) {
+        return cluster.isReady() ? "" : cluster.condition("Ready").text("message");
+    }
+
+    @Override
+    public final Integer call() throws InterruptedException {
+        Cluster cluster = options.find();
+        if (cluster.annotation("synod.dev/paused").equals("true")) {
+            throw refusal("%s is paused; remove the annotation synod.dev/paused first".formatted(cluster));
+        }
+        if (cluster.object().text("spec", "hibernate").equals("true")) {
+            throw refusal("%s hibernates; set spec.hibernate to false first".formatted(cluster));
+        }
+        Output.line(spec, request(cluster));
+        if (!noWait) {
+            Output.line(spec, await(cluster));
+        }
+        return ExitStatus.OK.status();
+    }
+
+    private String await(Cluster cluster) throws InterruptedException {
+        long start = System.nanoTime();
+        String shown = "";
+        while (true) {
+            String progress;
+            try {
+                Cluster current = cluster.current();
+                String result = result(current);
+                if (result != null) {
+                    return result;
+                }
+                progress = progress(current);
+            } catch (CommandException e) {
+                if (e.status() != ExitStatus.UNAVAILABLE) {
+                    throw e;
+                }
+                progress = String.valueOf(e.getMessage()); // the API server may come back
+            }
+            if (!progress.isEmpty() && !progress.equals(shown)) {
+                Output.note(spec, "  " + progress);
+                shown = progress;
+            }
+            if (Duration.ofNanos(System.nanoTime() - start).compareTo(timeout) >= 0) {
+                throw new CommandException(ExitStatus.BUSY, """
+                        the operator has not finished after %s, and continues; see kubectl synod status"""
+                        .formatted(Spans.text(timeout)));
+            }
+            Thread.sleep(POLL);
+        }
+    }
+
+    private static CommandException refusal(String message) {
+        return new CommandException(ExitStatus.NO, message);
+    }
+
+    /** Takes a backup. */
+    @Command(name = "backup",
+            description = "Take a backup into the store of spec.backup now, and wait for it.",
+            footer = {"", "Examples:",
+                "  kubectl synod backup"})
+    public static final class Backup extends RequestCommand {
+        private static final String ANNOTATION = "synod.dev/backup-now";
+
+        private String id = "";
+
+        @Override
+        String request(Cluster cluster) {
+            if (!cluster.hasBackups()) {
+                throw refusal("%s has no store for backups; set spec.backup first".formatted(cluster));
+            }
+            id = Instant.now().toString();
+            cluster.annotate(ANNOTATION, id);
+            return "requested a backup of " + cluster;
+        }
+
+        @Override
+        @Nullable
+        String result(Cluster cluster) {
+            Json request = own(cluster);
+            if (request.text("state").equals("Failed")) {
+                throw refusal("the backup failed: " + request.text("message"));
+            }
+            if (request.text("state").equals("Succeeded")) {
+                return request.text("message");
+            }
+            if (!cluster.annotation(ANNOTATION).equals(id)) {
+                throw refusal("somebody has changed the annotation %s; see kubectl synod status"
+                        .formatted(ANNOTATION));
+            }
+            return null;
+        }
+
+        @Override
+        String progress(Cluster cluster) {
+            return own(cluster).text("message");
+        }
+
+        private Json own(Cluster cluster) {
+            Json request = cluster.status().at("backup", "request");
+            return request.text("id").equals(id) ? request : Json.NONE;
+        }
+    }
+
+    /** Restarts all pods. */
+    @Command(name = "restart",
+            description = "Restart the pods of the members one by one, without a loss of the quorum.",
+            footer = {"", "Examples:",
+                "  kubectl synod restart"})
+    public static final class Restart extends RequestCommand {
+        private List<String> before = List.of();
+
+        @Override
+        String request(Cluster cluster) {
+            before = cluster.pods().stream().map(pod -> pod.text("metadata", "uid")).toList();
+            cluster.annotate("synod.dev/restart", Instant.now().toString());
+            return "requested a restart of " + cluster;
+        }
+
+        @Override
+        @Nullable
+        String result(Cluster cluster) {
+            if (!cluster.isReady()) {
+                return null;
+            }
+            List<Json> pods = cluster.pods();
+            boolean done = pods.size() == cluster.members().size()
+                    && pods.stream().allMatch(pod -> !before.contains(pod.text("metadata", "uid"))
+                            && Cluster.sidecarOf(pod).text("ready").equals("true"));
+            return done
+                    ? "all %s pods were restarted, and the cluster is ready".formatted(pods.size())
+                    : null;
+        }
+    }
+
+    /** Replaces a member. */
+    @Command(name = "replace",
+            description = {"Replace the member in a pod by a new one with an empty volume.",
+                "",
+                "The old volume is deleted. The new member copies the data from the others.",
+                ""},
+            footer = {"", "Examples:",
+                "  kubectl synod replace orders-2"})
+    public static final class Replace extends RequestCommand {
+        private static final String ANNOTATION = "synod.dev/replace-member";
+
+        // spotless:off
+        @Parameters(paramLabel = "POD", description = "The pod of the member.")
+        private String pod = "";
+        // spotless:on
+
+        private String replaced = "";
+
+        @Override
+        String request(Cluster cluster) {
+            replaced = idIn(cluster);
+            if (replaced.isEmpty()) {
+                throw refusal("%s has no member in a pod %s; its members are in: %s".formatted(cluster, pod,
+                        cluster.members().stream().filter(member -> !member.text("id").isEmpty())
+                                .map(member -> member.text("name")).collect(joining(", "))));
+            }
+            String earlier = cluster.annotation(ANNOTATION);
+            String pending = Json.find(cluster.members(), earlier, "id").text("name");
+            if (!earlier.isEmpty() && !pending.isEmpty() && !pending.equals(pod)) {
+                throw refusal(
+                        "the member in %s is being replaced; wait until that is done".formatted(pending));
+            }
+            cluster.annotate(ANNOTATION, replaced);
+            return "requested the replacement of the member %s in %s of %s".formatted(replaced, pod, cluster);
+        }
+
+        @Override
+        @Nullable
+        String result(Cluster cluster) {
+            String id = idIn(cluster);
+            return cluster.isReady() && !id.isEmpty() && !id.equals(replaced)
+                    ? "%s has the new member %s, and the cluster is ready".formatted(pod, id)
+                    : null;
+        }
+
+        private String idIn(Cluster cluster) {
+            return Json.find(cluster.members(), pod, "name").text("id");
+        }
+    }
+}

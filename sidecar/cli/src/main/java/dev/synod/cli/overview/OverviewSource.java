@@ -1,0 +1,37 @@
+package dev.synod.cli.overview;
+
+import dev.synod.cli.command.CommandException;
+import dev.synod.cli.command.ExitStatus;
+import dev.synod.cli.sidecar.CallFailure;
+import dev.synod.cli.sidecar.Sidecar;
+import dev.synod.coordination.v1.GetOverviewRequest;
+import dev.synod.coordination.v1.GetOverviewResponse;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+
+/** Reads overviews of one cluster, on one thread at a time. */
+public interface OverviewSource {
+    /**
+     * Reads the current overview.
+     *
+     * @throws CommandException if there is none; a later call may succeed
+     */
+    GetOverviewResponse read();
+
+    /** Asks a member or an agent for the names with a prefix. */
+    static OverviewSource of(Sidecar sidecar, String prefix) {
+        GetOverviewRequest request = GetOverviewRequest.newBuilder().setPrefix(prefix).build();
+        return () -> {
+            try {
+                return sidecar.overview().getOverview(request);
+            } catch (StatusRuntimeException e) {
+                sidecar.reconnect();
+                CallFailure failure = CallFailure.of(e);
+                throw e.getStatus().getCode() == Status.Code.UNIMPLEMENTED
+                        ? new CommandException(ExitStatus.UNAVAILABLE,
+                                "members and agents need release 0.3.0 for this: " + failure.message(), e)
+                        : new CommandException(failure.status(), failure.message(), e);
+            }
+        };
+    }
+}

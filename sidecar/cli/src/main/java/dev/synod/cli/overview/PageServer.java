@@ -1,0 +1,134 @@
+package dev.synod.cli.overview;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.sun.net.httpserver.Headers;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import dev.synod.cli.command.CommandException;
+import dev.synod.cli.output.Format;
+import dev.synod.cli.output.Tree;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Serves the live page and its data on loopback. It asks the cluster only while a browser asks for data. */
+final class PageServer implements AutoCloseable {
+    /** All browsers share an overview for this time. */
+    private static final Duration FRESH = Duration.ofMillis(500);
+    private static final int THREADS = 8;
+
+    /**
+     * Another name could belong to a web site that resolves it to 127.0.0.1 (DNS rebinding). Any port is
+     * allowed, because a tunnel may use another one.
+     */
+    private static final Pattern OWN_HOST =
+            Pattern.compile("(127\\.0\\.0\\.1|localhost|\\[::1])(:[0-9]{1,5})?", Pattern.CASE_INSENSITIVE);
+
+    /** With trusted types, the browser refuses to turn any string into markup. */
+    private static final String POLICY = """
+            default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:; \
+            base-uri 'none'; form-action 'none'; frame-ancestors 'none'; \
+            require-trusted-types-for 'script'; trusted-types 'none'""";
+
+    private final OverviewSource source;
+    private final HttpServer server;
+    private final ExecutorService threads =
+            Executors.newFixedThreadPool(THREADS, Thread.ofPlatform().daemon().name("page-", 1).factory());
+    private @Nullable Answer latest;
+    private long latestAtNanos;
+
+    @SuppressWarnings("ArrayRecordComponent") // it is never changed or compared
+    private record Answer(int status, String type, byte[] body) {
+        static Answer refusal(int status, String why) {
+            return new Answer(status, "text/plain", (why + "\n").getBytes(UTF_8));
+        }
+    }
+
+    /** Starts to listen on a port, or on a free one for 0. */
+    PageServer(OverviewSource source, int port) throws IOException {
+        this.source = source;
+        server = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port), 0);
+        server.setExecutor(threads);
+        server.createContext("/", this::serve);
+        server.start();
+    }
+
+    int port() {
+        return server.getAddress().getPort();
+    }
+
+    private void serve(HttpExchange exchange) throws IOException {
+        try (exchange) {
+            Answer answer = answer(exchange);
+            Headers headers = exchange.getResponseHeaders();
+            headers.set("Content-Type", answer.type + "; charset=utf-8");
+            headers.set("Content-Security-Policy", POLICY);
+            headers.set("Cross-Origin-Resource-Policy", "same-origin");
+            headers.set("X-Content-Type-Options", "nosniff");
+            headers.set("Cache-Control", "no-store");
+            headers.set("Allow", "GET");
+            boolean withBody = !exchange.getRequestMethod().equals("HEAD");
+            exchange.sendResponseHeaders(answer.status, withBody ? answer.body.length : -1);
+            if (withBody) {
+                exchange.getResponseBody().write(answer.body);
+            }
+        }
+    }
+
+    private Answer answer(HttpExchange exchange) throws IOException {
+        List<String> hosts = exchange.getRequestHeaders().getOrDefault("Host", List.of());
+        if (hosts.size() != 1 || !OWN_HOST.matcher(hosts.getFirst()).matches()) {
+            return Answer.refusal(403, "Open this page at 127.0.0.1 or localhost.");
+        }
+        List<String> origins = exchange.getRequestHeaders().getOrDefault("Origin", List.of());
+        if (!origins.stream().allMatch(("http://" + hosts.getFirst())::equalsIgnoreCase)) {
+            return Answer.refusal(403, "Other web sites may not read this page.");
+        }
+        if (!exchange.getRequestMethod().equals("GET")) {
+            return Answer.refusal(405, "This page is read-only; use GET.");
+        }
+        return switch (String.valueOf(exchange.getRequestURI().getPath())) {
+            case "/" -> file("page.html", "text/html");
+            case "/page.css" -> file("page.css", "text/css");
+            case "/page.js" -> file("page.js", "text/javascript");
+            case "/overview.json" -> overview();
+            default -> Answer.refusal(404, "There is no such page; open /.");
+        };
+    }
+
+    private static Answer file(String name, String type) throws IOException {
+        try (InputStream file = Objects.requireNonNull(PageServer.class.getResourceAsStream(name), name)) {
+            return new Answer(200, type, file.readAllBytes());
+        }
+    }
+
+    private synchronized Answer overview() {
+        if (latest == null || System.nanoTime() - latestAtNanos > FRESH.toNanos()) {
+            Tree tree;
+            try {
+                tree = new Tree().with("overview", OverviewViews.tree(source.read()).fields());
+            } catch (CommandException e) {
+                tree = new Tree().with("problem", e.getMessage());
+            }
+            latest = new Answer(200, "application/json",
+                    Format.JSON.ofMany(tree.fields(), String::new).getBytes(UTF_8));
+            latestAtNanos = System.nanoTime();
+        }
+        return latest;
+    }
+
+    @Override
+    public void close() {
+        server.stop(0);
+        threads.shutdownNow();
+    }
+}

@@ -1,0 +1,49 @@
+package dev.synod.cli.overview;
+
+import dev.synod.cli.command.ExitStatus;
+import dev.synod.cli.sidecar.Sidecar;
+import dev.synod.cli.sidecar.SidecarOptions;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Serves the live page with the data of a member or an agent. */
+@Command(name = "ui",
+        description = {"Serve a live page with the members, locks, elections and sessions.",
+            "",
+            """
+                    The page is read-only, and only this machine can reach it. It shows all Synod namespaces \
+                    that this client may read, unless --namespace selects one.""",
+            ""},
+        footer = {"", "Examples:",
+            "  synodctl ui",
+            "  synodctl ui --port 8080 default/orders/"})
+public final class UiCommand implements Callable<Integer> {
+    @Spec CommandSpec spec = CommandSpec.create();
+
+    @Mixin private SidecarOptions options = new SidecarOptions();
+
+    @Mixin private PageOptions page = new PageOptions();
+
+    // spotless:off
+    @Parameters(paramLabel = "PREFIX", arity = "0..1",
+            description = """
+                    Show only names that begin with PREFIX. Without --namespace, it begins with the Synod \
+                    namespace.""")
+    private String prefix = "";
+    // spotless:on
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        boolean oneNamespace = spec.commandLine().getParseResult().hasMatchedOption("--namespace");
+        try (Sidecar sidecar = options.open()) {
+            page.serve(
+                    OverviewSource.of(sidecar, oneNamespace ? options.namespace() + "/" + prefix : prefix));
+        }
+        return ExitStatus.OK.status();
+    }
+}

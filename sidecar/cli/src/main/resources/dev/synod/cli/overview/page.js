@@ -1,0 +1,265 @@
+// The live page. Clients choose the names that it shows, so all of them become text nodes, and never markup.
+// OverviewViews.java writes these types.
+
+/** @typedef {{ pod: string, identity: string, sessionId: number, ownerId: string }} Client */
+/** @typedef {{ ageMillis: number, ageIsMinimum: boolean }} Aged */
+/** @typedef {Client & Aged & { fencingToken: number }} Grant */
+/**
+ * @typedef {{ name: string, mode: string, holders: Grant[], holderCount: number, queue: Client[],
+ *   queueLength: number }} Entry
+ * @typedef {{ address: string, voter: boolean, leader: boolean, answering: boolean, connected: boolean }} Member
+ * @typedef {{ sessionId: number, identity: string, ttlMillis: number, labels: Record<string, string> }} Session
+ * @typedef {Aged & { name: string, kind: string, previous: Client | null, cause: string, next: Client | null,
+ *   fencingToken: number }} Handover
+ * @typedef {{ clusterName: string, revision: number, confirmed: boolean, members: Member[], locks: Entry[],
+ *   moreLocks: boolean, elections: Entry[], moreElections: boolean, sessions: Session[], moreSessions: boolean,
+ *   sessionsDenied: boolean, handovers: Handover[] }} Overview
+ */
+
+const REFRESH_MS = 1000;
+const PATIENCE_MS = 10_000;
+const ROWS_FOLDED = 12;
+const WAITERS_NAMED = 3;
+
+/** @type {Record<string, string>} */
+const CAUSES = {
+  released: "released it",
+  cancelled: "gave it up",
+  resigned: "resigned",
+  transferred: "was replaced by a transfer",
+  broken: "lost it, because it was broken",
+  "session-closed": "closed its session",
+  "session-expired": "lost it, because its session expired",
+};
+
+/** @type {Overview | undefined} */
+let overview;
+let problem = "";
+let updatedAt = "";
+/** The ids of the sections that show all their rows. */
+const unfolded = new Set();
+
+const find = (/** @type {string} */ selector) => /** @type {HTMLElement} */ (document.querySelector(selector));
+const filter = /** @type {HTMLInputElement} */ (find("#filter"));
+
+/** Hides characters that could change the direction of the surrounding text. @param {string} text */
+const printable = (text) => text.replace(/[\p{Cc}\p{Bidi_Control}]/gu, "\ufffd");
+
+/** @param {string} tag @param {string} classes @param {(Node | string | number)[]} content */
+function element(tag, classes, ...content) {
+  const node = document.createElement(tag);
+  if (classes) node.className = classes;
+  node.append(...content.map((part) => (part instanceof Node ? part : printable(String(part)))));
+  return node;
+}
+
+/**
+ * Gives `parent` these children, but keeps the nodes that are equal, so that a refresh keeps selected text.
+ * @param {Element} parent @param {Node[]} wanted
+ */
+function update(parent, wanted) {
+  const present = [...parent.childNodes];
+  present.slice(wanted.length).forEach((node) => node.remove());
+  wanted.forEach((node, index) => {
+    const old = present[index];
+    if (!old) parent.append(node);
+    else if (old.isEqualNode(node)) return;
+    else if (old instanceof Element && old.cloneNode().isEqualNode(node.cloneNode())) update(old, [...node.childNodes]);
+    else old.replaceWith(node);
+  });
+}
+
+/** @param {string} selector @param {string} text */
+const write = (selector, text) => update(find(selector), [document.createTextNode(printable(text))]);
+
+/** @param {number} millis */
+function duration(millis) {
+  const seconds = Math.floor(millis / 1000);
+  if (seconds < 120) return `${seconds} s`;
+  if (seconds < 7200) return `${Math.floor(seconds / 60)} min`;
+  return seconds < 172_800 ? `${Math.floor(seconds / 3600)} h` : `${Math.floor(seconds / 86_400)} d`;
+}
+
+const age = (/** @type {Aged} */ aged) => (aged.ageIsMinimum ? "≥ " : "") + duration(aged.ageMillis);
+const number = (/** @type {number} */ count) => count.toLocaleString("en");
+
+/** @param {string} stored a name with its namespace */
+function name(stored) {
+  const end = stored.indexOf("/") + 1;
+  return element("span", "name", element("span", "faint", stored.slice(0, end)), stored.slice(end));
+}
+
+/** @param {string} tag @param {string} classes @param {Client} client */
+function pod(tag, classes, client) {
+  const node = element(tag, classes, client.pod);
+  node.title = printable(`${client.identity}, session ${client.sessionId}, owner ${client.ownerId}`);
+  return node;
+}
+
+/** The name of the pod, if the address has one. @param {Member} member */
+const memberName = (member) => /^([a-z][^.:]*)\./i.exec(member.address)?.[1] ?? member.address;
+
+/** @param {Member} member @param {Member | undefined} answering */
+function memberCard(member, answering) {
+  const from = answering ? memberName(answering) : "the answering member";
+  const role = member.leader ? "Leader" : member.voter ? "Voter" : "Observer";
+  let link = member.connected ? `Connected to ${from}` : `No connection from ${from}`;
+  if (member.answering) link = "Provides the data of this page";
+  return element("li", member.leader ? "leader" : "",
+    element("span", "name", memberName(member)),
+    member.connected
+      ? element("span", member.leader ? "chip blue" : "chip", role)
+      : element("span", "chip red", `${role}, unreachable`),
+    element("span", "faint", link));
+}
+
+/** @param {Entry} entry */
+function entryRow(entry) {
+  const others = entry.holderCount - entry.holders.length;
+  const named = entry.queue.slice(0, WAITERS_NAMED);
+  const rest = element("span", "chip amber", `+${number(entry.queueLength - named.length)}`);
+  rest.title = entry.queue.slice(WAITERS_NAMED).map((client) => printable(client.pod)).join("\n");
+  return element("tr", "",
+    element("td", "", name(entry.name), ...(entry.mode ? [" ", element("span", "chip blue", entry.mode)] : [])),
+    element("td", "", ...entry.holders.map((holder) => pod("div", "", holder)),
+      ...(others > 0 ? [element("div", "faint", `and ${number(others)} more`)] : [])),
+    element("td", "", ...entry.holders.map((holder) => element("div", "", age(holder)))),
+    element("td", "faint", ...entry.holders.map((holder) => element("div", "", holder.fencingToken))),
+    element("td", "", ...named.map((client, index) => pod("span", index ? "chip" : "chip amber", client)),
+      ...(entry.queueLength > named.length ? [rest] : [])));
+}
+
+/** @param {Session} session @param {Map<number, number>} holds @param {Map<number, number>} waits */
+function sessionRow({ sessionId, identity, ttlMillis, labels }, holds, waits) {
+  return element("tr", "",
+    element("td", "name", identity),
+    element("td", "faint", sessionId),
+    element("td", "faint", duration(ttlMillis)),
+    ...[holds, waits].map((counts) => element("td", "", counts.get(sessionId) ?? "–")),
+    element("td", "", ...Object.entries(labels).map(([key, value]) => element("span", "chip", `${key}=${value}`))));
+}
+
+/** @param {Handover} handover */
+function handoverItem(handover) {
+  const { previous, next, cause } = handover;
+  const steps = [];
+  if (previous) steps.push(`${previous.pod} ${CAUSES[cause] ?? "lost it"}`);
+  if (next) steps.push(`${next.pod} ${handover.kind === "lock" ? "acquired it" : "was elected"}`);
+  const lost = cause === "session-expired" || cause === "broken";
+  const colour = lost ? "red" : handover.kind === "election" ? "blue" : next ? "green" : "faint";
+  const item = element("li", "", element("span", `dot ${colour}`), name(handover.name),
+    element("span", "when faint", `${age(handover)} ago`), element("span", "what faint", steps.join("; ")));
+  item.title = `${handover.kind}, token ${handover.fencingToken}`;
+  return item;
+}
+
+/** @param {Client | null} client */
+const wordsOf = (client) => (client ? `${client.pod}\n${client.identity}\nsession ${client.sessionId}.` : "");
+
+/**
+ * Shows the items of a section that match the filter.
+ * @template T
+ * @param {string} id
+ * @param {T[]} items
+ * @param {{ words: (item: T) => string[], row: (item: T) => Node, empty: string, more?: boolean }} how
+ */
+function section(id, items, { words, row, empty, more }) {
+  const wanted = filter.value.trim().toLowerCase().replace(/^session \d+$/, "$&.");
+  const matching = items.filter((item) => !wanted || words(item).join("\n").toLowerCase().includes(wanted));
+  update(find(`#${id} .rows`), (unfolded.has(id) ? matching : matching.slice(0, ROWS_FOLDED)).map(row));
+  const total = number(items.length) + (more ? "+" : "");
+  write(`#${id} .count`, wanted ? `${number(matching.length)} of ${total}` : total);
+  let note = matching.length ? "" : items.length ? "Nothing matches the filter." : empty;
+  if (more) note = `Only the first ${number(items.length)} are loaded.`;
+  if (more && id !== "sessions") note += " Start the page with a PREFIX to see the others.";
+  write(`#${id} .note`, note);
+  write(`#${id} button`, unfolded.has(id) ? "Show fewer" : `Show all ${number(matching.length)}`);
+  find(`#${id} button`).hidden = matching.length <= ROWS_FOLDED;
+  find(`#${id} footer`).hidden = matching.length <= ROWS_FOLDED && !note;
+}
+
+/** @param {string} id @param {Entry[]} entries @param {boolean} more @param {string} empty @param {number} revision */
+function entrySection(id, entries, more, empty, revision) {
+  find(`#${id} table`).classList.toggle("long-tokens", revision >= 1e6);
+  section(id, entries.toSorted((one, other) => Math.sign(other.queueLength) - Math.sign(one.queueLength)), {
+    words: (entry) => [entry.name, ...[...entry.holders, ...entry.queue].map(wordsOf)], row: entryRow, empty, more });
+}
+
+/** @param {Client[]} clients */
+function countBySession(clients) {
+  /** @type {Map<number, number>} */
+  const counts = new Map();
+  clients.forEach(({ sessionId }) => counts.set(sessionId, (counts.get(sessionId) ?? 0) + 1));
+  return counts;
+}
+
+function showState() {
+  let [state, colour, text] = ["Live", "green", ""];
+  if (problem) {
+    [state, colour] = ["Unreachable", "red"];
+    text = `No current data: ${problem}.${overview ? ` The page shows the state of ${updatedAt}.` : ""}`;
+  } else if (!overview?.confirmed) {
+    [state, colour] = ["No quorum", "amber"];
+    text = "The answering member cannot reach a quorum. The page shows what it knew last, which may be outdated.";
+  }
+  write("#state", state);
+  write("#problem", text);
+  find("#state").className = `state ${colour}`;
+  find("#problem").className = colour;
+  find("#problem").hidden = !text;
+  find("main").classList.toggle("outdated", Boolean(problem));
+}
+
+function show() {
+  showState();
+  if (!overview) return;
+  const { clusterName, revision, members, locks, elections } = overview;
+  document.title = `${clusterName} – Synod`;
+  find("main").hidden = false;
+  write("#cluster", clusterName);
+  write("#revision", `revision ${revision}`);
+  const answering = members.find((member) => member.answering);
+  update(find("#members"), members.map((member) => memberCard(member, answering)));
+  entrySection("locks", locks, overview.moreLocks, "No lock is held.", revision);
+  entrySection("elections", elections, overview.moreElections, "No election has a candidate.", revision);
+  const holds = countBySession([...locks, ...elections].flatMap((entry) => entry.holders));
+  const waits = countBySession([...locks, ...elections].flatMap((entry) => entry.queue));
+  section("sessions", overview.sessions, {
+    words: ({ sessionId, identity, labels }) =>
+      [identity, `session ${sessionId}.`, ...Object.entries(labels).map((label) => label.join("="))],
+    row: (session) => sessionRow(session, holds, waits),
+    empty: overview.sessionsDenied ? "This client needs the right to administer to see them." : "No session is open.",
+    more: overview.moreSessions,
+  });
+  section("handovers", overview.handovers, {
+    words: (handover) => [handover.name, handover.cause, wordsOf(handover.previous), wordsOf(handover.next)],
+    row: handoverItem,
+    empty: "The answering member has seen none.",
+  });
+}
+
+async function refresh() {
+  try {
+    const response = await fetch("overview.json", { signal: AbortSignal.timeout(PATIENCE_MS) });
+    /** @type {{ overview?: Overview, problem?: string }} */
+    const answer = await response.json();
+    problem = answer.problem ?? "";
+    if (answer.overview) [overview, updatedAt] = [answer.overview, new Date().toLocaleTimeString()];
+  } catch (error) {
+    const late = error instanceof DOMException && error.name === "TimeoutError";
+    problem = late ? "the cluster does not answer in time" : "the command that serves this page has ended";
+  }
+  show();
+}
+
+filter.addEventListener("input", show);
+for (const { id } of document.querySelectorAll("section")) {
+  find(`#${id} button`).addEventListener("click", () => {
+    if (!unfolded.delete(id)) unfolded.add(id);
+    show();
+  });
+}
+for (;;) {
+  if (!document.hidden) await refresh(); // a page in the background puts no load on the cluster
+  await new Promise((resolve) => setTimeout(resolve, REFRESH_MS));
+}

@@ -1,0 +1,301 @@
+package dev.synod.cli.kubectl;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.synod.cli.Run;
+import dev.synod.coordination.v1.Claimant;
+import dev.synod.coordination.v1.GetOverviewResponse;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/** The decisions of {@code kubectl synod}, with a script as kubectl. Scenarios on pods use the real one. */
+@Timeout(120)
+final class PluginTest {
+    /** Runs the file that is named after its first two words. An annotation activates the files "*.next". */
+    private static final String KUBECTL =
+            """
+                    #!/bin/sh
+                    cd "${0%/*}"
+                    echo "$*" >>calls
+                    while [ "${1#--}" != "$1" ]; do shift; done
+                    case $* in
+                        annotate*) for f in *.next; do
+                            [ ! -f "$f" ] || sed "s/ID/${4#*=}/" "$f" >"${f%.next}"
+                        done ;;
+                        "get coord"*" orders "*) cat cluster ;;
+                        "get coord"*--all-namespaces) . ./everywhere ;;
+                        "get coord"*) . ./here ;;
+                        *) if [ -f "$1-$2" ]; then . "./$1-$2"; elif [ "$1" = get ]; then echo '{}'; fi ;;
+                    esac
+                    """;
+    private static final String ONE = "echo \"{items: [$(cat cluster)]}\"";
+    private static final String FORBIDDEN = "echo 'Error from server (Forbidden): no' >&2; exit 1";
+    private static final String CLUSTER = """
+            {kind: 'CoordinationCluster', metadata: {name: 'orders', namespace: 'shop', generation: 1},
+             spec: {backup: {}},
+             status: {observedGeneration: 1, voters: '3/3', leader: 'orders-0', image: 'synod:1',
+              conditions: [{type: 'Ready', status: 'True', message: 'fine'},
+                           {type: 'Available', status: 'True', message: 'fine'},
+                           {type: 'Degraded', status: 'False', reason: 'Slow', message: 'a \\u001b[2J disk'}],
+              members: [{name: 'orders-0', id: 'a', role: 'Voter', health: 'Healthy'},
+                        {name: 'orders-1', id: 'b', role: 'Voter', health: 'Behind'},
+                        {name: 'orders-2', id: 'c', role: 'Voter', health: 'Healthy'}]}}""";
+
+    @TempDir Path folder;
+
+    @BeforeEach
+    void install() throws IOException {
+        Files.setPosixFilePermissions(write("kubectl", KUBECTL),
+                PosixFilePermissions.fromString("rwx------"));
+        write("cluster", CLUSTER);
+        write("here", ONE);
+    }
+
+    private Path write(String name, String content) throws IOException {
+        return Files.writeString(folder.resolve(name), content);
+    }
+
+    private void printing(String name, String output) throws IOException {
+        write(name, "cat <<'END'\n" + output + "\nEND\n");
+    }
+
+    private Run run(Object... arguments) {
+        List<Object> all = new ArrayList<>(List.of(arguments));
+        all.add("--kubectl=" + folder.resolve("kubectl"));
+        return Run.ofPlugin(all.toArray());
+    }
+
+    private List<String> calls(String word) throws IOException {
+        return Files.readAllLines(folder.resolve("calls")).stream().filter(it -> it.contains(word)).toList();
+    }
+
+    private void feed(String pod, boolean confirmed) throws IOException {
+        var overview = GetOverviewResponse.newBuilder().setConfirmed(confirmed);
+        Claimant hostile = Claimant.newBuilder().setSessionId(7).setIdentity("a\033[2J\u009B\nb").build();
+        overview.addLocksBuilder().setName("team/job").setHolderCount(1).setQueueLength(5).addQueue(hostile)
+                .addHoldersBuilder().setClaimant(hostile).setFencingToken(42).getAgeBuilder()
+                .setAtLeast(true).getDurationBuilder().setSeconds(180);
+        write("exec---stdin", "[ $3 = %s ] || { echo gone >&2; exit 1; }; while read -r _; do echo %s; done"
+                .formatted(pod, Base64.getEncoder().encodeToString(overview.build().toByteArray())));
+    }
+
+    @Test
+    void statusShowsOnlyTheConditionsThatNeedAttention() throws IOException {
+        Run ready = run("status");
+        write("cluster", CLUSTER.replace("'Ready', status: 'True'", "'Ready', status: 'False'")
+                .replace("'Degraded', status: 'False'", "'Degraded', status: 'True'"));
+        Run degraded = run("status");
+
+        assertThat(ready.status()).isZero();
+        assertThat(ready.out()).contains("shop/orders", "ready, a quorum responds", "backup   none yet")
+                .containsPattern("orders-0 +leader +Healthy").doesNotContain("Degraded");
+        assertThat(degraded.status()).isEqualTo(1);
+        assertThat(degraded.out()).contains("Degraded=True (Slow): a ?[2J disk");
+    }
+
+    @Test
+    void aStatusThatNoOperatorMaintainsIsNotTrusted() throws IOException {
+        write("cluster", CLUSTER.replace("voters:", "checkedAt: '2020-01-01T00:00:00Z', voters:"));
+
+        Run run = run("status");
+
+        assertThat(run.status()).isEqualTo(1);
+        assertThat(run.out()).contains("the operator does not maintain this status");
+    }
+
+    @Test
+    void everyCallHasTheOptionsOfTheUser() throws IOException {
+        assertThat(run("-n", "shop", "--context", "test", "status", "--kubeconfig", "a b").status()).isZero();
+
+        assertThat(calls("")).hasSize(2).allSatisfy(
+                call -> assertThat(call).contains("--kubeconfig=a b", "--context=test", "--namespace=shop"));
+    }
+
+    @Test
+    void theOnlyClusterIsFoundInAnotherNamespaceUnlessOneIsGiven() throws IOException {
+        write("here", "echo '{}'");
+        write("everywhere", ONE);
+        assertThat(run("status").status()).isZero();
+        assertThat(run("status", "-n", "other").err()).contains("was found in the namespace other");
+
+        write("everywhere", FORBIDDEN);
+        assertThat(run("status").err()).contains("no CoordinationCluster was found");
+
+        write("here", "echo \"{items: [$(cat cluster), $(sed s/orders/stock/ cluster)]}\"");
+        assertThat(run("restart").err()).contains("there are 2 clusters", "shop/orders, shop/stock");
+        assertThat(run("status", "--cluster", "stock").out()).contains("shop/stock");
+        assertThat(calls("annotate")).isEmpty();
+    }
+
+    @Test
+    void aMissingKubectlAndAMissingPermissionHaveTheirOwnErrors() throws IOException {
+        write("exec---stdin", FORBIDDEN);
+
+        assertThat(run("locks").status()).isEqualTo(77);
+        assertThat(calls("exec")).hasSize(1);
+        assertThat(Run.ofPlugin("status", "--kubectl", folder.resolve("none")).err()).contains("install it");
+    }
+
+    @Test
+    void locksComeFromAHealthyFollowerAndCannotControlTheTerminal() throws IOException {
+        feed("orders-2", true);
+
+        assertThat(run("locks").out()).isEqualTo("""
+                NAMESPACE  LOCK  HOLDER    SESSION  AGE     TOKEN  QUEUE
+                team       job   a?[2J??b  7        >3 min  42     5: a?[2J??b, ...
+                """);
+        assertThat(calls("exec")).hasSize(1);
+        assertThat(run("locks", "-o", "json").out()).contains("\"pod\": \"a\\u001b[2J\\u009b\\nb\"");
+        assertThat(run("locks", "-o", "yaml").out()).doesNotContain("\033", "\u009B");
+    }
+
+    @Test
+    void anotherPodIsTriedAndAListWithoutAQuorumFails() throws IOException {
+        feed("orders-1", false);
+
+        Run run = run("locks");
+
+        assertThat(run.out()).contains("team");
+        assertThat(run.err()).contains("may be outdated");
+        assertThat(run.status()).isEqualTo(69);
+    }
+
+    @Test
+    void anOlderMemberIsNamed() throws IOException {
+        write("exec---stdin", "echo \"synodctl: Unknown command: 'overview-feed'\" >&2; exit 64");
+
+        assertThat(run("elections").err()).contains("the member in orders-2 is older than release 0.3.0");
+    }
+
+    @Test
+    void oneExecServesManyReadsAndIsReplacedWhenItEnds() throws IOException {
+        feed("orders-2", true);
+        Path script = folder.resolve("exec---stdin");
+        Files.writeString(script, Files.readString(script).replace("while read -r _; do",
+                "for _ in 1 2 3; do read -r _;").replace("[ $3 = orders-2 ]", "true"));
+        Cluster cluster = CommandLine
+                .populateCommand(new ClusterOptions(), "--kubectl=" + folder.resolve("kubectl")).find();
+
+        try (PodSource source = new PodSource(cluster, "")) {
+            for (int i = 0; i < 6; i++) {
+                assertThat(source.read().getLocksCount()).isEqualTo(1);
+            }
+        }
+
+        assertThat(calls("exec")).hasSize(2);
+    }
+
+    @Test
+    void backupReportsOnlyTheResultOfItsOwnRequest() throws IOException {
+        String reported = CLUSTER.replace("voters:", "backup: {request: {id: 'ID', state: '%s'}}, voters:")
+                .replace("state: '%s'", "state: '%s', message: 'of the store'")
+                .replace("generation: 1}", "generation: 1, annotations: {'synod.dev/backup-now': 'ID'}}");
+        write("cluster.next", reported.formatted("Succeeded"));
+        assertThat(run("backup").out()).endsWith("of the store\n");
+
+        write("cluster.next", reported.formatted("Failed"));
+        assertThat(run("backup").err()).contains("the backup failed: of the store");
+
+        write("cluster.next", reported.formatted("Succeeded").replace("id: 'ID'", "id: 'earlier'"));
+        assertThat(run("backup", "--timeout", "0s").status()).isEqualTo(75);
+
+        write("cluster", CLUSTER.replace("backup: {}", ""));
+        assertThat(run("backup").err()).contains("set spec.backup first");
+    }
+
+    @Test
+    void restartWaitsUntilEveryPodIsNew() throws IOException {
+        String pod =
+                "{metadata: {uid: '%s'}, status: {initContainerStatuses: [{name: 'synod', ready: true}]}}";
+        String pods = "{items: [" + String.join(",", pod, pod, pod) + "]}";
+        printing("get-pods", pods.formatted(1, 2, 3));
+        printing("get-pods.next", pods.formatted(4, 5, 3));
+        assertThat(run("restart", "--timeout", "0s").status()).isEqualTo(75);
+
+        printing("get-pods.next", pods.formatted(6, 7, 8));
+        assertThat(run("restart").out()).contains("all 3 pods were restarted");
+        assertThat(calls("synod.dev/restart=")).hasSize(2).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void replaceNamesTheMemberOfThePodAndWaitsForANewOne() throws IOException {
+        assertThat(run("replace", "orders-1", "--timeout", "0s").status()).isEqualTo(75);
+
+        write("cluster.next", CLUSTER.replace("id: 'b'", "id: 'new'"));
+        assertThat(run("replace", "orders-1").out()).contains("orders-1 has the new member new");
+        assertThat(calls("synod.dev/replace-member=b --overwrite")).hasSize(2);
+    }
+
+    @Test
+    void aRequestThatCannotWorkIsNotMade() throws IOException {
+        String annotated = CLUSTER.replace("generation: 1}", "generation: 1, annotations: {%s}}");
+        assertThat(run("replace", "orders-7").err()).contains("are in: orders-0, orders-1, orders-2");
+        write("cluster", annotated.formatted("'synod.dev/replace-member': 'c'"));
+        assertThat(run("replace", "orders-1").err()).contains("the member in orders-2 is being replaced");
+        write("cluster", annotated.formatted("'synod.dev/paused': 'true'"));
+        assertThat(run("restart").err()).contains("is paused");
+        write("cluster", CLUSTER.replace("backup: {}", "hibernate: true"));
+        assertThat(run("restart").err()).contains("hibernates");
+
+        assertThat(calls("annotate")).isEmpty();
+    }
+
+    @Test
+    void aReportHasNoSecretsAndNamesWhatIsMissing() throws IOException {
+        write("cluster", CLUSTER.replace("backup: {}",
+                """
+                        backup: {s3: {endpoint: 'https://user:SECRET@store.test'}},
+                        template: {spec: {containers: [
+                          {name: 'app', env: [{name: 'PASSWORD', value: 'SECRET'}]}]}}""")
+                .replace("'fine'", "'app ended with status 1; last message: SECRET'"));
+        printing("get-pods",
+                """
+                        {items: [{kind: 'Pod',
+                          metadata: {name: 'orders-0', namespace: 'shop', labels: {'synod.dev/set': 'voter'},
+                            managedFields: [{f: 'SECRET'}],
+                            annotations: {'synod.dev/restart': 'noon', last: 'SECRET'}},
+                          spec: {volumes: [{csi: {volumeAttributes: {key: 'SECRET'}}}],
+                            initContainers: [{name: 'synod', args: ['--form=member'],
+                              env: [{value: 'SECRET'}]}],
+                            containers: [{name: 'app', command: ['SECRET'], args: ['SECRET'],
+                              livenessProbe: {exec: {command: ['SECRET']},
+                                httpGet: {httpHeaders: [{value: 'SECRET'}]}}}]},
+                          status: {initContainerStatuses: [{name: 'synod', state: {running: {}},
+                              lastState: {terminated: {exitCode: 1, message: 'SECRET'}}}]}}]}""");
+        printing("get-events", """
+                {items: [{involvedObject: {kind: 'Pod', name: 'orders-0'}, message: 'scheduled'},
+                  {involvedObject: {kind: 'Pod', name: 'other'}, message: 'SECRET'},
+                  {involvedObject: {kind: 'Pod', name: 'orders-0', fieldPath: 'spec.containers{app}'},
+                   message: 'SECRET'}]}""");
+        printing("logs-orders-0", "Picked up JAVA_TOOL_OPTIONS: -Dkey=SECRET\nmember begins");
+        write("get-jobs", FORBIDDEN);
+        Path file = folder.resolve("report.zip");
+
+        assertThat(run("report", "-f", file).status()).isZero();
+
+        StringBuilder content = new StringBuilder();
+        try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(file))) {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                content.append(entry.getName()).append('\n').append(new String(zip.readAllBytes(), UTF_8));
+            }
+        }
+        assertThat(content).doesNotContain("SECRET").contains("PASSWORD", "store.test", "--form=member",
+                "noon", "scheduled", "member begins", "logs/orders-0.previous.log", "members.json",
+                "jobs.json: kubectl get failed: Error from server (Forbidden)");
+        assertThat(calls("")).noneMatch(call -> call.matches("(?i).*(secret|configmap|container=app).*"));
+        assertThat(run("report", "-f", file).err()).contains("exists; choose another --file");
+    }
+}

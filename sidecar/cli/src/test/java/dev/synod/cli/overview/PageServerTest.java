@@ -1,0 +1,78 @@
+package dev.synod.cli.overview;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.synod.cli.Run;
+import dev.synod.cli.command.CommandException;
+import dev.synod.cli.command.ExitStatus;
+import dev.synod.coordination.v1.GetOverviewResponse;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.util.Locale;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The server of the live page. The page itself is tested in a browser, by {@code clients/check}. */
+@Timeout(60)
+final class PageServerTest {
+    private static final OverviewSource ORDERS =
+            () -> GetOverviewResponse.newBuilder().setClusterName("orders").build();
+
+    /** Sends the lines of a request, which are separated by semicolons. */
+    private static String ask(OverviewSource source, String request) throws IOException {
+        try (PageServer server = new PageServer(source, 0);
+                Socket socket = new Socket(InetAddress.ofLiteral("127.0.0.1"), server.port())) {
+            socket.getOutputStream()
+                    .write((request + ";Connection: close;;").replace(";", "\r\n").getBytes(UTF_8));
+            return new String(socket.getInputStream().readAllBytes(), UTF_8);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "200, GET /overview.json HTTP/1.1;Host: 127.0.0.1:8080",
+        "200, GET /overview.json HTTP/1.1;Host: localhost:9;Origin: http://localhost:9",
+        "403, GET /overview.json HTTP/1.0",
+        "403, GET /overview.json HTTP/1.1;Host: example.test",
+        "403, GET /overview.json HTTP/1.1;Host: localhost.example.test:8080",
+        "403, GET /overview.json HTTP/1.1;Host: localhost;Host: example.test",
+        "403, GET /overview.json HTTP/1.1;Host: localhost:9;Origin: http://example.test",
+        "403, GET /overview.json HTTP/1.1;Host: localhost:9;Origin: http://localhost:10",
+        "403, GET /overview.json HTTP/1.1;Host: localhost:9;Origin: null",
+        "405, POST /overview.json HTTP/1.1;Host: localhost",
+        "405, HEAD /overview.json HTTP/1.1;Host: localhost",
+        "404, GET /../version.txt HTTP/1.1;Host: localhost"})
+    void onlyAReadFromThePageItselfGetsData(int status, String request) throws IOException {
+        String response = ask(ORDERS, request);
+
+        assertThat(response).startsWith("HTTP/1.1 " + status);
+        assertThat(response.contains("orders")).isEqualTo(status == 200);
+    }
+
+    @Test
+    void thePageForbidsOutsideResourcesAndInlineScripts() throws IOException {
+        assertThat(ask(ORDERS, "GET / HTTP/1.1;Host: localhost").toLowerCase(Locale.ROOT))
+                .contains("content-security-policy: default-src 'none'; script-src 'self';",
+                        "<!doctype html>");
+    }
+
+    @Test
+    void aFailedReadIsReportedToThePage() throws IOException {
+        OverviewSource failing = () -> {
+            throw new CommandException(ExitStatus.UNAVAILABLE, "no answer");
+        };
+
+        assertThat(ask(failing, "GET /overview.json HTTP/1.1;Host: localhost"))
+                .endsWith("{\"problem\":\"no answer\"}\n");
+    }
+
+    @Test
+    void theCommandEndsAtOnceWithoutASidecarOrWithAnInvalidPort() {
+        assertThat(Run.of("ui", "--endpoint", "127.0.0.1:" + Run.freePort()).status()).isEqualTo(69);
+        assertThat(Run.of("ui", "--port", 70_000).err()).contains("--port is 70000; allowed: 1 to 65535");
+    }
+}
