@@ -26,8 +26,8 @@ import java.util.function.Predicate;
  */
 final class ManyAgents {
     /** Agents that start at the same time. */
-    private static final int STARTING_MAX = 16;
-    private static final int MEASURED_SECONDS = 10;
+    private static final int STARTING_MAX = 64;
+    private static final int MEASURED_SECONDS = 5;
     private static final Duration LOOK = Duration.ofMillis(20);
 
     private final Members members;
