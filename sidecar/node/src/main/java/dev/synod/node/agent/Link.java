@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * whether a member is gone, and would lose their leaderships if a short pause of the member ended them.
  */
 public final class Link {
+    /** How long a new link waits for the first report of its member. */
+    static final int OPEN_MILLIS = 8_000;
+
     private static final String READY = "ready";
     private static final int LINGER_SECONDS = 10;
     private static final int HEARTBEAT_MILLIS = 1_000;
@@ -33,7 +36,8 @@ public final class Link {
     private final Supplier<ManagedChannel> channels;
     private final EventLoop eventLoop;
     private @Nullable ManagedChannel tunnels;
-    private @Nullable Future<?> heartbeats;
+    private @Nullable Future<?> timer;
+    private boolean isAnswered;
     private int unanswered;
     /** Whether the member has sent a message of a call since the last heartbeat was due. */
     private boolean isHeard;
@@ -54,13 +58,16 @@ public final class Link {
 
     /** Starts to listen; {@code news} receives each change on the event loop, and BROKEN as the last one. */
     void open(BiConsumer<Link, Standing> news) {
-        // A fixed delay: an agent that was paused does not count the heartbeats that it did not send.
-        heartbeats = eventLoop.scheduleWithFixedDelay(
-                () -> heartbeat(news), HEARTBEAT_MILLIS, HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS);
+        timer = eventLoop.schedule(
+                () -> news.accept(this, Standing.BROKEN), OPEN_MILLIS, TimeUnit.MILLISECONDS);
         HealthGrpc.newStub(channel).watch(HealthCheckRequest.newBuilder().setService(READY).build(),
                 new StreamObserver<>() {
                     @Override
                     public void onNext(HealthCheckResponse response) {
+                        if (!isAnswered && !closed) {
+                            isAnswered = true;
+                            beginHeartbeats(news);
+                        }
                         failure = LinkFailure.NOT_READY;
                         tell(response.getStatus() == ServingStatus.SERVING
                                 ? Standing.READY
@@ -84,6 +91,19 @@ public final class Link {
                         }
                     }
                 });
+    }
+
+    private void beginHeartbeats(BiConsumer<Link, Standing> news) {
+        cancelTimer();
+        // A fixed delay: an agent that was paused does not count the heartbeats that it did not send.
+        timer = eventLoop.scheduleWithFixedDelay(
+                () -> heartbeat(news), HEARTBEAT_MILLIS, HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void cancelTimer() {
+        if (timer != null) {
+            timer.cancel(false);
+        }
     }
 
     private void heartbeat(BiConsumer<Link, Standing> news) {
@@ -162,9 +182,7 @@ public final class Link {
 
     private void end() {
         closed = true;
-        if (heartbeats != null) {
-            heartbeats.cancel(false);
-        }
+        cancelTimer();
         if (tunnels != null) {
             tunnels.shutdown();
         }

@@ -15,8 +15,10 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -33,6 +35,9 @@ import org.slf4j.LoggerFactory;
  * <li>A round: the agent looks up all names, shuffles the addresses, and tries one after the other, each for
  * up to 2 s. It uses the first member that is ready. If there is none, another round follows after a random
  * delay that grows from 50 ms to 2 s.
+ * <li>A link that is slow or not ready stays open while the agent tries others, and is used if it becomes
+ * ready first. When a member fails, all its agents connect at once. If they gave up and began again, the
+ * other members would spend their time on handshakes for which nobody waits.
  * <li>The agent uses this member while it is ready. When it is no longer ready, its link stays open, and a
  * new round begins after a moment. After an election, all members are not ready for a short time. Then the
  * agent uses the first one that is ready, which may be the previous one, so that its sessions need not be
@@ -43,7 +48,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Upstream {
     private static final Logger LOG = LoggerFactory.getLogger(Upstream.class);
-    private static final int CONNECT_MILLIS = 2_000;
+    private static final int TURN_MILLIS = 2_000;
     private static final long DELAY_MILLIS_MIN = 50;
     private static final long DELAY_MILLIS_MAX = 2_000;
     private static final long REST_MILLIS = 300;
@@ -61,8 +66,12 @@ public final class Upstream {
     private final Set<CompletableFuture<@Nullable Link>> waiting =
             Collections.newSetFromMap(new IdentityHashMap<>());
     private final ArrayDeque<Target> targets = new ArrayDeque<>();
+    /** The open links that are not ready, at most one for each target. */
+    private final Map<Target, Link> candidates = new HashMap<>();
     private volatile @Nullable Link current;
+    /** The candidate that was in use, and may still have calls. */
     private @Nullable Link resting;
+    /** The candidate whose turn it is. */
     private @Nullable Link trying;
     private @Nullable Target lost;
     private @Nullable Future<?> timer;
@@ -210,19 +219,22 @@ public final class Upstream {
             after(jittered(delayMillis), this::lookUp);
             return;
         }
+        Link earlier = candidates.get(target);
+        if (earlier != null) {
+            endTurn(earlier);
+            return;
+        }
         var link = new Link(target, () -> channel(target), eventLoop);
+        candidates.put(target, link);
         trying = link;
-        after(CONNECT_MILLIS, () -> giveUp(link));
+        after(TURN_MILLIS, () -> endTurn(link));
         link.open(this::hear);
     }
 
-    private void giveUp(Link link) {
-        if (link == trying) {
-            trying = null;
-            outage.failed(link.address().authority, link.failure());
-            link.close();
-            tryNext();
-        }
+    private void endTurn(Link link) {
+        trying = null;
+        outage.failed(link.address().authority, link.failure());
+        tryNext();
     }
 
     private ManagedChannel channel(Target target) {
@@ -230,7 +242,7 @@ public final class Upstream {
                 .overrideAuthority(target.authority)
                 .eventLoopGroup(eventLoop)
                 .channelFactory(Sockets.of(eventLoop)::newClient, InetSocketAddress.class)
-                .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
+                .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, Link.OPEN_MILLIS)
                 .executor(eventLoop)
                 .offloadExecutor(Runnable::run)
                 .maxInboundMessageSize(MESSAGE_BYTES_MAX)
@@ -248,34 +260,35 @@ public final class Upstream {
             return;
         }
         wasAnswered = wasAnswered || standing != Standing.BROKEN;
-        if (link == trying) {
-            if (standing == Standing.READY) {
-                trying = null;
-                take(link);
-            } else {
-                giveUp(link);
+        if (link == current) {
+            if (standing != Standing.READY) {
+                lose(link, standing);
             }
-        } else if (link == current && standing != Standing.READY) {
-            lose(link, standing);
-        } else if (link == resting) {
-            if (standing == Standing.READY) {
-                take(link);
-            } else if (standing == Standing.BROKEN) {
-                resting = null;
+        } else if (standing == Standing.READY) {
+            take(link);
+        } else {
+            if (standing == Standing.BROKEN) {
+                candidates.remove(link.address());
                 link.close();
+            }
+            if (link == trying) {
+                endTurn(link);
             }
         }
     }
 
     private void take(Link link) {
         cancelTimer();
-        if (trying != null) {
-            trying.close();
-            trying = null;
+        candidates.remove(link.address());
+        for (Link other : candidates.values()) {
+            if (other == resting) {
+                other.retire();
+            } else {
+                other.close();
+            }
         }
-        if (resting != null && resting != link) {
-            resting.retire();
-        }
+        candidates.clear();
+        trying = null;
         resting = null;
         lost = null;
         current = link;
@@ -297,6 +310,7 @@ public final class Upstream {
             after(jittered(DELAY_MILLIS_MIN), this::lookUp);
         } else {
             resting = link;
+            candidates.put(link.address(), link);
             after(jittered(REST_MILLIS), this::lookUp);
         }
         changed.run();
@@ -323,10 +337,10 @@ public final class Upstream {
     void close() {
         closed = true;
         cancelTimer();
-        for (Link link : new @Nullable Link[] {current, resting, trying}) {
-            if (link != null) {
-                link.close();
-            }
+        candidates.values().forEach(Link::close);
+        Link last = current;
+        if (last != null) {
+            last.close();
         }
         current = null;
         release(null);

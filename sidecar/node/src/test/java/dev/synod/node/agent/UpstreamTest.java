@@ -83,45 +83,70 @@ class UpstreamTest {
         taken.say(ServingStatus.SERVING);
         await().until(this::connected);
         taken.say(ServingStatus.NOT_SERVING);
+        resolvable = "second";
         find(lookUp());
         ScriptedMember.Watch tried = member.watch();
 
         find(hung);
+        taken.say(ServingStatus.SERVING);
 
         tried.awaitGone();
     }
 
     @Test
+    void aMemberThatAnswersAfterItsTurnIsUsedWithoutAnotherConnection() throws Exception {
+        find(lookUp());
+        ScriptedMember.Watch slow = member.watch();
+        find(lookUp());
+        lookUp(); // the second round has ended
+
+        slow.say(ServingStatus.SERVING);
+
+        await().until(this::connected);
+    }
+
+    @Test
+    void aMemberThatWasNotReadyIsUsedAsSoonAsItIs() throws Exception {
+        find(lookUp());
+        ScriptedMember.Watch electing = member.watch();
+        electing.say(ServingStatus.NOT_SERVING);
+        lookUp();
+
+        electing.say(ServingStatus.SERVING);
+
+        await().until(this::connected);
+    }
+
+    @Test
     @Tag("long") // waits for the growing pauses between rounds
     void eachOutageIsLoggedOnceWhicheverMemberWasTriedLast() throws Exception {
-        failRoundsUntilWarning(1);
-        failRound("second");
+        find(lookUp());
+        ScriptedMember.Watch first = member.watch();
+        first.say(ServingStatus.NOT_SERVING);
+        CompletableFuture<Boolean> next = failRoundsUntilWarning(1);
+        resolvable = "second";
+        find(next);
+        member.watch().say(ServingStatus.NOT_SERVING);
+        next = lookUp();
         assertThat(warnings).singleElement().asString().contains("first:", "it is not ready");
 
-        find(lookUp());
-        ScriptedMember.Watch used = member.watch();
-        used.say(ServingStatus.SERVING);
+        resolvable = "first";
+        first.say(ServingStatus.SERVING);
         await().until(this::connected);
-        used.say(ServingStatus.NOT_SERVING);
+        find(next);
+        first.say(ServingStatus.NOT_SERVING);
 
         failRoundsUntilWarning(2);
     }
 
-    private void failRoundsUntilWarning(int number) throws Exception {
+    /** Returns the look-up of the round after the warning. */
+    private CompletableFuture<Boolean> failRoundsUntilWarning(int number) throws Exception {
+        CompletableFuture<Boolean> next = lookUp();
         for (int round = 0; round < 10 && warnings.size() < number; round++) {
-            failRound("first");
+            find(next);
+            next = lookUp();
         }
         assertThat(warnings).hasSize(number);
-    }
-
-    /** Runs a round in which only {@code name} has an address, and its member is not ready. */
-    private void failRound(String name) throws Exception {
-        CompletableFuture<Boolean> lookUp = lookUp();
-        resolvable = name;
-        find(lookUp);
-        ScriptedMember.Watch tried = member.watch();
-        tried.say(ServingStatus.NOT_SERVING);
-        tried.awaitGone();
-        assertThat(connected()).isFalse(); // also waits until the event loop has ended the round
+        return next;
     }
 }
