@@ -50,7 +50,8 @@ public final class AdminPort implements AutoCloseable {
     private static final Duration PATIENT = Duration.ofSeconds(10);
     /** Longer than a member tries to reach a quorum, so that its own error arrives before the timeout. */
     private static final Duration QUORUM = Duration.ofSeconds(15);
-    private static final Duration LONG = Duration.ofMinutes(5);
+    /** A backup arrives only as fast as its reader stores it. */
+    private static final Duration BACKUP = Duration.ofMinutes(30);
 
     private final ManagedChannel channel;
     private final Channel calls;
@@ -218,7 +219,7 @@ public final class AdminPort implements AutoCloseable {
 
     /** A backup of the whole state, in chunks. */
     public Iterator<StreamBackupResponse> backup() {
-        return stub(LONG).streamBackup(StreamBackupRequest.getDefaultInstance());
+        return stub(BACKUP).streamBackup(StreamBackupRequest.getDefaultInstance());
     }
 
     @Override

@@ -81,27 +81,33 @@ public final class BackupCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         checkKeep();
         Path folder = place.folder;
-        Path file = place.file;
+        Path file = place.file == null || place.file.toString().equals("-") ? null : place.file;
         if (folder != null) {
             refuseFolder(folder, folder.toAbsolutePath());
-            BackupFolder backups = new BackupFolder(folder);
-            ReceivedBackup backup = receive();
-            Path target = backups.file(Instant.now(), backup.cluster());
-            write(backup, target);
-            if (keep != null) {
-                backups.prune(target, keep).forEach(
-                        old -> Output.line(spec, old + ": deleted"));
-            }
-        } else if (file != null && file.toString().equals("-")) {
-            ReceivedBackup backup = receive();
-            backup.writeTo(Output.bytes(spec.commandLine()));
-            Output.note(spec, "standard output: " + backup);
         } else if (file != null) {
             refuseExisting(file);
             refuseFolder(file, file.toAbsolutePath().getParent());
-            write(receive(), file);
+        }
+        try (AdminPort port = options.open()) {
+            IncomingBackup backup = new IncomingBackup(port.backup());
+            if (folder != null) {
+                writeInto(backup, new BackupFolder(folder));
+            } else if (file != null) {
+                write(backup, file);
+            } else {
+                backup.writeTo(Output.bytes(spec.commandLine()));
+                Output.note(spec, "standard output: " + backup);
+            }
         }
         return ExitStatus.OK.status();
+    }
+
+    private void writeInto(IncomingBackup backup, BackupFolder backups) throws IOException {
+        Path target = backups.file(Instant.now(), backup.cluster());
+        write(backup, target);
+        if (keep != null) {
+            backups.prune(target, keep).forEach(old -> Output.line(spec, old + ": deleted"));
+        }
     }
 
     private void checkKeep() {
@@ -137,17 +143,11 @@ public final class BackupCommand implements Callable<Integer> {
         }
     }
 
-    private ReceivedBackup receive() throws IOException {
-        try (AdminPort port = options.open()) {
-            return ReceivedBackup.of(port.backup());
-        }
-    }
-
     /**
      * Writes a temporary file and renames it once it is durable. The temporary file also excludes other
      * writers.
      */
-    private void write(ReceivedBackup backup, Path target) throws IOException {
+    private void write(IncomingBackup backup, Path target) throws IOException {
         Path writing = target.resolveSibling(target.getFileName() + BackupFolder.WRITING);
         try (FileChannel channel = FileDiskRights.open(writing,
                 StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {

@@ -43,6 +43,7 @@ import dev.synod.paxos.Configuration;
 import dev.synod.paxos.Role;
 import dev.synod.state.InitialState;
 import dev.synod.state.Reply;
+import dev.synod.state.StateSnapshot;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.ServerMethodDefinition;
@@ -450,16 +451,17 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
         stream.setOnCancelHandler(() -> {});
         host.coordinator().read(Consistency.linearizable(), timeout(), state -> {
             NodeStatus status = status();
+            StateSnapshot snapshot = state.capture();
             stream.onNext(StreamBackupResponse.newBuilder()
                     .setHeader(StreamBackupResponse.Header.newBuilder().setFormat(BACKUP_FORMAT)
                             .setClusterId(String.valueOf(status.cluster()))
                             .setMemberId(String.valueOf(status.self()))
                             .setAppliedIndex(state.appliedIndex()).setRevision(state.revision())
-                            .setDigest(state.digest())
+                            .setDigest(state.digest()).setLengthBytes(snapshot.lengthBytes())
                             .setConfiguration(StatusMessages.of(status.configuration()))
                             .setVersion(identity.version()))
                     .build());
-            return new BackupStream(stream, bulk, loop, state.capture());
+            return new BackupStream(stream, bulk, loop, snapshot);
         }).whenComplete((backup, thrown) -> {
             if (thrown != null) {
                 stream.onError(error(thrown));
