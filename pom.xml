@@ -101,6 +101,9 @@
         <!-- Writes JSON; gRPC brings it anyway. -->
         <version.gson>2.14.0</version.gson>
 
+        <!-- S3 and the identities of pods, only for synod-backup. -->
+        <version.awssdk>2.59.7</version.awssdk>
+
         <!-- Kubernetes' types and its client, for the operator. The operator's framework is bound to this release:
              one version of everything of fabric8, which the enforcer checks. -->
         <version.fabric8>7.5.2</version.fabric8>
@@ -248,8 +251,49 @@
             </dependency>
             <dependency>
                 <groupId>dev.synod</groupId>
+                <artifactId>synod-backup</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.synod</groupId>
                 <artifactId>synod-crds</artifactId>
                 <version>${project.version}</version>
+            </dependency>
+            <!-- Without the SDK's default HTTP clients; that of the JDK takes their place. -->
+            <dependency>
+                <groupId>software.amazon.awssdk</groupId>
+                <artifactId>s3</artifactId>
+                <version>${version.awssdk}</version>
+                <exclusions>
+                    <exclusion>
+                        <groupId>software.amazon.awssdk</groupId>
+                        <artifactId>apache5-client</artifactId>
+                    </exclusion>
+                    <exclusion>
+                        <groupId>software.amazon.awssdk</groupId>
+                        <artifactId>netty-nio-client</artifactId>
+                    </exclusion>
+                </exclusions>
+            </dependency>
+            <dependency>
+                <groupId>software.amazon.awssdk</groupId>
+                <artifactId>sts</artifactId>
+                <version>${version.awssdk}</version>
+                <exclusions>
+                    <exclusion>
+                        <groupId>software.amazon.awssdk</groupId>
+                        <artifactId>apache5-client</artifactId>
+                    </exclusion>
+                    <exclusion>
+                        <groupId>software.amazon.awssdk</groupId>
+                        <artifactId>netty-nio-client</artifactId>
+                    </exclusion>
+                </exclusions>
+            </dependency>
+            <dependency>
+                <groupId>software.amazon.awssdk</groupId>
+                <artifactId>url-connection-client</artifactId>
+                <version>${version.awssdk}</version>
             </dependency>
             <dependency>
                 <groupId>io.fabric8</groupId>

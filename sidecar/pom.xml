@@ -29,6 +29,7 @@
         <module>client</module>
         <module>testkit</module>
         <module>cli</module>
+        <module>backup</module>
         <module>image</module>
         <module>image/oci</module>
     </modules>

@@ -28,6 +28,10 @@
             <groupId>dev.synod</groupId>
             <artifactId>synod-cli</artifactId>
         </dependency>
+        <dependency>
+            <groupId>dev.synod</groupId>
+            <artifactId>synod-backup</artifactId>
+        </dependency>
         <!-- BoringSSL for the sidecar. The build keeps only the library for its own processor. -->
         <dependency>
             <groupId>io.netty</groupId>

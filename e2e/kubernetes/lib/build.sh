@@ -23,6 +23,7 @@ programs=(
     "probe|node|./probe|5|"
     "helm|helm|helm.sh/helm/v3/cmd/helm|80|kubernetes-helm=4.2.0"
     "helm3|helm|helm.sh/helm/v3/cmd/helm|5|kubernetes-helm=3.15.1"
+    "rclone||||rclone=1.73.3" # the S3 server of the tests of backups; only from conda-forge
 )
 
 # A program that is built from its module has no version unless the linker sets it. Clients read the version.
@@ -44,7 +45,7 @@ linker_flags() {
 
 module_version() { sed -n "s|.*$2 \(v[^ ]*\).*|\1|p" "$kubernetes/programs/$1/go.mod" | head -n 1; }
 
-# The programs of the tier, or all programs.
+# The programs of the tier, or all that can be built.
 wanted_programs() {
     case $tier in
         apiserver) echo etcd kube-apiserver kubectl ;;
@@ -53,7 +54,7 @@ wanted_programs() {
             echo etcd kube-apiserver kubectl kube-controller-manager kube-scheduler kubelet kube-proxy coredns \
                 provisioner pause
             ;;
-        *) printf '%s\n' "${programs[@]%%|*}" ;;
+        *) printf '%s\n' "${programs[@]%%|*}" | grep -vx rclone ;;
     esac
 }
 
@@ -90,8 +91,7 @@ stored() {
     file=$(installed "$1")
     if [[ ! -x $file ]]; then
         IFS='|' read -r _ folder _ <<<"$(program_line "$1")"
-        take_checksum "$folder"
-        file=$store/$1-${checksums[$folder]}
+        [[ -z $folder ]] || { take_checksum "$folder" && file=$store/$1-${checksums[$folder]}; }
     fi
     echo "$file"
 }
@@ -177,6 +177,8 @@ install_missing() {
 build_missing() {
     local name folder package seconds total=0 number=0 unbuilt=()
     for name in "${missing[@]}"; do
+        [[ $name != rclone || -x $(stored rclone) ]] ||
+            fail "rclone needs micromamba; or install rclone 1.65 or later, and set SYNOD_RCLONE to its path"
         [[ -x $(stored "$name") ]] || unbuilt+=("$name")
     done
     if ((${#unbuilt[@]})); then

@@ -20,8 +20,9 @@ import java.nio.file.NoSuchFileException;
  * @param status the exit status of the process
  * @param message one line: what was wrong, with which value, what to do
  */
-record Failure(ExitStatus status, String message) {
-    static Failure of(Throwable failure) {
+public record Failure(ExitStatus status, String message) {
+    /** Treats an exception that no command expects as a bug. */
+    public static Failure of(Throwable failure) {
         return switch (failure) {
             case CommandException e -> new Failure(e.status(), text(e));
             case NotRecoverableException e -> new Failure(ExitStatus.DATA, text(e));

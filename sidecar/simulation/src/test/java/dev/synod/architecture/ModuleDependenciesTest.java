@@ -32,6 +32,8 @@ final class ModuleDependenciesTest {
                     "dev.synod.storage", "dev.synod.member", "dev.synod.node", "io.grpc", "io.netty.buffer",
                     "com.google.protobuf", "com.google.rpc", "com.google.gson", "org.snakeyaml", "picocli",
                     "com.sun.net.httpserver"),
+            new Rule("dev.synod.backup", "dev.synod.cli", "dev.synod.node.core", "dev.synod.paxos",
+                    "dev.synod.state", "dev.synod.storage", "software.amazon.awssdk", "picocli", "javax.net"),
             new Rule("dev.synod.node", "dev.synod.api", "dev.synod.spec", "dev.synod.coordination.v1",
                     "dev.synod.admin.v1", "dev.synod.transport.v1", "dev.synod.paxos", "dev.synod.state",
                     "dev.synod.storage", "dev.synod.member", "dev.synod.agent", "dev.synod.log", "io.grpc",

@@ -27,7 +27,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options of recover and restore, and the steps that both take after reading the source. */
-final class Target {
+public final class Target {
     /** The help of {@code --into}. */
     static final String INTO = "The folder for the new volume, which must be empty or not exist yet.";
 
@@ -63,6 +63,16 @@ final class Target {
     /** The keys of the old and the new volume. */
     VolumeKeys keys() {
         return key.keys();
+    }
+
+    /** Whether the folder has the intact volume of the new cluster, from an earlier run with the same id. */
+    public boolean isWritten(Path into) {
+        if (clusterId == null || !Files.isDirectory(into)) {
+            return false;
+        }
+        var disk = ReadOnlyFileDisk.at(into);
+        VolumeReport report = VolumeInspection.inspect(key.decrypted(disk), disk.holder());
+        return report.verdict() == VolumeReport.Verdict.SOUND && clusterId.equals(report.cluster());
     }
 
     /** Ends the command if the old volume is encrypted with another key. */
@@ -118,7 +128,7 @@ final class Target {
      *
      * @param into the folder for the new volume; null if the user gave {@code --in-place} instead
      */
-    int begin(LostCluster lost, @Nullable Path into) throws IOException, NotRecoverableException {
+    public int begin(LostCluster lost, @Nullable Path into) throws IOException, NotRecoverableException {
         revision.check();
         if (into == null) {
             throw new CommandException(ExitStatus.USAGE,

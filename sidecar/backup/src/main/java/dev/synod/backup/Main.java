@@ -1,0 +1,137 @@
+package dev.synod.backup;
+
+import dev.synod.cli.Failure;
+import dev.synod.cli.admin.AdminPort;
+import dev.synod.cli.cluster.AdminOptions;
+import dev.synod.cli.cluster.IncomingBackup;
+import dev.synod.cli.command.CommandException;
+import dev.synod.cli.command.ExitStatus;
+import dev.synod.cli.output.Output;
+import dev.synod.cli.output.Printable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.logging.LogManager;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.ScopeType;
+import picocli.CommandLine.Spec;
+
+/** Starts {@code synod-backup}. Its exit statuses are those of synodctl. */
+@Command(name = "synod-backup", subcommands = RestoreCommand.class, synopsisSubcommandLabel = "COMMAND",
+        description = "Keep the backups of a cluster in S3 or in a folder, and restore them.")
+public final class Main {
+    @Spec CommandSpec spec = CommandSpec.create();
+
+    // spotless:off
+    @Option(names = {"-h", "--help"}, usageHelp = true, scope = ScopeType.INHERIT,
+            description = "Show this help message and exit.")
+    boolean help;
+
+    @Option(names = "--report", paramLabel = "FILE", scope = ScopeType.INHERIT,
+            description = "Also write the result or the error to this file, as one line.")
+    private @Nullable Path report;
+    // spotless:on
+
+    private Main() {}
+
+    /** Runs one command and ends the process with its {@link ExitStatus}. */
+    public static void main(String[] arguments) {
+        Locale.setDefault(Locale.ROOT);
+        System.setProperty("slf4j.internal.verbosity", "ERROR");
+        LogManager.getLogManager().reset();
+        // The JVM has the options of synodctl, which trusts no public certificate authority.
+        System.clearProperty("javax.net.ssl.trustStore");
+        Main main = new Main();
+        CommandLine line = new CommandLine(main).setOut(Output.ofProcess()).setExpandAtFiles(false)
+                .setUsageHelpWidth(100).setExecutionStrategy(main::run)
+                .setExitCodeExceptionMapper(misuse -> ExitStatus.USAGE.status());
+        // In the image, the kernel passes the name of the script as the first argument.
+        System.exit(line.execute(
+                Arrays.copyOfRange(arguments, Boolean.getBoolean("synod.script") ? 1 : 0, arguments.length)));
+    }
+
+    @Command(description = "Store a backup, read it back, and then delete the oldest ones of this cluster.")
+    String create(@Mixin StoreOptions store, @Mixin AdminOptions member,
+            @Option(names = "--keep", paramLabel = "N", required = true,
+                    description = "How many backups remain, including this one.") int keep)
+            throws IOException {
+        if (keep < 1) {
+            throw new CommandException(ExitStatus.USAGE, "--keep is " + keep + "; allowed: 1 or more");
+        }
+        try (Backups backups = store.open(); AdminPort port = member.open()) {
+            IncomingBackup backup = new IncomingBackup(port.backup());
+            String name = backups.add(backup.cluster(), Instant.now(), backup::writeTo);
+            Output.note(spec, "stored and verified in " + backups + ": " + backup);
+            backups.prune(name, keep).forEach(old -> Output.note(spec, "deleted " + old));
+            return name;
+        }
+    }
+
+    @Command(description = "Print the names of the backups, the oldest first.")
+    void list(@Mixin StoreOptions store) throws IOException {
+        try (Backups backups = store.open()) {
+            backups.names().forEach(name -> Output.line(spec, name));
+        }
+    }
+
+    @Command(description = "Write a backup to standard output, decrypted, for synodctl volume restore.")
+    void read(@Mixin StoreOptions store,
+            @Parameters(paramLabel = "BACKUP", description = "A name that list prints.") String name)
+            throws IOException {
+        try (Backups backups = store.open()) {
+            backups.read(name, in -> in.transferTo(Output.bytes(spec.commandLine())));
+        }
+    }
+
+    private int run(ParseResult parsed) {
+        try {
+            int status = new CommandLine.RunLast().execute(parsed);
+            if (parsed.asCommandLineList().getLast().getExecutionResult() instanceof String result) {
+                Output.line(spec, result);
+                report(result);
+            }
+            return status;
+        } catch (CommandLine.ExecutionException e) {
+            return failed(e.getCause() == null ? e : e.getCause());
+        } catch (OutOfMemoryError e) {
+            return failed(e);
+        }
+    }
+
+    private int failed(Throwable thrown) {
+        Failure failure = failure(thrown);
+        if (failure.status() == ExitStatus.SOFTWARE && thrown instanceof Exception bug) {
+            Output.trace(spec.commandLine(), bug);
+        }
+        Output.note(spec, "synod-backup: " + failure.message());
+        report(failure.message());
+        return failure.status().status();
+    }
+
+    static Failure failure(Throwable thrown) {
+        return thrown instanceof OutOfMemoryError
+                ? new Failure(ExitStatus.CONFIGURATION,
+                        "the backup needs more memory; raise spec.sidecar.stateSize, or the heap")
+                : Failure.of(thrown);
+    }
+
+    private void report(String text) {
+        try {
+            if (report != null) {
+                Files.writeString(report, Printable.line(text));
+            }
+        } catch (IOException e) {
+            Output.note(spec, "synod-backup: --report cannot be written: " + e);
+        }
+    }
+}

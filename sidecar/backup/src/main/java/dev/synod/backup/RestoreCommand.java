@@ -1,0 +1,105 @@
+package dev.synod.backup;
+
+import dev.synod.cli.command.CommandException;
+import dev.synod.cli.command.ExitStatus;
+import dev.synod.cli.volume.Target;
+import dev.synod.paxos.Bytes;
+import dev.synod.paxos.Configuration;
+import dev.synod.paxos.Seal;
+import dev.synod.state.InitialState;
+import dev.synod.state.StateMachine;
+import dev.synod.state.StateSnapshot;
+import dev.synod.state.registry.StoreRegistry;
+import dev.synod.storage.BackupFile;
+import dev.synod.storage.LostCluster;
+import dev.synod.storage.NotRecoverableException;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Writes the volume of a new cluster's only voter. It returns a sentence about the result. */
+@Command(name = "restore", description = """
+        Start a new cluster from a backup in the store, as synodctl volume restore does from a file. With \
+        the same --cluster-id, it can be repeated. It never overwrites a volume.""")
+final class RestoreCommand implements Callable<String> {
+    private static final String LATEST = "Latest";
+
+    @Mixin private StoreOptions store = new StoreOptions();
+
+    @Mixin private Target target = new Target();
+
+    // spotless:off
+    @Parameters(paramLabel = "Latest|BACKUP", description = "The newest backup, or one that list prints.")
+    private String backup = LATEST;
+
+    @Option(names = "--into", paramLabel = "DIR", required = true,
+            description = "The folder for the new volume.")
+    private Path into = Path.of("");
+
+    @Option(names = "--or-empty",
+            description = "With Latest, start an empty cluster if the store answers and has no backup.")
+    private boolean orEmpty;
+    // spotless:on
+
+    @Override
+    public String call() throws IOException, NotRecoverableException {
+        if (target.isWritten(into)) {
+            return "an earlier attempt has written the volume";
+        }
+        try (Backups backups = store.open()) {
+            if (!backup.equals(LATEST)) {
+                return restore(backups, backup, "");
+            }
+            List<String> names = backups.names();
+            if (!names.isEmpty()) {
+                return restore(backups, names.getLast(),
+                        names.size() == 1 ? "" : "; the backup before it is " + names.get(names.size() - 2));
+            }
+            if (!orEmpty) {
+                throw new CommandException(ExitStatus.NO,
+                        "there is no backup in %s; check the store and its prefix".formatted(backups));
+            }
+            target.begin(LostCluster.ofBackup(emptyBackup()), into);
+            return "there is no backup in %s, so the cluster starts empty".formatted(backups);
+        }
+    }
+
+    /** An older backup is only mentioned, because it lacks writes, and a person must accept that. */
+    private String restore(Backups backups, String name, String alternative) {
+        try {
+            backups.read(name, in -> target.begin(LostCluster.ofBackup(in), into));
+            return "restored " + name;
+        } catch (IOException | NotRecoverableException e) {
+            throw new CommandException(e instanceof IOException ? ExitStatus.IO : ExitStatus.DATA,
+                    "%s cannot be restored: %s%s".formatted(name, Main.failure(e).message(), alternative), e);
+        }
+    }
+
+    /**
+     * An empty cluster also gets its volume from here. So the operator never has to decide whether an empty
+     * volume means that there was no backup.
+     */
+    private static InputStream emptyBackup() throws IOException {
+        UUID cluster = UUID.randomUUID();
+        StateSnapshot state = InitialState.LOCAL.snapshot(new StateMachine(cluster, StoreRegistry.ALL));
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        BackupFile file = new BackupFile(out);
+        Bytes header =
+                BackupFile.header(cluster, state.index(), state.lengthBytes(), Configuration.NONE, Seal.NONE);
+        file.write(header.array(), 0, header.length());
+        for (Bytes chunk : state.chunks()) {
+            file.write(chunk.array(), 0, chunk.length());
+        }
+        file.seal();
+        return new ByteArrayInputStream(out.toByteArray());
+    }
+}

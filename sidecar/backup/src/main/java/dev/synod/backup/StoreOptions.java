@@ -1,0 +1,122 @@
+package dev.synod.backup;
+
+import dev.synod.cli.command.CommandException;
+import dev.synod.cli.command.ExitStatus;
+import dev.synod.node.core.KeyFile;
+import dev.synod.storage.VolumeKeys;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import java.time.Duration;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.EnvironmentVariableCredentialsProvider;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.S3ClientBuilder;
+
+/** The options that say where the backups are, and which key they have. */
+final class StoreOptions {
+    private static final String S3 = "s3://";
+
+    // spotless:off
+    @Option(names = "--store", paramLabel = "s3://BUCKET/PREFIX|DIR", required = true,
+            description = """
+                    Where the backups are. For S3, set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY; without \
+                    them, the AWS SDK looks for a profile or for the identity of the pod or machine.""")
+    private String store = "";
+
+    @Option(names = "--name", paramLabel = "NAME", required = true,
+            description = "The name of the cluster, which is its folder in the store.")
+    private String name = "";
+
+    @Option(names = "--s3-endpoint", paramLabel = "URL", description = "Default is Amazon S3.")
+    private @Nullable URI endpoint;
+
+    @Option(names = "--s3-region", paramLabel = "REGION", defaultValue = "${env:AWS_REGION:-us-east-1}",
+            description = "Default $AWS_REGION, else us-east-1.")
+    private String region = "";
+
+    @Option(names = "--s3-ca", paramLabel = "FILE",
+            description = "CA certificates of the endpoint, in PEM; default are the public ones.")
+    private @Nullable Path authorities;
+
+    @Option(names = "--key", paramLabel = "FILE",
+            description = "File with the keys of the backups. Without it, new backups are not encrypted.")
+    private @Nullable Path key;
+    // spotless:on
+
+    Backups open() throws IOException {
+        if (!name.matches("[a-z0-9][-a-z0-9]*")) {
+            throw new CommandException(ExitStatus.USAGE,
+                    "--name is '%s'; allowed: a-z, 0-9 and '-'".formatted(name));
+        }
+        VolumeKeys keys = key == null ? VolumeKeys.NONE : KeyFile.read(key);
+        if (!store.startsWith(S3)) {
+            return new Backups(new FolderStore(Path.of(store)), name, keys);
+        }
+        String[] parts = (store.substring(S3.length()) + "/").replaceAll("/+", "/").split("/", 2);
+        return new Backups(new S3Store(client(), parts[0], parts[1]), name, keys);
+    }
+
+    private S3Client client() {
+        UrlConnectionHttpClient.Builder http = UrlConnectionHttpClient.builder()
+                .connectionTimeout(Duration.ofSeconds(10)).socketTimeout(Duration.ofMinutes(1));
+        if (authorities != null) {
+            TrustManager[] trusted = trusted(authorities);
+            http.tlsTrustManagersProvider(() -> trusted);
+        }
+        S3ClientBuilder s3 = S3Client.builder().httpClientBuilder(http).region(Region.of(region))
+                .credentialsProvider(credentials())
+                // Other stores than Amazon's reject these checksums. Each backup is read back instead.
+                .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+                .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
+                .serviceConfiguration(it -> it.chunkedEncodingEnabled(false));
+        if (endpoint == null) {
+            return s3.build();
+        }
+        if (!endpoint.toString().matches("https?://.+") || endpoint.getHost() == null) {
+            throw new CommandException(ExitStatus.USAGE,
+                    "--s3-endpoint is '%s'; allowed: a URL such as https://s3.example.com"
+                            .formatted(endpoint));
+        }
+        return s3.endpointOverride(endpoint).forcePathStyle(true).build();
+    }
+
+    /** Keys that are set but unusable must fail, and not be replaced by the identity of the node. */
+    private static AwsCredentialsProvider credentials() {
+        return System.getenv("AWS_ACCESS_KEY_ID") == null
+                ? DefaultCredentialsProvider.builder().build()
+                : EnvironmentVariableCredentialsProvider.create();
+    }
+
+    private static TrustManager[] trusted(Path file) {
+        try (InputStream in = Files.newInputStream(file)) {
+            KeyStore roots = KeyStore.getInstance(KeyStore.getDefaultType());
+            roots.load(null, null);
+            for (Certificate root : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
+                roots.setCertificateEntry(String.valueOf(roots.size()), root);
+            }
+            TrustManagerFactory trust =
+                    TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            trust.init(roots);
+            return trust.getTrustManagers();
+        } catch (IOException | GeneralSecurityException e) {
+            throw new CommandException(ExitStatus.CONFIGURATION,
+                    "%s must be a file with CA certificates in PEM: %s".formatted(file, e.getMessage()), e);
+        }
+    }
+}

@@ -1,0 +1,252 @@
+package dev.synod.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import dev.synod.client.Coordination;
+import dev.synod.client.Value;
+import dev.synod.state.Restore;
+import dev.synod.state.StateMachine;
+import dev.synod.state.registry.StoreRegistry;
+import dev.synod.storage.LostCluster;
+import dev.synod.storage.ReadOnlyFileDisk;
+import dev.synod.storage.VolumeKeys;
+import dev.synod.testkit.TestCluster;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The program as a process, with a real member and a real S3 server. Each test has a store of its own. */
+@Tag("whole")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class MainTest {
+    private static final int VALUES = 150;
+    private static final String TEXT = "secret-".repeat(9_000);
+
+    private TestCluster cluster;
+    private long revision;
+
+    /** The exit status of a run, and its report. */
+    private record Ended(int status, String report) {}
+
+    /** One folder, and the options of a store in it. */
+    private static final class Site {
+        final Path folder;
+        final Path volume;
+        final Map<String, String> options = new HashMap<>(Map.of("--name", "orders"));
+        final Map<String, String> variables = new HashMap<>(S3Server.CREDENTIALS);
+        final UUID id = UUID.randomUUID();
+
+        Site(Path folder, String endpoint) {
+            this.folder = folder;
+            this.volume = folder.resolve("volume");
+            options.put("--store", "s3://" + S3Server.BUCKET + "/shop");
+            options.put("--s3-endpoint", endpoint);
+        }
+
+        void newKey() throws IOException {
+            byte[] key = new byte[32];
+            new SecureRandom().nextBytes(key);
+            options.put("--key", Files.writeString(Files.createTempFile(folder, "key", ""),
+                    Base64.getEncoder().encodeToString(key)).toString());
+        }
+
+        Ended run(String... arguments) throws Exception {
+            Path report = Files.createTempFile(folder, "report", "");
+            Path log = folder.resolve("log");
+            List<String> command = new ArrayList<>(List.of(tool("java"), "-XX:TieredStopAtLevel=1",
+                    "-XX:+UseSerialGC", "-Xmx128m", "-cp", System.getProperty("java.class.path"),
+                    Main.class.getName()));
+            command.addAll(List.of(arguments));
+            command.add("--report=" + report);
+            options.forEach((name, value) -> command.add(name + "=" + value));
+            ProcessBuilder builder =
+                    new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
+            builder.environment().clear();
+            builder.environment().putAll(variables);
+            int status = finished(builder.start());
+            assertThat(report).as(Files.readString(log)).isNotEmptyFile();
+            return new Ended(status, Files.readString(report));
+        }
+
+        Ended restore(String backup, String... more) throws Exception {
+            return run(Stream.concat(Stream.of("restore", backup, "--into=" + volume, "--cluster-id=" + id,
+                    "--address=127.0.0.1:7401", "--first-revision=Time", "--yes"), Stream.of(more))
+                    .toArray(String[]::new));
+        }
+
+        /** Even with the permission to start empty. */
+        void restoresNothing(String... because) throws Exception {
+            Ended ended = restore("Latest", "--or-empty");
+            assertThat(ended.status()).as(ended.report()).isNotZero();
+            assertThat(ended.report()).contains(because);
+            assertThat(volume).doesNotExist();
+        }
+
+        StateMachine state() throws Exception {
+            LostCluster lost = LostCluster.ofVolume(ReadOnlyFileDisk.at(volume), VolumeKeys.NONE,
+                    LostCluster.Damage.REFUSED);
+            Restore restore = new Restore(StoreRegistry.ALL);
+            lost.state().forEach(piece -> restore.accept(piece.array(), 0, piece.length()));
+            return restore.finish();
+        }
+    }
+
+    private static String tool(String name) {
+        return Path.of(System.getProperty("java.home"), "bin", name).toString();
+    }
+
+    private static int finished(Process process) throws InterruptedException {
+        try {
+            assertThat(process.waitFor(3, TimeUnit.MINUTES)).as("the end of %s", process).isTrue();
+            return process.exitValue();
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    @BeforeAll
+    void fillAStateThatNeedsTwoParts() {
+        cluster = TestCluster.start(1);
+        try (Coordination client = cluster.connect(0)) {
+            for (int i = 0; i < VALUES; i++) {
+                revision = client.values().put("key-" + i, Value.of(TEXT));
+            }
+        }
+    }
+
+    @AfterAll
+    void stop() {
+        cluster.close();
+    }
+
+    private String create(Site site, int keep) throws Exception {
+        Ended ended = site.run("create", "--keep=" + keep, "--admin=" + cluster.member(0).adminEndpoint());
+        assertThat(ended.status()).as(ended.report()).isZero();
+        return ended.report();
+    }
+
+    @Test
+    void anEncryptedBackupInABucketIsRestoredOnlyIfItIsIntactAndTheKeyFits(@TempDir Path folder)
+            throws Exception {
+        try (S3Server s3 = new S3Server(folder)) {
+            Site site = new Site(folder, s3.endpoint);
+            site.newKey();
+            String older = create(site, 2);
+            String latest = create(site, 2);
+            Path object = s3.bucket.resolve("shop").resolve(latest);
+            byte[] stored = Files.readAllBytes(object);
+            assertThat(stored.length).isGreaterThan(S3Store.PART_BYTES);
+            assertThat(new String(stored, StandardCharsets.ISO_8859_1).contains("secret-")).isFalse();
+
+            Files.write(object, Arrays.copyOf(stored, stored.length - 1));
+            site.restoresNothing(latest + " cannot be restored", "damaged",
+                    "the backup before it is " + older);
+            Files.write(object, stored);
+
+            Map<String, String> right = Map.copyOf(site.options);
+            site.newKey();
+            site.restoresNothing(latest, "is encrypted with the key");
+            site.options.putAll(right);
+
+            assertThat(site.restore("Latest")).isEqualTo(new Ended(0, "restored " + latest));
+            StateMachine state = site.state();
+            assertThat(state.clusterId()).isEqualTo(site.id);
+            assertThat(state.revision()).isGreaterThan(revision + 1_000_000_000);
+            assertThat(state.bytes()).isGreaterThan((long) VALUES * TEXT.length());
+        }
+    }
+
+    @Test
+    void onlyAStoreThatListsNoBackupAllowsAnEmptyCluster(@TempDir Path folder) throws Exception {
+        Site site;
+        try (S3Server s3 = new S3Server(folder)) {
+            site = new Site(folder, s3.endpoint);
+            site.variables.put("AWS_SECRET_ACCESS_KEY", "another");
+            site.restoresNothing("cannot list s3://backups/shop/orders/", "check the credentials");
+            site.variables.putAll(S3Server.CREDENTIALS);
+
+            Files.delete(s3.bucket);
+            site.restoresNothing("NoSuchBucket");
+            Files.createDirectory(s3.bucket);
+
+            assertThat(site.restore("Latest", "--or-empty")).isEqualTo(new Ended(0,
+                    "there is no backup in s3://backups/shop/orders, so the cluster starts empty"));
+            assertThat(site.state().revision()).isGreaterThan(revision + 1_000_000_000);
+        }
+        Site later = new Site(Files.createDirectory(folder.resolve("later")),
+                site.options.getOrDefault("--s3-endpoint", ""));
+        later.restoresNothing("cannot list", "check the endpoint");
+    }
+
+    @Test
+    void aWebServerThatAnswersEverythingIsNotAnEmptyStore(@TempDir Path folder) throws Exception {
+        HttpServer web = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        web.createContext("/", call -> {
+            call.sendResponseHeaders(200, -1);
+            call.close();
+        });
+        web.start();
+        try {
+            new Site(folder, "http://127.0.0.1:" + web.getAddress().getPort())
+                    .restoresNothing("does not answer as S3 does");
+        } finally {
+            web.stop(0);
+        }
+    }
+
+    @Test
+    void aRestoreCanBeRepeatedButOverwritesNoOtherVolume(@TempDir Path folder) throws Exception {
+        Site site = new Site(folder, "http://127.0.0.1:1");
+        site.options.put("--store", Files.createDirectory(folder.resolve("claim")).toString());
+        assertThat(site.restore("Latest").report()).startsWith("there is no backup in");
+        assertThat(site.volume).doesNotExist();
+        String name = create(site, 1);
+        assertThat(site.restore(name)).isEqualTo(new Ended(0, "restored " + name));
+        long first = site.state().revision();
+
+        assertThat(site.restore("Latest"))
+                .isEqualTo(new Ended(0, "an earlier attempt has written the volume"));
+        Site other = new Site(folder, "");
+        other.options.putAll(site.options);
+        assertThat(other.restore("Latest").report()).contains("already contains a volume");
+        assertThat(site.state().clusterId()).isEqualTo(site.id);
+        assertThat(site.state().revision()).isEqualTo(first);
+    }
+
+    @Test
+    @Tag("long")
+    void anEndpointWithAPrivateAuthorityIsTrustedOnlyWithItsCertificate(@TempDir Path folder)
+            throws Exception {
+        String key = folder.resolve("tls.key").toString();
+        String certificate = folder.resolve("tls.crt").toString();
+        assertThat(finished(new ProcessBuilder("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt",
+                "ec_paramgen_curve:P-256", "-nodes", "-days", "1", "-subj", "/CN=s3", "-addext",
+                "subjectAltName=IP:127.0.0.1", "-keyout", key, "-out", certificate).start())).isZero();
+        try (S3Server s3 = new S3Server(folder, "--cert=" + certificate, "--key=" + key)) {
+            Site site = new Site(folder, s3.endpoint);
+            site.restoresNothing("certification path");
+            site.options.put("--s3-ca", certificate);
+            assertThat(s3.bucket.resolve("shop").resolve(create(site, 1))).isRegularFile();
+        }
+    }
+}
