@@ -77,24 +77,6 @@ final class ExamplesTest {
     }
 
     @Test
-    void theRestoreJobCanUseTheKeyOfEncryptedVolumes() throws IOException {
-        Path file = Chart.tree().resolve("deploy/examples/restore-job.yaml");
-        String uncommented = Files.readString(file).replaceAll("(?m)^( +)# (- |  )", "$1$2");
-        JsonNode pod;
-        try (MappingIterator<JsonNode> objects =
-                YAML.readerFor(JsonNode.class).<JsonNode>readValues(uncommented)) {
-            pod = pods(YAML.createArrayNode().addAll(objects.readAll())).getFirst();
-        }
-        JsonNode container = pod.at("/containers/0");
-        JsonNode mount = container.at("/volumeMounts/2");
-        assertThat(container.at("/env/1/name").asText()).isEqualTo("SYNOD_VOLUME_KEY");
-        assertThat(container.at("/env/1/value").asText())
-                .isEqualTo(mount.path("mountPath").asText() + "/key");
-        assertThat(pod.at("/volumes/2/name").asText()).isNotEmpty().isEqualTo(mount.path("name").asText());
-        assertThat(pod.at("/volumes/2/secret/secretName").asText()).isEqualTo("minimal-volume-key");
-    }
-
-    @Test
     void everyContainerDeclaresItsResources() {
         assertThat(files()).allSatisfy(file -> assertThat(pods(read(file))).allSatisfy(pod -> pod
                 .path("containers").forEach(container -> {

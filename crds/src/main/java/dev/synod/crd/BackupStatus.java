@@ -22,6 +22,11 @@ public record BackupStatus(
                 it.""") @Nullable String lastName,
         @JsonPropertyDescription("""
                 The backup that the annotation synod.dev/backup-now requests.""") @Nullable Request request) {
+    /** Whether the request with this value has succeeded or failed. */
+    public boolean hasEnded(String id) {
+        return request != null && request.id().equals(id) && request.state() != State.Running;
+    }
+
     /**
      * A requested backup.
      *

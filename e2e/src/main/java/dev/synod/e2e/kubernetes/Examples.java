@@ -1,5 +1,9 @@
 package dev.synod.e2e.kubernetes;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.synod.crd.Annotations;
+import dev.synod.crd.BackupStatus;
 import dev.synod.crd.CoordinationCluster;
 import dev.synod.crd.CoordinationClusterStatus;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -9,6 +13,9 @@ import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.ExecWatch;
+import io.fabric8.kubernetes.client.dsl.Resource;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -21,10 +28,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -62,13 +71,18 @@ public final class Examples {
 
     /** Creates the objects in a file, with the tested image of the sidecar. */
     public void apply(String file) {
-        load(file).forEach(
+        apply(file, text -> text);
+    }
+
+    /** The same with a changed text. */
+    public void apply(String file, UnaryOperator<String> change) {
+        load(file, change).forEach(
                 object -> client().resource(object).inNamespace(stage.namespace()).serverSideApply());
     }
 
     /** Deletes the objects in a file, including the volume claims of a cluster. */
     public void delete(String file) {
-        for (HasMetadata object : load(file)) {
+        for (HasMetadata object : load(file, text -> text)) {
             client().resource(object).inNamespace(stage.namespace()).delete();
             if (object.getKind().equals("CoordinationCluster")) { // this object has no type of its own here
                 deleteClaims(object.getMetadata().getName());
@@ -76,16 +90,17 @@ public final class Examples {
         }
     }
 
-    private List<HasMetadata> load(String file) {
+    private List<HasMetadata> load(String file, UnaryOperator<String> change) {
         try {
-            String text = Files.readString(FOLDER.resolve(file)).replaceAll(IMAGE, Stage.sidecarImage());
+            String text = change.apply(Files.readString(FOLDER.resolve(file)))
+                    .replaceAll(IMAGE, Stage.sidecarImage());
             return client().load(new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8))).items();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    /** Waits until the pods have ended, and deletes the volumes, as in the first steps of a restore. */
+    /** Waits until the pods have ended, and deletes the volumes. */
     public void deleteClaims(String cluster) {
         var pods = client().pods().inNamespace(stage.namespace()).withLabel("synod.dev/cluster", cluster);
         Waiting.until("the end of the pods of " + cluster, PATIENCE, () -> pods.list().getItems().isEmpty(),
@@ -98,16 +113,33 @@ public final class Examples {
                         + " are left");
     }
 
+    private Resource<CoordinationCluster> cluster(String name) {
+        return client().resources(CoordinationCluster.class).inNamespace(stage.namespace()).withName(name);
+    }
+
+    /** The status of a cluster. */
+    public CoordinationClusterStatus status(String cluster) {
+        return Objects.requireNonNull(cluster(cluster).require().getStatus(), "no status");
+    }
+
     /** Waits until a cluster is ready. */
     public Duration awaitReady(String cluster) {
-        var resource = client().resources(CoordinationCluster.class).inNamespace(stage.namespace())
-                .withName(cluster);
-        Supplier<CoordinationClusterStatus> seen =
-                () -> Objects.requireNonNull(resource.require().getStatus(), "no status");
         return Waiting.until(cluster + " to be ready", PATIENCE,
-                () -> seen.get().conditions().stream().anyMatch(each -> each.isTrue("Ready")),
-                () -> seen.get().voters() + " voters: " + seen.get().conditions().stream()
+                () -> status(cluster).conditions().stream().anyMatch(each -> each.isTrue("Ready")),
+                () -> status(cluster).voters() + " voters: " + status(cluster).conditions().stream()
                         .map(each -> each.type() + "=" + each.status() + " " + each.message()).toList());
+    }
+
+    /** Requests a backup, waits for its success, and returns its name. */
+    public String backUp(String cluster) {
+        String id = UUID.randomUUID().toString();
+        cluster(cluster).patch(PatchContext.of(PatchType.JSON_MERGE),
+                "{\"metadata\":{\"annotations\":{\"%s\":\"%s\"}}}".formatted(Annotations.BACKUP_NOW, id));
+        Supplier<BackupStatus> seen = () -> Objects.requireNonNull(status(cluster).backup(), "no backups");
+        Waiting.until("a backup", PATIENCE, () -> seen.get().hasEnded(id), () -> seen.get().toString());
+        BackupStatus.Request ended = Objects.requireNonNull(seen.get().request());
+        assertThat(ended.state()).as(ended.message()).isEqualTo(BackupStatus.State.Succeeded);
+        return ended.message();
     }
 
     /** Waits until a Job is complete. */
@@ -143,11 +175,6 @@ public final class Examples {
         client().resource(now).create();
     }
 
-    /** The log of the only pod of a Job. */
-    public String logOfJob(String job) {
-        return client().batch().v1().jobs().inNamespace(stage.namespace()).withName(job).getLog();
-    }
-
     /** The log of the application in a pod so far. */
     public String logOfApp(String pod) {
         return client().pods().inNamespace(stage.namespace()).withName(pod).inContainer("app").getLog();
@@ -179,10 +206,14 @@ public final class Examples {
 
     /** The revision of the member in a pod. Every later fencing token is greater. */
     public long revision(String pod) {
-        String status = synodctl(pod, "status", "-o", "json");
-        return Pattern.compile("\"revision\": *\"?(\\d+)").matcher(status).results()
+        return largest("revision", synodctl(pod, "status", "-o", "json"));
+    }
+
+    /** The largest number in the fields of a JSON text that have this name. */
+    public static long largest(String field, String json) {
+        return Pattern.compile("\"" + field + "\": *\"?(\\d+)").matcher(json).results()
                 .mapToLong(found -> Long.parseLong(found.group(1))).max()
-                .orElseThrow(() -> new AssertionError("no revision in " + status));
+                .orElseThrow(() -> new AssertionError("no " + field + " in " + json));
     }
 
     /** Runs synodctl in a container. Its image contains synodctl, but no shell. */

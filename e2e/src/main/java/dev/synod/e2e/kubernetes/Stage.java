@@ -21,6 +21,7 @@ public final class Stage implements AutoCloseable {
     private final LocalOperator operator;
     private final PodAccess access = new PodAccess(client);
     private final Path traces;
+    private final Path account;
 
     private Stage() {
         traces = Path.of(System.getProperty("synod.e2e.traces", "target/e2e")).toAbsolutePath();
@@ -32,7 +33,8 @@ public final class Stage implements AutoCloseable {
         new Definition(client).apply();
         namespace = new TestNamespace(client);
         Runtime.getRuntime().addShutdownHook(new Thread(namespace::leave, "namespace-end"));
-        operator = new LocalOperator(OperatorAccount.create(client, namespace.name()), namespace.name(),
+        account = OperatorAccount.create(client, namespace.name());
+        operator = new LocalOperator(account, namespace.name(),
                 sidecarImage(), traces.resolve("operator-" + namespace.name() + ".log"));
         operator.start();
         Progress.say(
@@ -81,6 +83,19 @@ public final class Stage implements AutoCloseable {
     /** The namespace for all objects of these scenarios. */
     public String namespace() {
         return namespace.name();
+    }
+
+    /** Deletes the namespace with everything in it, and creates it again with a new operator. */
+    public void recreateNamespace() {
+        operator.kill(); // its account and its Lease are in the namespace
+        namespace.close();
+        namespace.create();
+        try {
+            Files.write(account, Files.readAllBytes(OperatorAccount.create(client, namespace.name())));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        operator.start();
     }
 
     /** The operator of these scenarios. */

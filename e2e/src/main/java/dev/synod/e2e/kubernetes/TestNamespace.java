@@ -16,6 +16,10 @@ final class TestNamespace implements AutoCloseable {
     TestNamespace(KubernetesClient client) {
         this.client = client;
         name = "e2e-" + HexFormat.of().toHexDigits(new Random().nextInt());
+        create();
+    }
+
+    void create() {
         client.namespaces().resource(new NamespaceBuilder().withNewMetadata().withName(name)
                 .addToLabels(LEVEL + "enforce", "restricted")
                 .addToLabels(LEVEL + "warn", "restricted")

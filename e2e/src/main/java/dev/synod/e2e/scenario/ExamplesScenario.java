@@ -3,14 +3,17 @@ package dev.synod.e2e.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import dev.synod.crd.BackupStatus;
 import dev.synod.crd.CoordinationCluster;
 import dev.synod.e2e.kubernetes.Examples;
 import dev.synod.e2e.kubernetes.Scenario;
 import dev.synod.e2e.kubernetes.Waiting;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Order;
@@ -26,7 +29,7 @@ final class ExamplesScenario extends Scenario {
     private static final String ELECTION = "app-with-leader-election.yaml";
     private static final String ZONES = "five-voters-three-zones-with-observers.yaml";
     private static final Set<String> BESIDE_MINIMAL = Set.of("agent-job.yaml", "agent-deployment.yaml",
-            "agent-cronjob.yaml", "backup-cronjob.yaml", "restore-job.yaml");
+            "agent-cronjob.yaml");
 
     private @Nullable Examples made;
 
@@ -40,7 +43,8 @@ final class ExamplesScenario extends Scenario {
     @Test
     void everyExampleIsTested() {
         Set<String> tried = new TreeSet<>(BESIDE_MINIMAL);
-        tried.addAll(Set.of(MINIMAL, LOCKS, ELECTION, ZONES, RightsScenario.EXAMPLE));
+        tried.addAll(Set.of(MINIMAL, LOCKS, ELECTION, ZONES, RightsScenario.EXAMPLE,
+                RestoreScenario.EXAMPLE));
         assertThat(Examples.all()).isEqualTo(tried);
     }
 
@@ -89,7 +93,7 @@ final class ExamplesScenario extends Scenario {
     }
 
     @Test
-    void agentsUseTheMinimalClusterAndItIsRestoredFromItsBackup() {
+    void agentsUseTheMinimalCluster() {
         // With a Synod namespace, which the agents and the container synod must both use.
         stage().client().resource("""
                 apiVersion: synod.dev/v1alpha1
@@ -110,31 +114,53 @@ final class ExamplesScenario extends Scenario {
         assertThat(examples().synodctl("minimal-0", "kv", "get", "nightly/done")).isEqualTo("yes")
                 .isEqualTo(examples().synodctl("minimal-0", "kv", "get", "-n", "shop", "nightly/done"));
 
-        examples().apply("backup-cronjob.yaml");
-        examples().runNow("minimal-backup", "backup-now");
-        examples().awaitComplete("backup-now");
-        assertThat(examples().logOfJob("backup-now")).contains("/backups/", "revision");
-        examples().synodctl("minimal-0", "kv", "put", "schema/version", "8");
+        examples().delete(MINIMAL);
+        BESIDE_MINIMAL.forEach(examples()::delete);
+    }
+
+    @Test
+    @Tag(LONG)
+    void runningAgentsReturnToAClusterThatIsRestoredFromAScheduledBackupOnAClaim() {
+        stage().client().resource("""
+                apiVersion: v1
+                kind: PersistentVolumeClaim
+                metadata: {name: backups}
+                spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+                """).inNamespace(stage().namespace()).create();
+        UnaryOperator<String> withBackups = text -> text.replace("\nspec:\n", """
+
+                spec:
+                  backup: {persistentVolumeClaim: backups, schedule: "* * * * *", keep: 1}
+                  bootstrap: {restore: {ifMissing: Empty}}
+                """);
+        examples().apply(MINIMAL, withBackups);
+        examples().awaitReady("minimal");
+        examples().synodctl("minimal-0", "kv", "put", "schema/version", "7");
+        // Scheduled backups do not overlap, so the second one that is reported began after the write.
+        Set<String> later = new TreeSet<>();
+        Instant written = Instant.now();
+        examples().apply("agent-deployment.yaml");
+        examples().awaitAvailable("worker");
+        Waiting.until("two scheduled backups", PATIENCE, () -> {
+            BackupStatus backups = examples().status("minimal").backup();
+            String last = backups == null ? null : backups.lastSuccessTime();
+            if (last != null && Instant.parse(last).isAfter(written)) {
+                later.add(last);
+            }
+            return later.size() > 1;
+        }, () -> String.valueOf(examples().status("minimal").backup()));
         long lastToken = examples().revision("minimal-0");
         examples().delete(MINIMAL);
 
-        examples().apply("restore-job.yaml");
-        examples().awaitComplete("minimal-restore");
-        stage().client().resource("""
-                apiVersion: synod.dev/v1alpha1
-                kind: CoordinationCluster
-                metadata: {name: minimal}
-                spec: {storage: {existing: Adopt}, sidecar: {namespace: shop}}
-                """).inNamespace(stage().namespace()).serverSideApply();
+        examples().apply(MINIMAL, withBackups);
         figure("a restored cluster to ready", examples().awaitReady("minimal"));
-        examples().deleteJob("minimal-restore");
         assertThat(examples().synodctl("minimal-2", "kv", "get", "schema/version")).isEqualTo("7");
         assertThat(examples().revision("minimal-2")).isGreaterThan(lastToken);
         figure("until agents lead in it", Waiting.until("an earlier agent to lead in the new cluster",
                 PATIENCE, () -> examples().synodctl("minimal-0", "elect", "leader", "work").contains("leads"),
                 () -> examples().synodctl("minimal-0", "session", "ls")));
         examples().delete(MINIMAL);
-        BESIDE_MINIMAL.forEach(examples()::delete);
+        examples().delete("agent-deployment.yaml");
     }
 
     @Test

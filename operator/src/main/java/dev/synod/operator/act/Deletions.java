@@ -5,6 +5,7 @@ import dev.synod.operator.plan.Slot;
 import io.fabric8.kubernetes.api.model.DeleteOptions;
 import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -36,6 +37,13 @@ final class Deletions {
     void recoveryJob(Names names, String uid) {
         delete("/apis/batch/v1/namespaces/" + names.namespace() + "/jobs/" + names.recovery(),
                 options(uid).withPropagationPolicy("Background").build());
+    }
+
+    /** Deletes a Job or a CronJob with its pods. */
+    void batchObject(HasMetadata object) {
+        delete("/apis/batch/v1/namespaces/" + object.getMetadata().getNamespace() + "/" + object.getPlural()
+                + "/" + object.getMetadata().getName(),
+                options(object.getMetadata().getUid()).withPropagationPolicy("Background").build());
     }
 
     private static DeleteOptionsBuilder options(String uid) {

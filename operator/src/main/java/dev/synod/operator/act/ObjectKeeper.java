@@ -29,6 +29,7 @@ public final class ObjectKeeper {
     private final AccessKeeper access;
     private final ClaimOwners claims;
     private final Patches patches;
+    private final BackupKeeper backups;
 
     /** Creates a keeper that draws tokens from {@code random}. */
     public ObjectKeeper(KubernetesClient client, SecureRandom random) {
@@ -37,6 +38,12 @@ public final class ObjectKeeper {
         this.access = new AccessKeeper(client, random);
         this.claims = new ClaimOwners(client);
         this.patches = new Patches(client);
+        this.backups = new BackupKeeper(client);
+    }
+
+    /** The keeper of the objects for backups, whose failures do not stop a pass. */
+    public BackupKeeper backups() {
+        return backups;
     }
 
     /** With the retention Retain, makes sure that no claim is deleted with the cluster. */

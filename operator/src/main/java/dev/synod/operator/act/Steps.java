@@ -1,6 +1,7 @@
 package dev.synod.operator.act;
 
 import dev.synod.operator.members.MemberAdmin;
+import dev.synod.operator.model.BackupJobs;
 import dev.synod.operator.model.BootstrapRecord;
 import dev.synod.operator.model.DesiredObjects;
 import dev.synod.operator.model.Names;
@@ -65,6 +66,11 @@ public final class Steps {
         switch (action) {
             case Action.WriteLatch it -> createRecord(now,
                     new Latch(identities.get(), identities(it.voters()), false));
+            case Action.BeginRestore() ->
+                    createRecord(now, Latch.toRestore(identities.get(), identities.get()));
+            case Action.CreateFirstClaim() -> createUnlessThere(new BackupJobs(now.desired()).firstClaim());
+            case Action.RunRestore it -> createUnlessThere(
+                    new BackupJobs(now.desired()).restore(latch(now), it.generation(), now.observed().at()));
             case Action.AdoptLatch it -> createRecord(now,
                     new Latch(it.cluster(), votersOf(now.observed()), true));
             case Action.NoteStart it -> changeLatch(now, old -> old.starting(it.start()));

@@ -36,6 +36,8 @@ public record BootstrapRecord(
      * would format the remaining volumes without that state, and the states of the members would differ.
      */
     private static final String FORMATTING = "formatting";
+    /** Replaces "false" during a restore. Those operators refuse it too, and create no empty cluster. */
+    private static final String RESTORING = "restoring";
     private static final String FIRST_LEVEL = "firstLevel";
     private static final String FIRST_REVISION = "firstRevision";
     private static final String IMAGE = "image";
@@ -109,7 +111,7 @@ public record BootstrapRecord(
         Map<String, String> data = new TreeMap<>(Map.of(
                 CLUSTER, latch.cluster().toString(),
                 INITIAL, String.join("\n", latch.initial().stream().map(UUID::toString).toList()),
-                INITIALISED, String.valueOf(latch.initialised()),
+                INITIALISED, latch.restoring() ? RESTORING : String.valueOf(latch.initialised()),
                 IMAGE, image,
                 LEVEL, String.valueOf(levels.inUse()),
                 LEVELS_OF_IMAGES, String.join("\n", levels.byImage().entrySet().stream()
@@ -155,13 +157,13 @@ public record BootstrapRecord(
      */
     public static BootstrapRecord of(ConfigMap stored) {
         String initialised = field(stored, INITIALISED);
-        if (!List.of("true", "false", FORMATTING).contains(initialised)) {
+        if (!List.of("true", "false", FORMATTING, RESTORING).contains(initialised)) {
             throw wrong(stored, INITIALISED, initialised, "true or false");
         }
         List<UUID> initial = Stream.of(field(stored, INITIAL).split("\n")).filter(line -> !line.isBlank())
                 .map(line -> uuid(stored, INITIAL, line)).toList();
         Latch latch = new Latch(uuid(stored, CLUSTER, field(stored, CLUSTER)), initial, start(stored),
-                initialised.equals("true"), recovery(stored), notes(stored));
+                initialised.equals("true"), initialised.equals(RESTORING), recovery(stored), notes(stored));
         return new BootstrapRecord(latch, field(stored, IMAGE), provisioned(stored),
                 levels(stored));
     }
@@ -212,9 +214,10 @@ public record BootstrapRecord(
         return Math.max(SidecarMemory.STATE_BYTES_MIN, Long.parseLong(text));
     }
 
-    /** Whether a recovery is in progress. */
+    /** Whether a recovery or a restore is in progress. */
     public static boolean notesRecovery(ConfigMap stored) {
-        return stored.getData() != null && stored.getData().containsKey(RECOVERY_ORDINAL);
+        return stored.getData() != null && (stored.getData().containsKey(RECOVERY_ORDINAL)
+                || RESTORING.equals(stored.getData().get(INITIALISED)));
     }
 
     private static Latch.@Nullable Recovery recovery(ConfigMap stored) {

@@ -51,7 +51,7 @@ final class MemberSet {
         return template;
     }
 
-    private static PersistentVolumeClaim claim(DesiredObjects desired, PodSet set, String size) {
+    static PersistentVolumeClaim claim(DesiredObjects desired, PodSet set, String size) {
         Map<String, String> labels = desired.selector(set);
         labels.put(Labels.OWNER, desired.owner().getUid());
         return new PersistentVolumeClaimBuilder()

@@ -104,7 +104,17 @@ public record Names(String cluster, String namespace) {
         return cluster + "-synod-namespace";
     }
 
-    /** The Job of a recovery. */
+    /** The CronJob for backups. */
+    public String backup() {
+        return cluster + "-backup";
+    }
+
+    /** The Job of a requested backup. */
+    public String backupNow() {
+        return backup() + "-now";
+    }
+
+    /** The Job of a recovery or a restore. */
     public String recovery() {
         return cluster + "-recovery";
     }

@@ -50,7 +50,7 @@ public final class SidecarContainer {
     /** The variable with the connection string for clients of ZooKeeper. */
     static final String ZOOKEEPER = "SYNOD_ZOOKEEPER";
 
-    private static final String TLS_FOLDER = "/etc/synod/tls";
+    static final String TLS_FOLDER = "/etc/synod/tls";
 
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
@@ -125,14 +125,9 @@ public final class SidecarContainer {
     private static List<EnvVar> environment(DesiredObjects desired) {
         Sidecar.Ports ports = desired.spec().sidecar().ports();
         List<EnvVar> variables = new ArrayList<>(List.of(field("SYNOD_MEMBER_NAME", "metadata.name"),
-                variable("SYNOD_TOKEN_FILE", TOKEN_FILE),
-                variable("SYNOD_TLS_CERT", TLS_FOLDER + "/tls.crt"),
-                variable("SYNOD_TLS_KEY", TLS_FOLDER + "/tls.key"),
-                variable("SYNOD_TLS_CA", TLS_FOLDER + "/ca.crt"),
-                // Every member's certificate contains this name, so no name has to be resolved to verify a
-                // member.
-                variable("SYNOD_TLS_SERVER_NAME", desired.names().peers()),
-                variable("SYNOD_ENDPOINT", "127.0.0.1:" + ports.api()),
+                variable("SYNOD_TOKEN_FILE", TOKEN_FILE)));
+        variables.addAll(tls(desired));
+        variables.addAll(List.of(variable("SYNOD_ENDPOINT", "127.0.0.1:" + ports.api()),
                 variable("SYNOD_ADMIN", "127.0.0.1:" + ports.admin()),
                 variable(UPGRADE_AFTER, "never")));
         String zookeeper = zookeeper(desired);
@@ -152,6 +147,16 @@ public final class SidecarContainer {
         variables.addAll(StateResources.size(desired));
         variables.addAll(StateResources.heap(desired));
         return variables;
+    }
+
+    /** The variables for the certificate that all members share. */
+    static List<EnvVar> tls(DesiredObjects desired) {
+        return List.of(variable("SYNOD_TLS_CERT", TLS_FOLDER + "/tls.crt"),
+                variable("SYNOD_TLS_KEY", TLS_FOLDER + "/tls.key"),
+                variable("SYNOD_TLS_CA", TLS_FOLDER + "/ca.crt"),
+                // Every member's certificate contains this name, so no name has to be resolved to verify a
+                // member.
+                variable("SYNOD_TLS_SERVER_NAME", desired.names().peers()));
     }
 
     static EnvVar variable(String name, String value) {

@@ -13,6 +13,7 @@ import dev.synod.operator.plan.PodSet;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.math.RoundingMode;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
@@ -40,7 +41,11 @@ public final class DesiredReader {
                 paused(annotations),
                 member(annotations, Annotations.REPLACE_MEMBER),
                 member(annotations, Annotations.RECOVER_FROM),
-                firstRevision(spec.bootstrap().firstRevision()));
+                firstRevision(spec.bootstrap().firstRevision()),
+                spec.bootstrap().restore() == null
+                        ? OptionalLong.empty()
+                        : OptionalLong.of(
+                                Objects.requireNonNullElse(cluster.getMetadata().getGeneration(), 1L)));
     }
 
     private static FirstRevision firstRevision(@Nullable String asked) {
@@ -64,8 +69,17 @@ public final class DesiredReader {
 
     /** Value of the annotation that requests new certificates; empty if there is none. */
     public static String renewal(CoordinationCluster cluster) {
+        return annotation(cluster, Annotations.RENEW_CERTIFICATES);
+    }
+
+    /** Value of the annotation that requests a backup; empty if there is none. */
+    public static String backupRequest(CoordinationCluster cluster) {
+        return annotation(cluster, Annotations.BACKUP_NOW);
+    }
+
+    private static String annotation(CoordinationCluster cluster, String name) {
         Map<String, String> annotations = cluster.getMetadata().getAnnotations();
-        return annotations == null ? "" : annotations.getOrDefault(Annotations.RENEW_CERTIFICATES, "");
+        return annotations == null ? "" : annotations.getOrDefault(name, "");
     }
 
     /**

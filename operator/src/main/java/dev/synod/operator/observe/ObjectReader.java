@@ -1,11 +1,11 @@
 package dev.synod.operator.observe;
 
 import dev.synod.operator.model.AppImages;
+import dev.synod.operator.model.BackupJobs;
 import dev.synod.operator.model.Names;
 import dev.synod.operator.model.PodHash;
 import dev.synod.operator.model.RecoveryPod;
 import dev.synod.operator.plan.Observed;
-import dev.synod.operator.plan.Observed.JobState;
 import dev.synod.operator.plan.PodSet;
 import dev.synod.operator.plan.Slot;
 import io.fabric8.kubernetes.api.model.Container;
@@ -23,6 +23,7 @@ import java.time.format.DateTimeParseException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -163,21 +164,16 @@ public final class ObjectReader {
         return result;
     }
 
-    /** The Job of a recovery. */
-    public static Observed.RecoveryJob recoveryJob(Job job) {
-        Map<String, String> annotations = job.getMetadata().getAnnotations();
-        String cluster = annotations == null ? null : annotations.get(RecoveryPod.CLUSTER);
+    /** The Job of a recovery or a restore. */
+    public static Observed.RecoveryJob recoveryJob(Job job, List<Pod> pods) {
+        Map<String, String> annotations =
+                Objects.requireNonNullElse(job.getMetadata().getAnnotations(), Map.of());
+        String cluster = annotations.get(RecoveryPod.CLUSTER);
+        JobRun run = JobRun.of(job, pods);
         return new Observed.RecoveryJob(job.getMetadata().getUid(),
-                cluster == null ? NOBODY : UUID.fromString(cluster),
-                isTrue(job, "Complete")
-                        ? JobState.SUCCEEDED
-                        : isTrue(job, "Failed") ? JobState.FAILED : JobState.RUNNING,
-                job.getMetadata().getDeletionTimestamp() != null);
-    }
-
-    private static boolean isTrue(Job job, String type) {
-        return job.getStatus() != null && job.getStatus().getConditions().stream().anyMatch(
-                condition -> condition.getType().equals(type) && condition.getStatus().equals("True"));
+                cluster == null ? NOBODY : UUID.fromString(cluster), run.state(),
+                job.getMetadata().getDeletionTimestamp() != null,
+                Long.parseLong(annotations.getOrDefault(BackupJobs.GENERATION, "0")), run.message());
     }
 
     private static long requested(PersistentVolumeClaim claim) {

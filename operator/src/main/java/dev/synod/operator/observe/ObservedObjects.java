@@ -143,7 +143,7 @@ public record ObservedObjects(
                 voters == null ? null : ObjectReader.replicas(voters),
                 observers == null ? null : ObjectReader.replicas(observers),
                 reader.pods(pods, this::set), reader.claims(claims, pods, at), members, confirmed,
-                recoveryJob == null ? null : ObjectReader.recoveryJob(recoveryJob),
+                recoveryJob == null ? null : ObjectReader.recoveryJob(recoveryJob, recoveryPods),
                 problems.attempts(), problems.texts(), at);
     }
 }

@@ -12,6 +12,15 @@ public sealed interface Action {
     /** Chooses the identities of the cluster and of its initial voters, and records them. No pod runs yet. */
     record WriteLatch(int voters) implements Action {}
 
+    /** Chooses the identities of a cluster and of its only voter, and records that it is being restored. */
+    record BeginRestore() implements Action {}
+
+    /** Creates the claim of the first voter, before its set exists. */
+    record CreateFirstClaim() implements Action {}
+
+    /** Creates the Job that writes that volume from a backup, with this generation of the spec. */
+    record RunRestore(long generation) implements Action {}
+
     /** Records the identity of the cluster to which the existing volumes belong, as already initialised. */
     record AdoptLatch(UUID cluster) implements Action {}
 
@@ -120,6 +129,6 @@ public sealed interface Action {
      */
     record FinishRecovery() implements Action {}
 
-    /** Deletes the Job of a recovery, and its pods. */
+    /** Deletes the Job of a recovery or a restore, and its pods. */
     record DeleteRecoveryJob(String uid) implements Action {}
 }

@@ -50,10 +50,13 @@ final class Bootstrap {
     private static Decision withoutLatch(Desired desired, Observed observed) {
         Map<Slot, Claim> claims = Observed.ofSet(observed.claims(), PodSet.VOTERS);
         if (observed.claims().isEmpty()) {
-            return observed.pods().isEmpty()
-                    ? act(new Action.WriteLatch(desired.voters()),
-                            "the operator records the identity of the new cluster")
-                    : new Decision.Await(Reason.Bootstrapping, "pods of an earlier cluster still exist");
+            if (!observed.pods().isEmpty()) {
+                return new Decision.Await(Reason.Bootstrapping, "pods of an earlier cluster still exist");
+            }
+            return act(desired.restore().isPresent()
+                    ? new Action.BeginRestore()
+                    : new Action.WriteLatch(desired.voters()),
+                    "the operator records the identity of the new cluster");
         }
         if (observed.voters() == null && observed.claims().values().stream().anyMatch(Claim::terminating)) {
             return new Decision.Await(Reason.Bootstrapping, """
@@ -67,8 +70,10 @@ final class Bootstrap {
             return new Decision.Blocked(Reason.VolumesFound, """
                     %d volumes of an earlier cluster with this name exist, but there is no record of its \
                     creation. To continue that cluster, set spec.storage.existing: Adopt. To \
-                    start with an empty cluster, delete the volume claims"""
-                    .formatted(observed.claims().size()));
+                    %s, delete the volume claims"""
+                    .formatted(observed.claims().size(), desired.restore().isPresent()
+                            ? "restore a backup"
+                            : "start with an empty cluster"));
         }
         if (observed.voters() == null) {
             int replicas = claims.keySet().stream().mapToInt(Slot::ordinal).max().orElse(0) + 1;

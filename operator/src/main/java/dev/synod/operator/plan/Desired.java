@@ -1,5 +1,6 @@
 package dev.synod.operator.plan;
 
+import java.util.OptionalLong;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -20,11 +21,12 @@ import org.jspecify.annotations.Nullable;
  *     configuration no longer contains it
  * @param recoverFrom a member from whose volume to create a new cluster after the quorum was permanently lost
  * @param firstRevision the revision at which a new cluster starts
+ * @param restore the generation of the spec if a new cluster starts from a backup, and else empty
  */
 public record Desired(
         int voters, int observers, long volumeBytes, long stateBytes, boolean adopt, String voterHash,
         String observerHash, String appImages, String image, boolean paused, @Nullable UUID replace,
-        @Nullable UUID recoverFrom, FirstRevision firstRevision) {
+        @Nullable UUID recoverFrom, FirstRevision firstRevision, OptionalLong restore) {
     /**
      * Space for the log, for its preallocated files and for the file system itself, independent of the state.
      */
@@ -32,6 +34,14 @@ public record Desired(
 
     /** A volume keeps two snapshots while a third one is written or received. */
     private static final int SNAPSHOTS = 3;
+
+    /** Without a restore. */
+    public Desired(int voters, int observers, long volumeBytes, long stateBytes, boolean adopt,
+            String voterHash, String observerHash, String appImages, String image, boolean paused,
+            @Nullable UUID replace, @Nullable UUID recoverFrom, FirstRevision firstRevision) {
+        this(voters, observers, volumeBytes, stateBytes, adopt, voterHash, observerHash, appImages, image,
+                paused, replace, recoverFrom, firstRevision, OptionalLong.empty());
+    }
 
     /**
      * The minimum size of a volume for a state of this size. docs/internals/storage.md explains what needs
@@ -44,13 +54,13 @@ public record Desired(
     /** Returns the same with volumes that keep their size. */
     public Desired withoutGrowth() {
         return new Desired(voters, observers, 0, stateBytes, adopt, voterHash, observerHash, appImages, image,
-                paused, replace, recoverFrom, firstRevision);
+                paused, replace, recoverFrom, firstRevision, restore);
     }
 
     /** Returns the same without the pause. */
     public Desired resumed() {
         return new Desired(voters, observers, volumeBytes, stateBytes, adopt, voterHash, observerHash,
-                appImages, image, false, replace, recoverFrom, firstRevision);
+                appImages, image, false, replace, recoverFrom, firstRevision, restore);
     }
 
     /** Hash of the desired pods of a set. */

@@ -16,11 +16,12 @@ import org.jspecify.annotations.Nullable;
  * @param start the state with which the initial voters are formatted; null until it is chosen, and if they
  *     get none
  * @param initialised whether they may vote
+ * @param restoring whether a Job has yet to write the volume of the only initial voter from a backup
  * @param recovery the recovery in progress; null if there is none
  * @param notes what has to be remembered about a requested recovery
  */
 public record Latch(
-        UUID cluster, List<UUID> initial, @Nullable Start start, boolean initialised,
+        UUID cluster, List<UUID> initial, @Nullable Start start, boolean initialised, boolean restoring,
         @Nullable Recovery recovery, Notes notes) {
     public Latch {
         initial = List.copyOf(initial);
@@ -28,17 +29,22 @@ public record Latch(
 
     /** Without an initial state and without a recovery. */
     public Latch(UUID cluster, List<UUID> initial, boolean initialised) {
-        this(cluster, initial, null, initialised, null, Notes.NONE);
+        this(cluster, initial, null, initialised, false, null, Notes.NONE);
+    }
+
+    /** The record of a cluster that starts from a backup. */
+    public static Latch toRestore(UUID cluster, UUID member) {
+        return new Latch(cluster, List.of(member), null, false, true, null, Notes.NONE);
     }
 
     /** Returns the same with an initial state. */
     public Latch starting(Start chosen) {
-        return new Latch(cluster, initial, chosen, initialised, recovery, notes);
+        return new Latch(cluster, initial, chosen, initialised, restoring, recovery, notes);
     }
 
     /** Returns the record of the created cluster, whose initial voters may vote. */
     public Latch set() {
-        return new Latch(cluster, initial, start, true, recovery, notes);
+        return new Latch(cluster, initial, start, true, false, recovery, notes);
     }
 
     /** The index that an initial voter has applied before the first election. */
@@ -48,35 +54,35 @@ public record Latch(
 
     /** Returns the same with other notes. */
     public Latch with(Notes other) {
-        return new Latch(cluster, initial, start, initialised, recovery, other);
+        return new Latch(cluster, initial, start, initialised, restoring, recovery, other);
     }
 
     /** Returns the same with a recovery in progress, and without notes. */
     public Latch noting(Recovery begun) {
-        return new Latch(cluster, initial, start, initialised, begun, Notes.NONE);
+        return new Latch(cluster, initial, start, initialised, restoring, begun, Notes.NONE);
     }
 
     /** Returns the same, with a recovery that may write the volume from now on. */
     public Latch writing() {
-        return new Latch(cluster, initial, start, initialised,
+        return new Latch(cluster, initial, start, initialised, restoring,
                 recovery == null ? null : recovery.nowWriting(),
                 notes);
     }
 
     /** Returns the record of the cluster that the recovery has created. The recovery stays in it. */
     public Latch switched(UUID to) {
-        return new Latch(to, List.of(), null, true, recovery, notes);
+        return new Latch(to, List.of(), null, true, false, recovery, notes);
     }
 
     /** Returns the same without its recovery, whose request was cancelled. */
     public Latch calledOff() {
-        return new Latch(cluster, initial, start, initialised, null,
+        return new Latch(cluster, initial, start, initialised, restoring, null,
                 new Notes(recovery == null ? null : recovery.survivor(), null, null));
     }
 
     /** Returns the same without its recovery, which is completed. */
     public Latch finished() {
-        return new Latch(cluster, initial, start, initialised, null,
+        return new Latch(cluster, initial, start, initialised, restoring, null,
                 new Notes(null, recovery == null ? null : recovery.survivor(), null));
     }
 

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param claims existing claims, by place
  * @param members members that responded, by place
  * @param confirmed what a quorum confirmed; null if no member could confirm anything
- * @param recoveryJob the Job that writes the new cluster's volume in a recovery; null if there is none
+ * @param recoveryJob the Job that writes the new cluster's volume in a recovery or restore; or null
  * @param attempts pods of such a Job that have not ended, also of a deleted Job
  * @param problems why a pod does not work and what to do, by place; for messages only
  * @param at time of the observation
@@ -61,8 +61,16 @@ public record Observed(
      * @param cluster the new cluster for which it was created
      * @param state the state of the Job
      * @param terminating whether it is being deleted
+     * @param generation for a restore, the generation of the spec that it uses; 0 for a recovery
+     * @param message its result if it has succeeded, and else why its latest attempt failed; may be empty
      */
-    public record RecoveryJob(String uid, UUID cluster, JobState state, boolean terminating) {}
+    public record RecoveryJob(
+            String uid, UUID cluster, JobState state, boolean terminating, long generation, String message) {
+        /** That of a recovery, without a message. */
+        public RecoveryJob(String uid, UUID cluster, JobState state, boolean terminating) {
+            this(uid, cluster, state, terminating, 0, "");
+        }
+    }
 
     /**
      * A pod of a recovery's Job that has not ended, and may write.

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>If the cluster is paused, nothing is changed.
  *   <li>A level that the members use is recorded, and an image that is too old for it is refused:
  *   {@link Upgrade}.
- *   <li>A recovery in progress: {@link Recoveries}. Nothing else happens until it ends.
+ *   <li>Nothing else happens during a restore ({@link Restoring}) or a recovery ({@link Recoveries}).
  *   <li>A pod of an outdated template that does not run is recreated, so that a bad image can be corrected in
  *   the spec alone.
  *   <li>Until the cluster is initialised: {@link Bootstrap}. After that, an empty volume never belongs to an
@@ -55,6 +55,10 @@ public final class Planner {
         Decision level = upgrade.first(desired, observed);
         if (level != null) {
             return level;
+        }
+        Decision restore = Restoring.next(desired, observed);
+        if (restore != null) {
+            return restore;
         }
         Decision recovery = Recoveries.underWay(desired, observed);
         if (recovery != null) {

@@ -9,6 +9,10 @@ public enum Reason {
     Paused,
     /** The cluster is being created. */
     Bootstrapping,
+    /** The cluster is being created from a backup. */
+    Restoring,
+    /** The backup cannot be restored, so the cluster is not created. */
+    RestoreFailed,
     /** Volumes of an earlier cluster exist, and the spec does not say to adopt them. */
     VolumesFound,
     /** Volumes were in use, but the record of that is missing. */

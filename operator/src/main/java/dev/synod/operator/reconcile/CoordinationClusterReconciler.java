@@ -20,6 +20,7 @@ import dev.synod.operator.model.PodNames;
 import dev.synod.operator.observe.DesiredReader;
 import dev.synod.operator.observe.IneffectiveSettings;
 import dev.synod.operator.observe.ObjectReader;
+import dev.synod.operator.observe.ObservedBackups;
 import dev.synod.operator.observe.ObservedObjects;
 import dev.synod.operator.observe.PodReadiness;
 import dev.synod.operator.observe.SpecCheck;
@@ -291,7 +292,9 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
         CoordinationClusterStatus status = status(cluster, new Pass.Result(desired, null, Optional.empty(),
                 new PassResult.Failed(e.getClass().getSimpleName(),
                         "an error in the operator, which tries again: " + e + "; its log has the details"),
-                new TreeMap<>(), null));
+                new TreeMap<>(), null, before(cluster).map(CoordinationClusterStatus::backup)
+                        .map(it -> ObservedBackups.unknown(DesiredReader.backupRequest(cluster), ""))
+                        .orElse(null)));
         return status.equals(cluster.getStatus())
                 ? ErrorStatusUpdateControl.noStatusUpdate()
                 : ErrorStatusUpdateControl.patchStatus(withStatus(cluster, status));
@@ -320,6 +323,7 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
         CoordinationClusterStatus status = definition.fitting(
                 new StatusBuilder(result.desiredObjects(), cluster.getMetadata().getGeneration(),
                         before(cluster), DesiredReader.paused(cluster), now)
+                        .with(result.backups())
                         .build(result.observed(), pods, result.outcome(), result.agentNamespace()),
                 now);
         boolean isRecent = ObjectReader.time(status.checkedAt())

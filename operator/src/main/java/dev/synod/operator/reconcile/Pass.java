@@ -1,5 +1,6 @@
 package dev.synod.operator.reconcile;
 
+import dev.synod.crd.BackupStatus;
 import dev.synod.crd.CoordinationCluster;
 import dev.synod.crd.Tls;
 import dev.synod.operator.act.CertificateProblems;
@@ -17,6 +18,8 @@ import dev.synod.operator.model.DesiredObjects;
 import dev.synod.operator.model.Names;
 import dev.synod.operator.model.OperatorSettings;
 import dev.synod.operator.model.PodNames;
+import dev.synod.operator.observe.DesiredReader;
+import dev.synod.operator.observe.ObservedBackups;
 import dev.synod.operator.observe.ObservedObjects;
 import dev.synod.operator.plan.Action;
 import dev.synod.operator.plan.Decision;
@@ -90,10 +93,12 @@ final class Pass {
      * @param outcome the decision, or the failure
      * @param silent why members did not respond
      * @param agentNamespace the Synod namespace for agents; null if this pass did not get that far
+     * @param backups null if the cluster has no objects for backups, and needs none
      */
     record Result(
             DesiredObjects desiredObjects, @Nullable ObservedObjects objects, Optional<Observed> observed,
-            PassResult outcome, SortedMap<Slot, String> silent, @Nullable String agentNamespace) {}
+            PassResult outcome, SortedMap<Slot, String> silent, @Nullable String agentNamespace,
+            @Nullable ObservedBackups backups) {}
 
     /**
      * The state of the objects and the members.
@@ -127,7 +132,30 @@ final class Pass {
         PassResult outcome = act(decided, read, kept, seen, begun);
         issueCertificates(kept, seen); // last, so that a member that does not respond does not delay the step
         return new Result(read.desiredObjects(), read.usable() ? read.objects() : null, seen.observed(),
-                withProblems(outcome), seen.silent(), kept.agentNamespace());
+                withProblems(outcome), seen.silent(), kept.agentNamespace(), keepBackups(read));
+    }
+
+    /** A failure is only reported, because a cluster must keep working without backups. */
+    private @Nullable ObservedBackups keepBackups(Reading read) {
+        BackupStatus reported = cluster.getStatus() == null ? null : cluster.getStatus().backup();
+        String request = DesiredReader.backupRequest(cluster);
+        ObservedObjects objects = read.objects();
+        try {
+            if (cluster.getSpec().backup() != null) {
+                return tools.objects().backups().keep(read.desiredObjects(), request, reported,
+                        read.mayChange() && objects != null
+                                && objects.record().filter(it -> it.latch().initialised()).isPresent());
+            }
+            if (reported != null && !read.mayChange()) {
+                return ObservedBackups.unknown(request, "");
+            }
+            if (reported != null) {
+                tools.objects().backups().remove(read.desiredObjects());
+            }
+            return null;
+        } catch (RuntimeException e) {
+            return ObservedBackups.unknown(request, ExpectedFailures.of(e).orElseThrow(() -> e).message());
+        }
     }
 
     private Observation observe(Reading read, Kept kept) {

@@ -13,7 +13,8 @@ import java.util.Objects;
  */
 final class WakingChange implements OnUpdateFilter<CoordinationCluster> {
     private static final List<String> REQUESTS = List.of(Annotations.PAUSED, Annotations.RESTART,
-            Annotations.REPLACE_MEMBER, Annotations.RECOVER_FROM, Annotations.RENEW_CERTIFICATES);
+            Annotations.REPLACE_MEMBER, Annotations.RECOVER_FROM, Annotations.RENEW_CERTIFICATES,
+            Annotations.BACKUP_NOW);
 
     @Override
     public boolean accept(CoordinationCluster now, CoordinationCluster before) {

@@ -8,6 +8,7 @@ import dev.synod.crd.CoordinationClusterStatus.Truth;
 import dev.synod.operator.model.DesiredObjects;
 import dev.synod.operator.model.PodNames;
 import dev.synod.operator.observe.ObjectReader;
+import dev.synod.operator.observe.ObservedBackups;
 import dev.synod.operator.observe.PodReadiness;
 import dev.synod.operator.plan.Confirmed;
 import dev.synod.operator.plan.Decision;
@@ -57,6 +58,7 @@ public final class StatusBuilder {
     private final Optional<CoordinationClusterStatus> before;
     private final Optional<Boolean> paused;
     private final Instant now;
+    private @Nullable BackupReport backups;
 
     /**
      * Creates a builder for one pass.
@@ -72,6 +74,14 @@ public final class StatusBuilder {
         this.before = before;
         this.paused = paused;
         this.now = now;
+    }
+
+    /** Adds the backups, unless they are null. */
+    public StatusBuilder with(@Nullable ObservedBackups observed) {
+        backups = observed == null
+                ? null
+                : new BackupReport(observed, before.map(CoordinationClusterStatus::backup).orElse(null));
+        return this;
     }
 
     /**
@@ -106,7 +116,7 @@ public final class StatusBuilder {
                 ? before.map(CoordinationClusterStatus::members).orElse(List.of())
                 : members(reports, problems);
         boolean isApplied = ready.isTrue() && outcome instanceof PassResult.Decided || wasEnforced();
-        List<Condition> conditions = List.of(
+        List<Condition> conditions = new ArrayList<>(List.of(
                 condition("Ready", ready),
                 condition("Available", available),
                 condition("Progressing", progressing),
@@ -116,7 +126,11 @@ public final class StatusBuilder {
                 condition("DisruptionAllowed", PodConditions.disruption(desired, pods)),
                 condition("Reconciling", reconciling(ready.isTrue() ? application : ready, stalled)),
                 condition("Stalled", stalled),
-                condition(AccessReport.TYPE, AccessReport.of(desired.spec(), members, isApplied)));
+                condition(AccessReport.TYPE, AccessReport.of(desired.spec(), members, isApplied))));
+        if (backups != null) {
+            conditions.add(condition(BackupReport.TYPE, backups.fresh(desired.spec(),
+                    before.map(CoordinationClusterStatus::conditions).orElse(List.of()), now)));
+        }
         return new CoordinationClusterStatus(
                 generation,
                 latch == null
@@ -138,7 +152,8 @@ public final class StatusBuilder {
                 agentNamespace == null
                         ? before.map(CoordinationClusterStatus::agentNamespace).orElse(null)
                         : agentNamespace,
-                before.map(CoordinationClusterStatus::checkedAt).orElse(null), null);
+                before.map(CoordinationClusterStatus::checkedAt).orElse(null),
+                backups == null ? null : backups.status());
     }
 
     private static Fact unlessTrue(Fact fact, UnaryOperator<Fact> change) {

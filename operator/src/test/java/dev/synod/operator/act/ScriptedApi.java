@@ -52,7 +52,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ScriptedApi implements AutoCloseable {
     private static final List<String> LISTS =
-            List.of("pods", "persistentvolumeclaims", "statefulsets", "coordinationclusters");
+            List.of("pods", "persistentvolumeclaims", "statefulsets", "jobs", "coordinationclusters");
     /**
      * Its log would contain each request. It is stored here, because the level of a logger is lost when
      * nobody refers to it.

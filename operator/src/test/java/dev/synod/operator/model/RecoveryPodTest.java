@@ -74,14 +74,14 @@ final class RecoveryPodTest {
     @Test
     void theStateOfTheJobIsReadFromItsConditions() {
         Job made = new JobBuilder(job("voters: {}")).editMetadata().withUid("u").endMetadata().build();
-        assertThat(ObjectReader.recoveryJob(made)).isEqualTo(
+        assertThat(ObjectReader.recoveryJob(made, List.of())).isEqualTo(
                 new Observed.RecoveryJob("u", RECOVERY.cluster(), JobState.RUNNING, false));
         Job failed = new JobBuilder(made).withNewStatus().addNewCondition().withType("Failed")
                 .withStatus("True").endCondition().endStatus().build();
-        assertThat(ObjectReader.recoveryJob(failed).state()).isEqualTo(JobState.FAILED);
+        assertThat(ObjectReader.recoveryJob(failed, List.of()).state()).isEqualTo(JobState.FAILED);
         Job done = new JobBuilder(made).withNewStatus().addNewCondition().withType("Complete")
                 .withStatus("True").endCondition().endStatus().build();
-        assertThat(ObjectReader.recoveryJob(done).state()).isEqualTo(JobState.SUCCEEDED);
+        assertThat(ObjectReader.recoveryJob(done, List.of()).state()).isEqualTo(JobState.SUCCEEDED);
     }
 
     @Test

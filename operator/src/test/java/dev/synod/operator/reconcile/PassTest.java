@@ -8,14 +8,7 @@ import dev.synod.crd.Annotations;
 import dev.synod.crd.CoordinationCluster;
 import dev.synod.crd.CoordinationClusterStatus;
 import dev.synod.crd.CoordinationClusterStatus.State;
-import dev.synod.operator.act.CertificateProblems;
-import dev.synod.operator.act.CertificateRequests;
-import dev.synod.operator.act.MemberIssuer;
-import dev.synod.operator.act.MemberRequests;
-import dev.synod.operator.act.ObjectKeeper;
 import dev.synod.operator.act.ScriptedApi;
-import dev.synod.operator.act.SecretKeeper;
-import dev.synod.operator.act.Steps;
 import dev.synod.operator.members.MemberAdmin;
 import dev.synod.operator.model.BootstrapRecord;
 import dev.synod.operator.model.Clusters;
@@ -27,7 +20,6 @@ import dev.synod.operator.plan.NotedLevels;
 import dev.synod.operator.plan.PodSet;
 import dev.synod.operator.plan.Reason;
 import dev.synod.operator.status.PassResult;
-import dev.synod.operator.tls.MemberCertificates;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
@@ -38,10 +30,8 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import java.io.IOException;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -60,10 +50,7 @@ import org.junit.jupiter.api.Test;
 
 /** Whole passes with a mock of the API server. No member ever runs. */
 final class PassTest {
-    private static final OperatorSettings SETTINGS =
-            new OperatorSettings("synod/sidecar:2", "synod-system", Map.of("app", "operator"));
-    private static final String CLUSTER =
-            "/apis/synod.dev/v1alpha1/namespaces/shop/coordinationclusters/orders";
+    private static final OperatorSettings SETTINGS = Passes.SETTINGS;
     private static final String RECORD = "/api/v1/namespaces/shop/configmaps/orders-bootstrap";
     private static final String SETS = "/apis/apps/v1/namespaces/shop/statefulsets/";
 
@@ -521,20 +508,7 @@ final class PassTest {
     }
 
     private PassResult outcome(ScriptedApi server, CoordinationCluster cluster) {
-        ApiReader reader = new ApiReader(server.client, InstantSource.system());
-        server.has(CLUSTER, cluster); // for the second check; no pass writes it
-        CertificateProblems problems = new CertificateProblems(() -> now);
-        CertificateRequests requests = new CertificateRequests(server.client, problems, () -> now);
-        PassResult outcome = new Pass(new Pass.Tools(reader, new Recheck(reader),
-                new SecretKeeper(server.client, requests, problems, () -> now, new SecureRandom()), problems,
-                new MemberIssuer(members, new MemberCertificates(new SecureRandom()), problems,
-                        () -> now),
-                new MemberRequests(members, requests, problems, () -> now),
-                new ObjectKeeper(server.client, new SecureRandom()),
-                new Steps(server.client, members, UUID::randomUUID), members,
-                SETTINGS, () -> leads, nanos), cluster).run().outcome();
-        server.has(CLUSTER, null);
-        return outcome;
+        return new Passes(members, () -> now, () -> leads, nanos).run(server, cluster).outcome();
     }
 
     private static DesiredObjects desired(CoordinationCluster cluster) {

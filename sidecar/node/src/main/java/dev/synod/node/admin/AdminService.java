@@ -448,7 +448,7 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
         var stream = (ServerCallStreamObserver<StreamBackupResponse>) responses;
         CompletableFuture<BackupStream> begun = new CompletableFuture<>();
         stream.setOnReadyHandler(() -> begun.thenAccept(BackupStream::pump));
-        stream.setOnCancelHandler(() -> {});
+        stream.setOnCancelHandler(() -> begun.thenAccept(BackupStream::pump));
         host.coordinator().read(Consistency.linearizable(), timeout(), state -> {
             NodeStatus status = status();
             StateSnapshot snapshot = state.capture();

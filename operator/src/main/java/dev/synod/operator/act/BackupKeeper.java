@@ -1,0 +1,89 @@
+package dev.synod.operator.act;
+
+import dev.synod.crd.Annotations;
+import dev.synod.crd.BackupStatus;
+import dev.synod.operator.model.BackupJobs;
+import dev.synod.operator.model.DesiredObjects;
+import dev.synod.operator.model.Names;
+import dev.synod.operator.observe.JobRun;
+import dev.synod.operator.observe.ObjectReader;
+import dev.synod.operator.observe.ObservedBackups;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Writes the CronJob for backups and the Job for a requested one, and reads their results. */
+public final class BackupKeeper {
+    private final KubernetesClient client;
+    private final Applier applier;
+    private final Deletions deletions;
+
+    BackupKeeper(KubernetesClient client) {
+        this.client = client;
+        this.applier = new Applier(client);
+        this.deletions = new Deletions(client);
+    }
+
+    /**
+     * Observes the backups of a cluster with {@code spec.backup}.
+     *
+     * @param request the value of the annotation that requests a backup; empty if there is none
+     * @param reported the stored status of the backups
+     * @param mayChange whether objects may be written
+     */
+    public ObservedBackups keep(DesiredObjects desired, String request, @Nullable BackupStatus reported,
+            boolean mayChange) {
+        String namespace = desired.names().namespace();
+        Map<String, String> selector = BackupJobs.selector(desired);
+        CronJob schedule = schedule(desired.names());
+        Job now = requested(desired.names());
+        Stream.of(schedule, now).filter(Objects::nonNull).forEach(it -> Ownership.check(desired, it));
+        List<Job> jobs =
+                client.batch().v1().jobs().inNamespace(namespace).withLabels(selector).list().getItems();
+        // After the Jobs, so that the pod of a Job that has ended has its message.
+        List<Pod> pods = client.pods().inNamespace(namespace).withLabels(selector).list().getItems();
+        boolean isCurrent = now != null && now.getMetadata().getAnnotations() != null
+                && request.equals(now.getMetadata().getAnnotations().get(Annotations.BACKUP_NOW));
+        // The status comes first, because only it shows later that there is something to remove.
+        if (mayChange && reported != null) {
+            BackupJobs wanted = new BackupJobs(desired);
+            applier.apply(schedule, wanted.schedule(), false);
+            if (!isCurrent && !request.isEmpty() && !reported.hasEnded(request)
+                    && !desired.spec().hibernate()) {
+                if (now == null) {
+                    client.resource(wanted.requested(request)).create();
+                } else {
+                    deletions.batchObject(now); // a new request replaces an earlier one, which may be stuck
+                }
+            }
+        }
+        return new ObservedBackups(
+                schedule == null
+                        ? null
+                        : ObjectReader.time(schedule.getMetadata().getCreationTimestamp()).orElse(null),
+                jobs.stream().map(job -> JobRun.of(job, pods)).toList(), request,
+                now != null && isCurrent ? JobRun.of(now, pods) : null, "");
+    }
+
+    /** Deletes the objects of a cluster that no longer has {@code spec.backup}. The backups remain. */
+    public void remove(DesiredObjects desired) {
+        Stream.<HasMetadata>of(schedule(desired.names()), requested(desired.names()))
+                .filter(it -> it != null && it.hasOwnerReferenceFor(desired.owner().getUid()))
+                .forEach(deletions::batchObject);
+    }
+
+    private @Nullable CronJob schedule(Names names) {
+        return client.batch().v1().cronjobs().inNamespace(names.namespace()).withName(names.backup()).get();
+    }
+
+    private @Nullable Job requested(Names names) {
+        return client.batch().v1().jobs().inNamespace(names.namespace()).withName(names.backupNow()).get();
+    }
+}

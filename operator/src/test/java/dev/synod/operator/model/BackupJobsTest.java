@@ -1,0 +1,61 @@
+package dev.synod.operator.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.synod.operator.plan.Latch;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class BackupJobsTest {
+    private static final String BUCKET = """
+            backup:
+              encryptionKeySecret: key
+              serviceAccountName: backups
+              s3: {bucket: backups, endpoint: "https://s3.example.com",
+                credentialsSecret: s3, caConfigMap: ca}
+            """;
+
+    private static Job restore(String spec) {
+        return new BackupJobs(Clusters.desired(spec)).restore(
+                Latch.toRestore(new UUID(1, 1), new UUID(2, 2)), 7, Instant.parse("2026-11-23T12:00:00Z"));
+    }
+
+    @Test
+    void theObjectsAreAsReviewed() throws IOException {
+        Golden.holds("backup", List.of(new BackupJobs(Clusters.desired(BUCKET)).schedule(), restore("""
+                backup: {persistentVolumeClaim: backups}
+                bootstrap: {restore: {}}
+                storage: {encryptionKeySecret: volume-key}
+                """)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Time, Time", "5000, Time", "8000000000000000, 8000000000000000"})
+    void aRestoredClusterNeverStartsBelowTheClock(String asked, String used) {
+        assertThat(restore(BUCKET + "bootstrap: {restore: {}, firstRevision: '" + asked + "'}").getSpec()
+                .getTemplate().getSpec().getContainers().getFirst().getArgs())
+                .contains("--first-revision=" + used);
+    }
+
+    @Test
+    void aBackupRunsWithAnyUserAndBesideVoters() {
+        OperatorSettings anyUser = new OperatorSettings("synod/sidecar:1", "synod-system", Map.of(), false);
+        PodSpec pod = new BackupJobs(DesiredObjects.of(
+                Clusters.cluster(BUCKET + "scheduling: {spread: {nodes: Required}}"), Optional.empty(),
+                anyUser)).requested("now").getSpec().getTemplate().getSpec();
+        assertThat(pod.getAffinity()).isNull();
+        assertThat(pod.getSecurityContext().getRunAsUser()).isNull();
+        assertThat(pod.getContainers().getFirst().getSecurityContext().getRunAsUser()).isNull();
+        assertThat(pod.getVolumes()).filteredOn(volume -> volume.getSecret() != null).hasSize(2)
+                .allMatch(volume -> volume.getSecret().getDefaultMode() == 0444);
+    }
+}

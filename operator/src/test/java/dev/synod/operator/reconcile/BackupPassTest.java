@@ -1,0 +1,269 @@
+package dev.synod.operator.reconcile;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.synod.crd.Annotations;
+import dev.synod.crd.BackupStatus;
+import dev.synod.crd.BackupStatus.State;
+import dev.synod.crd.CoordinationCluster;
+import dev.synod.crd.CoordinationClusterStatus.Condition;
+import dev.synod.operator.act.ScriptedApi;
+import dev.synod.operator.members.MemberAdmin;
+import dev.synod.operator.model.BootstrapRecord;
+import dev.synod.operator.model.Clusters;
+import dev.synod.operator.model.DesiredObjects;
+import dev.synod.operator.plan.Latch;
+import dev.synod.operator.status.StatusBuilder;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJobBuilder;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
+import io.fabric8.kubernetes.client.utils.Serialization;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Backups and restores in whole passes with a mock of the API server. The test plays the Jobs. */
+final class BackupPassTest {
+    private static final String STORE = "backup: {s3: {bucket: backups}, maxAge: 2h}\n";
+    private static final String RESTORE = STORE + "bootstrap: {restore: {ifMissing: Empty}}";
+    private static final String CORE = "/api/v1/namespaces/shop/";
+    private static final String RECORD = CORE + "configmaps/orders-bootstrap";
+    private static final String CLAIM = CORE + "persistentvolumeclaims/synod-orders-0";
+    private static final String POD = CORE + "pods/attempt";
+    private static final String SET = "/apis/apps/v1/namespaces/shop/statefulsets/orders";
+    private static final String SCHEDULE = "/apis/batch/v1/namespaces/shop/cronjobs/orders-backup";
+    private static final String NOW = "/apis/batch/v1/namespaces/shop/jobs/orders-backup-now";
+    private static final String JOB = "/apis/batch/v1/namespaces/shop/jobs/orders-recovery";
+
+    private final CoordinationCluster cluster = new CoordinationCluster();
+    private ScriptedApi api;
+    private MemberAdmin members;
+    private Instant now = Instant.parse("2026-11-23T12:00:00Z");
+
+    @BeforeEach
+    void start() throws IOException {
+        api = new ScriptedApi();
+        members = new MemberAdmin();
+        cluster.setMetadata(new ObjectMetaBuilder().withName("orders").withNamespace("shop")
+                .withUid("cluster-1").withGeneration(0L).withAnnotations(new HashMap<>()).build());
+    }
+
+    @AfterEach
+    void stop() {
+        members.close();
+        api.close();
+    }
+
+    private void apply(String spec) {
+        cluster.setSpec(Clusters.spec(spec));
+        cluster.getMetadata().setGeneration(cluster.getMetadata().getGeneration() + 1);
+        settle();
+    }
+
+    private void annotate(String name, String value) {
+        cluster.getMetadata().getAnnotations().put(name, value);
+        settle();
+    }
+
+    /** Runs passes until two in a row write nothing, because a status may enable a write. */
+    private void settle() {
+        for (int pass = 0, quiet = 0; quiet < 2; pass++) {
+            assertThat(pass).as("passes that write: %s", api.requests.size()).isLessThan(20);
+            int before = api.requests.size();
+            Pass.Result result = new Passes(members, () -> now, () -> true, () -> 0).run(api, cluster);
+            cluster.setStatus(new StatusBuilder(result.desiredObjects(), 1L,
+                    Optional.ofNullable(cluster.getStatus()), Optional.of(false), now)
+                    .with(result.backups()).build(result.observed(), null, result.outcome(), null));
+            quiet = api.requests.size() == before ? quiet + 1 : 0;
+        }
+    }
+
+    private void isCreated(String spec) {
+        DesiredObjects desired = DesiredObjects.of(cluster, Optional.empty(), Passes.SETTINGS);
+        api.has(RECORD, new BootstrapRecord(new Latch(new UUID(1, 2), List.of(), true), "synod/sidecar:2",
+                16 << 20).toConfigMap(desired));
+        apply(spec);
+    }
+
+    private JsonNode stored(String path) {
+        return Objects.requireNonNull(api.stored().get(path), path);
+    }
+
+    /** An attempt of a Job ends. The Job gets this condition, unless it is empty. */
+    private void ends(String path, int status, String message, String condition) {
+        JobBuilder job = new JobBuilder(Serialization.unmarshal(stored(path).toString(), Job.class))
+                .editMetadata().withUid("job-1").endMetadata();
+        if (!condition.isEmpty()) {
+            job.withNewStatus().addNewCondition().withType(condition).withStatus("True")
+                    .withLastTransitionTime(now.toString()).endCondition().endStatus();
+        }
+        api.has(path, job.build());
+        api.has(POD, new PodBuilder().withNewMetadata().withName("attempt").addNewOwnerReference()
+                .withUid("job-1").endOwnerReference().endMetadata().withNewSpec().endSpec()
+                .withNewStatus().withPhase(status == 0 ? "Succeeded" : "Failed").addNewContainerStatus()
+                .withName("job").withNewState().withNewTerminated().withExitCode(status).withMessage(message)
+                .endTerminated().endState().endContainerStatus().endStatus().build());
+        settle();
+    }
+
+    private String condition(String type) {
+        Condition found = cluster.getStatus().conditions().stream().filter(it -> it.type().equals(type))
+                .findAny().orElseThrow();
+        return found.status() + " " + found.reason() + ": " + found.message();
+    }
+
+    private BackupStatus backups() {
+        return Objects.requireNonNull(cluster.getStatus().backup());
+    }
+
+    @Test
+    void noMemberRunsUntilTheRestoreHasSucceeded() {
+        apply(RESTORE);
+        assertThat(api.stored()).containsKeys(CLAIM, JOB).doesNotContainKeys(SET, SCHEDULE);
+        ends(JOB, 74, "cannot list s3://backups/shop/orders/", "");
+        assertThat(condition("Degraded")).startsWith("True RestoreFailed")
+                .endsWith("cannot list s3://backups/shop/orders/");
+        assertThat(api.stored()).doesNotContainKeys(SET, SCHEDULE);
+
+        ends(JOB, 0, "restored a.backup", "Complete");
+        assertThat(stored(RECORD).at("/data/initialised").asText()).isEqualTo("true");
+        assertThat(stored(SET).at("/spec/replicas").asInt()).as("others copy the state").isOne();
+        assertThat(api.stored()).containsKey(SCHEDULE).doesNotContainKey(JOB);
+    }
+
+    /** The first writes are those of objects and Secrets, which PassTest covers. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3, 4})
+    void aLostAnswerChangesNeitherTheIdentityNorTheOrder(int others) {
+        cluster.setSpec(Clusters.spec(RESTORE));
+        new Passes(members, () -> now, () -> false, () -> 0).run(api, cluster); // takes no step
+        api.losesTheAnswerAfter(others);
+        apply(RESTORE);
+        String id = stored(RECORD).at("/data/clusterId").asText();
+        assertThat(stored(JOB).toString()).contains("--cluster-id=" + id);
+        assertThat(api.stored()).doesNotContainKey(SET);
+        ends(JOB, 0, "restored a.backup", "Complete");
+        assertThat(stored(RECORD).at("/data/clusterId").asText()).isEqualTo(id);
+        assertThat(api.stored()).containsKey(SET).doesNotContainKey(JOB);
+    }
+
+    @Test
+    void aCorrectedSpecStartsTheRestoreAgain() {
+        apply(RESTORE);
+        apply(STORE + "bootstrap: {restore: {backup: orders/a.backup}}\nsidecar: {stateSize: 64Mi}");
+        assertThat(stored(JOB).toString()).contains("orders/a.backup", "-Xmx").doesNotContain("--or-empty");
+    }
+
+    @Test
+    void aRestoreThatIsRemovedFromTheSpecDoesNotLeaveAnEmptyCluster() {
+        apply(RESTORE);
+        apply(STORE);
+        assertThat(condition("Stalled")).startsWith("True RestoreFailed").contains("Set it again");
+        assertThat(api.stored()).doesNotContainKeys(SET, JOB);
+    }
+
+    @Test
+    void theSuccessOfAJobDoesNotCountForAnotherClaim() {
+        apply(RESTORE);
+        api.has(CLAIM, null);
+        ends(JOB, 0, "restored a.backup", "Complete");
+        assertThat(stored(RECORD).at("/data/initialised").asText()).isEqualTo("restoring");
+        assertThat(stored(JOB).has("status")).isFalse();
+        assertThat(api.stored()).containsKey(CLAIM).doesNotContainKey(SET);
+    }
+
+    @Test
+    void existingVolumesAreNotRestored() {
+        api.has(CLAIM, new PersistentVolumeClaimBuilder().withNewMetadata().withName("synod-orders-0")
+                .endMetadata().withNewSpec().withNewResources().endResources().endSpec().build());
+        apply(RESTORE);
+        assertThat(condition("Degraded")).startsWith("True VolumesFound");
+        assertThat(api.stored()).doesNotContainKeys(JOB, RECORD);
+    }
+
+    @Test
+    void aClusterThatExistsIsNotRestored() {
+        isCreated(RESTORE);
+        assertThat(api.stored()).containsKey(SET).doesNotContainKeys(JOB, CLAIM);
+    }
+
+    @Test
+    void aRequestIsCarriedOutOnceAndItsBackupAges() {
+        isCreated(STORE);
+        assertThat(condition("BackupFresh")).startsWith("Unknown NoBackupYet");
+        annotate(Annotations.BACKUP_NOW, "one");
+        assertThat(backups().request()).isEqualTo(
+                new BackupStatus.Request("one", State.Running, "the backup is being written"));
+        ends(NOW, 0, "orders/a.backup", "Complete");
+        BackupStatus done = new BackupStatus(now.toString(), "orders/a.backup",
+                new BackupStatus.Request("one", State.Succeeded, "orders/a.backup"));
+        assertThat(backups()).isEqualTo(done);
+        assertThat(condition("BackupFresh")).startsWith("True");
+
+        api.has(NOW, null);
+        now = now.plus(Duration.ofMinutes(121));
+        settle();
+        assertThat(api.stored()).doesNotContainKey(NOW);
+        assertThat(backups()).isEqualTo(done);
+        assertThat(condition("BackupFresh")).startsWith("False BackupTooOld");
+    }
+
+    @Test
+    void aFailedBackupIsReportedUntilOneSucceeds() {
+        isCreated(STORE);
+        annotate(Annotations.BACKUP_NOW, "one");
+        ends(NOW, 74, "cannot write", "Failed");
+        assertThat(backups().request())
+                .isEqualTo(new BackupStatus.Request("one", State.Failed, "cannot write"));
+        assertThat(condition("BackupFresh"))
+                .isEqualTo("False BackupFailed: the last backup failed: cannot write");
+        annotate(Annotations.BACKUP_NOW, "two");
+        assertThat(condition("BackupFresh")).as("while the next one runs").startsWith("False BackupFailed");
+        ends(NOW, 0, "orders/b.backup", "Complete");
+        assertThat(condition("BackupFresh")).startsWith("True");
+    }
+
+    @Test
+    void aHibernatedClusterIsNotBackedUp() {
+        isCreated(STORE + "hibernate: true");
+        annotate(Annotations.BACKUP_NOW, "one");
+        assertThat(stored(SCHEDULE).at("/spec/suspend").asBoolean()).isTrue();
+        assertThat(api.stored()).doesNotContainKey(NOW);
+        assertThat(condition("BackupFresh")).startsWith("Unknown Suspended");
+    }
+
+    @Test
+    void theScheduleIsDeletedWithItsField() {
+        isCreated(STORE);
+        assertThat(api.stored()).containsKey(SCHEDULE);
+        apply("voters: {}");
+        assertThat(api.stored()).doesNotContainKey(SCHEDULE);
+        assertThat(cluster.getStatus().backup()).isNull();
+        assertThat(cluster.getStatus().conditions()).noneMatch(it -> it.type().equals("BackupFresh"));
+    }
+
+    @Test
+    void aCronJobOfTheUserIsKeptAndDoesNotStopTheCluster() {
+        api.has(SCHEDULE,
+                new CronJobBuilder().withNewMetadata().withName("orders-backup").endMetadata().build());
+        isCreated(STORE);
+        assertThat(condition("BackupFresh")).startsWith("False NotScheduled").contains("delete or rename it");
+        assertThat(api.stored()).containsKey(SET);
+        apply("voters: {}");
+        assertThat(stored(SCHEDULE).has("spec")).isFalse();
+    }
+}
