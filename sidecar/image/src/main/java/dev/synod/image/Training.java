@@ -17,7 +17,8 @@ import java.util.concurrent.TimeUnit;
  *   <li>This member is started again for the training. It reads its volume, follows, becomes the leader,
  *   serves each part of the API, takes snapshots, transfers the leadership, and serves again as a follower.
  *   Then its leader is killed, and it takes part in the election.
- *   <li>synodctl acquires a lock through this member. This is the training of its cache.
+ *   <li>An agent of the members serves each part of the API, and ends. This is the training of its cache.
+ *   <li>synodctl acquires a lock through the member. This is the training of its cache.
  *   <li>After SIGTERM, the member shuts down, exits with 0, and its JVM writes the cache.
  * </ol>
  */
@@ -35,26 +36,29 @@ public final class Training {
     }
 
     /**
-     * The arguments are the distribution, an empty working folder, and the files for the caches of the
-     * sidecar and of synodctl.
+     * The arguments are the distribution, an empty working folder, and the files for the caches of a
+     * member, of an agent and of synodctl.
      */
     public static void main(String[] arguments) throws Exception {
-        if (arguments.length != 4) {
-            System.err.println("usage: Training DISTRIBUTION WORK SIDECAR-CACHE SYNODCTL-CACHE");
+        if (arguments.length != 5) {
+            System.err.println("usage: Training DISTRIBUTION WORK SIDECAR-CACHE AGENT-CACHE SYNODCTL-CACHE");
             System.exit(64);
         }
         new Training(Distribution.in(arguments[0]), Path.of(arguments[1]).toAbsolutePath())
-                .run(Path.of(arguments[2]).toAbsolutePath(), Path.of(arguments[3]).toAbsolutePath());
+                .run(Path.of(arguments[2]).toAbsolutePath(), Path.of(arguments[3]).toAbsolutePath(),
+                        Path.of(arguments[4]).toAbsolutePath());
     }
 
-    private void run(Path sidecarCache, Path synodctlCache)
+    private void run(Path sidecarCache, Path agentCache, Path synodctlCache)
             throws IOException, InterruptedException, GeneralSecurityException {
         Credentials credentials = Certificate.make(Files.createDirectories(work));
         try (MemberProcess first = new MemberProcess(distribution, work.resolve("first"), credentials, FLAGS);
                 MemberProcess second =
                         new MemberProcess(distribution, work.resolve("second"), credentials, FLAGS);
                 MemberProcess third =
-                        new MemberProcess(distribution, work.resolve("third"), credentials, FLAGS)) {
+                        new MemberProcess(distribution, work.resolve("third"), credentials, FLAGS);
+                MemberProcess agent = new MemberProcess(distribution, work.resolve("agent"), credentials,
+                        MemberProcess.agentFlags(List.of(first, second, third)))) {
             List<MemberProcess> members = List.of(first, second, third);
             for (MemberProcess member : members) {
                 member.start(new Start.Uncached());
@@ -83,17 +87,32 @@ public final class Training {
             if (!first.scrape()) {
                 throw new IllegalStateException("the member returned no metrics");
             }
+            say("an agent: it serves, and ends");
+            trainAgent(agent, agentCache);
             say("synodctl: it acquires a lock");
             trainSynodctl(first, synodctlCache);
             say("writing the cache of the sidecar");
             first.end();
-            for (Path cache : List.of(sidecarCache, synodctlCache)) {
+            Patience.await("the agent to end; see " + agent.log(), () -> agent.exitStatus() != null);
+            agent.end(); // checks its status
+            for (Path cache : List.of(sidecarCache, agentCache, synodctlCache)) {
                 if (!Files.isRegularFile(cache)) {
                     throw new IllegalStateException(
                             "the JVM did not write the cache " + cache + "; see the logs in " + work);
                 }
             }
         }
+    }
+
+    /** The agent writes its cache while the training continues. */
+    private static void trainAgent(MemberProcess agent, Path cache) throws IOException, InterruptedException {
+        agent.start(new Start.Training(cache));
+        agent.awaitReady();
+        try (Application application = new Application(agent.endpoint())) {
+            application.useEverything();
+            application.write(WRITES / 20);
+        }
+        agent.handle().destroy();
     }
 
     private void trainSynodctl(MemberProcess through, Path cache) throws IOException, InterruptedException {

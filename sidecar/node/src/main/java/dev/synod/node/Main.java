@@ -48,6 +48,7 @@ public final class Main {
                     settings.text(Setting.LOG_FORMAT).equals("json"));
             Running running;
             if (settings.isAgent()) {
+                AgentJvm.enter();
                 running = AgentNode.start(settings, halt);
             } else {
                 MemoryBudget.of(settings).check(Runtime.getRuntime().maxMemory());
