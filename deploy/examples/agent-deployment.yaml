@@ -54,7 +54,7 @@ spec:
           resources:
             requests:
               cpu: 100m
-              memory: 128Mi
+              memory: 64Mi
             limits:
               memory: 256Mi
           securityContext:

@@ -52,7 +52,7 @@ spec:
           resources:
             requests:
               cpu: 100m
-              memory: 128Mi
+              memory: 64Mi
             limits:
               memory: 256Mi
           securityContext:

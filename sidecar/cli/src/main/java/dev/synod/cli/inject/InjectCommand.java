@@ -123,7 +123,7 @@ public final class InjectCommand implements Callable<Integer> {
     private String cpuLimit = "";
 
     @Option(names = "--memory-request", paramLabel = "QUANTITY",
-            description = "The memory request of the agent; default 128Mi.")
+            description = "The memory request of the agent; default 64Mi.")
     private String memoryRequest = "";
 
     @Option(names = "--memory-limit", paramLabel = "QUANTITY",

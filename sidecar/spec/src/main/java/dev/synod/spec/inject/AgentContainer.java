@@ -48,7 +48,7 @@ final class AgentContainer {
                 "httpGet", Fields.of("path", annotations.waitsForMember() ? REACHED : LIVE, "port", probes),
                 "periodSeconds", 1, "failureThreshold", 3_600));
         container.put("livenessProbe", Fields.of("httpGet", Fields.of("path", LIVE, "port", probes)));
-        container.putIfAbsent("resources", Fields.of("requests", Fields.of("cpu", "100m", "memory", "128Mi"),
+        container.putIfAbsent("resources", Fields.of("requests", Fields.of("cpu", "100m", "memory", "64Mi"),
                 "limits", Fields.of("memory", "256Mi")));
         annotations.resize(Fields.createdObject(container, "resources"), agent.resources());
         Map<String, Object> security = Fields.createdObject(container, "securityContext");
