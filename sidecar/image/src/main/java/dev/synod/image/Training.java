@@ -36,8 +36,8 @@ public final class Training {
     }
 
     /**
-     * The arguments are the distribution, an empty working folder, and the files for the caches of a
-     * member, of an agent and of synodctl.
+     * The arguments are the distribution, an empty working folder, and the files for the caches of a member,
+     * of an agent and of synodctl.
      */
     public static void main(String[] arguments) throws Exception {
         if (arguments.length != 5) {

@@ -72,7 +72,8 @@ final class AgentJvm {
             }
             int result = (int) linker.downcallHandle(linker.defaultLookup().findOrThrow("execv"),
                     FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS))
-                    .invokeExact(arena.allocateFrom(Path.of("/proc/self/exe").toRealPath().toString()), words);
+                    .invokeExact(arena.allocateFrom(Path.of("/proc/self/exe").toRealPath().toString()),
+                            words);
             throw new IllegalStateException("execv returned " + result);
         } catch (Throwable e) {
             throw new IOException("the JVM cannot be started again: " + e, e);

@@ -48,7 +48,8 @@ final class AgentJvmTest {
         public static void main(String[] arguments) {
             AgentJvm.enter();
             System.out.println(
-                    ProcessHandle.current().pid() + " " + System.getProperty("form") + " " + List.of(arguments));
+                    ProcessHandle.current().pid() + " " + System.getProperty("form") + " "
+                            + List.of(arguments));
         }
     }
 }
