@@ -177,6 +177,23 @@ rules:
     resources: [events]
     verbs: [get, list, create, patch]
 ---
+# The zones of the members' nodes. Releases in different namespaces may have the same name.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: synod-nodes-synod-system
+  labels:
+    app.kubernetes.io/name: synod
+    app.kubernetes.io/instance: synod
+    app.kubernetes.io/component: operator
+    app.kubernetes.io/version: "0.3.0-SNAPSHOT"
+    app.kubernetes.io/part-of: synod
+    app.kubernetes.io/managed-by: kubectl
+rules:
+  - apiGroups: [""]
+    resources: [nodes]
+    verbs: [get]
+---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -209,6 +226,26 @@ roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
   name: synod-operator
+subjects:
+  - kind: ServiceAccount
+    name: synod-operator
+    namespace: synod-system
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: synod-nodes-synod-system
+  labels:
+    app.kubernetes.io/name: synod
+    app.kubernetes.io/instance: synod
+    app.kubernetes.io/component: operator
+    app.kubernetes.io/version: "0.3.0-SNAPSHOT"
+    app.kubernetes.io/part-of: synod
+    app.kubernetes.io/managed-by: kubectl
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: synod-nodes-synod-system
 subjects:
   - kind: ServiceAccount
     name: synod-operator

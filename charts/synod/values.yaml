@@ -61,6 +61,8 @@ rbac:
   create: true
   # -- Add permissions for CoordinationClusters to the roles view, edit and admin of Kubernetes.
   aggregate: true
+  # -- Let the operator read the zones of nodes, for the condition FaultTolerant: true, false or auto. With auto, it may if watch.namespaces is empty.
+  readNodes: auto
 
 webhook:
   # -- Install the webhook that gives an agent to pods with the label synod.dev/inject: true, false or auto. With auto, it is installed if watch.namespaces is empty and rbac.create is true.

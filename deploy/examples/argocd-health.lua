@@ -15,6 +15,7 @@ end
 for _, rule in ipairs({
   { "Stalled", "Degraded" },
   { "ReconciliationPaused", "Suspended" },
+  { "Hibernated", "Suspended" },
   { "Reconciling", "Progressing" },
   { "Ready", "Healthy" },
 }) do

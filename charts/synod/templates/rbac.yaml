@@ -53,6 +53,36 @@ subjects:
     name: {{ include "synod.serviceAccount" . }}
     namespace: {{ .Release.Namespace }}
 {{- end }}
+{{- $readNodes := toString .Values.rbac.readNodes }}
+{{- if or (eq $readNodes "true") (and (ne $readNodes "false") (not .Values.watch.namespaces)) }}
+---
+# The zones of the members' nodes. Releases in different namespaces may have the same name.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: {{ include "synod.fullname" . }}-nodes-{{ .Release.Namespace }}
+  labels:
+    {{- include "synod.labels" . | nindent 4 }}
+rules:
+  - apiGroups: [""]
+    resources: [nodes]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: {{ include "synod.fullname" . }}-nodes-{{ .Release.Namespace }}
+  labels:
+    {{- include "synod.labels" . | nindent 4 }}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: {{ include "synod.fullname" . }}-nodes-{{ .Release.Namespace }}
+subjects:
+  - kind: ServiceAccount
+    name: {{ include "synod.serviceAccount" . }}
+    namespace: {{ .Release.Namespace }}
+{{- end }}
 ---
 # The Lease, which determines the active pod of the operator.
 apiVersion: rbac.authorization.k8s.io/v1

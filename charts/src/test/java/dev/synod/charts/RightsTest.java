@@ -110,12 +110,19 @@ final class RightsTest {
 
     @Test
     void allNamespacesGetTheSameRightsByOneClusterRole() {
-        Rendered everywhere = Chart.rendered("--set", "webhook.enabled=false");
+        Rendered everywhere = Chart.rendered("--set", "webhook.enabled=false,rbac.readNodes=false");
         assertThat(ofTheOperator(everywhere)).singleElement().satisfies(role -> assertThat(role.getRules())
                 .isEqualTo(listed().all(Role.class).stream().filter(each -> namespace(each).equals("shop"))
                         .findFirst().orElseThrow().getRules()));
         assertThat(everywhere.all(Role.class)).extracting(RightsTest::namespace)
                 .containsExactly("synod-system");
+    }
+
+    @Test
+    void aListOfNamespacesGetsTheRightToReadNodesOnRequest() {
+        Rendered rendered = Chart.rendered("--set", "watch.namespaces={shop},rbac.readNodes=true");
+        assertThat(table(rendered).lines().filter(line -> line.contains("all namespaces")))
+                .containsExactly("  all namespaces: nodes: get");
     }
 
     @Test
@@ -138,7 +145,7 @@ final class RightsTest {
             assertThat(rules(rendered)).isNotEmpty().allSatisfy(rule -> {
                 assertThat(rule.getVerbs()).doesNotContain("*", "escalate", "bind", "impersonate");
                 assertThat(rule.getResources()).doesNotContain("*", "roles", "rolebindings", "clusterroles",
-                        "clusterrolebindings", "serviceaccounts/token", "pods/exec", "nodes");
+                        "clusterrolebindings", "serviceaccounts/token", "pods/exec", "nodes/proxy");
                 assertThat(rule.getApiGroups()).doesNotContain("*");
             });
         }

@@ -24,18 +24,31 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  */
 public final class ApiServer implements BeforeAllCallback {
     private static final long SECONDS_MAX = 900;
+    private static final String SHARED = "apiserver";
     /** The system property with the kubeconfig for fabric8, which otherwise reads ~/.kube/config. */
     private static final String FABRIC8 = "kubeconfig";
 
+    private final String tier;
     private @Nullable Server server;
 
     /** The exit status and output of kubectl. */
     public record Answer(int code, String out, String err) {}
 
+    /** Only an API server, which all tests share. */
+    public ApiServer() {
+        this(SHARED);
+    }
+
+    /** A tier of {@code e2e/cluster}. Any but {@code apiserver} is started for one class, and ends with it. */
+    public ApiServer(String tier) {
+        this.tier = tier;
+    }
+
     @Override
     public void beforeAll(ExtensionContext context) {
-        server = context.getRoot().getStore(ExtensionContext.Namespace.create(ApiServer.class))
-                .computeIfAbsent(Server.class, key -> Server.start(), Server.class);
+        server = (tier.equals(SHARED) ? context.getRoot() : context)
+                .getStore(ExtensionContext.Namespace.create(ApiServer.class))
+                .computeIfAbsent(tier, Server::start, Server.class);
         System.setProperty(FABRIC8, kubeconfig().toString());
     }
 
@@ -70,9 +83,9 @@ public final class ApiServer implements BeforeAllCallback {
     }
 
     private record Server(Map<String, String> environment, @Nullable Path home) implements AutoCloseable {
-        static Server start() {
+        static Server start(String tier) {
             String given = System.getenv("KUBECONFIG");
-            if (given != null && !given.isEmpty()) {
+            if (given != null && !given.isEmpty() && tier.equals(SHARED)) {
                 return new Server(Map.of("KUBECONFIG", given), null);
             }
             Path home = temporary("synod-api");
@@ -81,7 +94,7 @@ public final class ApiServer implements BeforeAllCallback {
                     Map.of("SYNOD_E2E_HOME", home.toString(), "KUBECONFIG", home + "/kubeconfig/admin",
                             "PATH", path(environment)),
                     home);
-            Answer up = run(environment, "", List.of(script(), "up", "--tier", "apiserver"));
+            Answer up = run(environment, "", List.of(script(), "up", "--tier", tier));
             if (up.code != 0) {
                 server.close();
                 throw new IllegalStateException("e2e/cluster up failed: " + up.err);

@@ -143,7 +143,7 @@ final class Running {
                         : Webhook.start(client, injection, config.pod(), InstantSource.system());
         ProbeServer probes = ProbeServer.start(config.listen(), () -> notLive(passes, lease),
                 () -> phase.started ? notReady(passes, lease, webhook) : "the operator is starting",
-                new ClusterMetrics(registry, reconciler::available)::scrape);
+                new ClusterMetrics(registry, reconciler::statuses, InstantSource.system())::scrape);
         LOG.info("probes and metrics are served on {}:{}", probes.address().getHostString(),
                 probes.address().getPort());
         operator.start();

@@ -2,9 +2,12 @@ package dev.synod.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.crd.CoordinationClusterStatus;
 import dev.synod.operator.model.Names;
+import io.fabric8.kubernetes.client.utils.Serialization;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -13,16 +16,45 @@ final class ClusterMetricsTest {
     private static final String SERIES =
             "coordinationcluster_available{cluster_namespace=\"shop\",synod_dev_cluster=\"%s\"} %s\n";
 
+    private final Map<Names, CoordinationClusterStatus> clusters = new HashMap<>();
+    private final ClusterMetrics metrics =
+            new ClusterMetrics(new PrometheusMeterRegistry(PrometheusConfig.DEFAULT), () -> clusters,
+                    () -> Instant.parse("2026-11-23T12:00:00Z"));
+
+    private void available(String cluster, String truth, String reason) {
+        clusters.put(new Names(cluster, "shop"), Serialization.unmarshal(
+                "conditions: [{type: Available, status: '%s', reason: %s}]".formatted(truth, reason),
+                CoordinationClusterStatus.class));
+    }
+
     @Test
     void eachClusterHasAValueUntilItIsDeleted() {
-        Map<Names, Boolean> clusters =
-                new HashMap<>(Map.of(new Names("orders", "shop"), true, new Names("stock", "shop"), true));
-        ClusterMetrics metrics =
-                new ClusterMetrics(new PrometheusMeterRegistry(PrometheusConfig.DEFAULT), () -> clusters);
+        available("orders", "True", "QuorumConfirmed");
+        available("stock", "True", "QuorumConfirmed");
         assertThat(metrics.scrape()).contains(SERIES.formatted("orders", "1.0"),
                 SERIES.formatted("stock", "1.0"));
-        clusters.put(new Names("orders", "shop"), false);
+
+        available("orders", "False", "QuorumLost");
         clusters.remove(new Names("stock", "shop"));
-        assertThat(metrics.scrape()).contains(SERIES.formatted("orders", "0.0")).doesNotContain("stock");
+        assertThat(metrics.scrape()).contains(SERIES.formatted("orders", "0.0"))
+                .doesNotContain("stock", "QuorumConfirmed");
+    }
+
+    @Test
+    void theAgeOfABackupIsThatOfTheLastSuccess() {
+        available("stock", "True", "QuorumConfirmed");
+        clusters.put(new Names("orders", "shop"), Serialization.unmarshal(
+                "backup: {lastSuccessTime: '2026-11-23T11:00:00Z'}", CoordinationClusterStatus.class));
+        assertThat(metrics.scrape().lines().filter(line -> line.startsWith("coordinationcluster_backup_age")))
+                .singleElement().asString().contains("orders").endsWith(" 3600.0");
+    }
+
+    @Test
+    void aClusterThatHibernatesOrIsNotObservedDoesNotCountAsUnavailable() {
+        available("orders", "False", "Hibernated");
+        available("stock", "Unknown", "NotObserved");
+        assertThat(metrics.scrape()).doesNotContain("coordinationcluster_available{", "stock").contains("""
+                coordinationcluster_condition{cluster_namespace="shop",reason="Hibernated",\
+                synod_dev_cluster="orders",type="Available"} 0.0""");
     }
 }

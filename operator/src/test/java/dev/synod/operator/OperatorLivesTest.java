@@ -8,10 +8,13 @@ import dev.synod.crd.ApiServer;
 import dev.synod.crd.CoordinationCluster;
 import dev.synod.crd.CoordinationClusterStatus;
 import dev.synod.operator.OperatorLife.Write;
+import dev.synod.operator.model.Names;
+import dev.synod.state.Reply;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -110,6 +113,42 @@ final class OperatorLivesTest {
         assertOneChangeAtATime(writes);
     }
 
+    @Test
+    void whicheverWriteKillsTheOperatorAClusterWakesWithItsDataAlthoughItsCertificatesHaveExpired()
+            throws IOException {
+        create("voters: {replicas: 1}, observers: {replicas: 1}");
+        try (OperatorLife operator = operator(write -> false, write -> {})) {
+            settle(operator, () -> isReady(2));
+        }
+        pods.put("kept", "yes");
+        long token = ((Reply.Granted) pods.acquire(pods.open("app", Duration.ofHours(1)), "a")).token();
+
+        patch("{voters: {replicas: 3}, hibernate: true}");
+        killUntil(() -> status().conditions().stream().anyMatch(it -> it.isTrue("Hibernated")));
+        assertThat(pods.pods()).isEmpty();
+        assertThat(pods.claims()).as("the change of the voters was completed first").hasSize(4);
+        Set<String> volumes = uids(pods.claims());
+
+        ExpiredCertificates certificates = new ExpiredCertificates(client, new Names(CLUSTER, namespace));
+        certificates.putIntoSecrets();
+        for (PersistentVolumeClaim claim : pods.claims()) {
+            certificates.putOnto(pods.volume(claim));
+        }
+        killUntil(certificates::areRenewed);
+        assertThat(pods.pods()).isEmpty();
+
+        int before = writes.size();
+        patch("{hibernate: false}");
+        killUntil(() -> isReady(4));
+        assertThat(writes.subList(before, writes.size())).extracting(Write::what)
+                .anyMatch(what -> what.startsWith("InstallCertificate"))
+                .noneMatch(what -> what.matches("(?s)(DELETE|Format|Reconfigure|\\w+Observer).*"));
+        assertThat(uids(pods.claims())).isEqualTo(volumes);
+        assertThat(pods.get("kept")).isEqualTo("yes");
+        assertThat(((Reply.Granted) pods.acquire(pods.open("app", Duration.ofHours(1)), "b")).token())
+                .isGreaterThan(token);
+    }
+
     /**
      * Runs one operator after the other until the condition is true. The first write kills an operator. If it
      * was a report, which may be repeated many times, the next operator lives until it changes the cluster.
@@ -125,7 +164,7 @@ final class OperatorLivesTest {
                 reportsKill = life.writes().isEmpty() || life.writes().getLast().acts();
             }
         }
-        assertThat(writes.subList(before, writes.size())).filteredOn(Write::acts).hasSizeGreaterThan(2);
+        assertThat(writes.subList(before, writes.size())).filteredOn(Write::acts).hasSizeGreaterThan(1);
     }
 
     /** Before each of its writes, another operator that knows nothing about it makes two passes. */

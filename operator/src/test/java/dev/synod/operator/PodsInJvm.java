@@ -14,6 +14,7 @@ import dev.synod.operator.members.OwnAddress;
 import dev.synod.paxos.Bytes;
 import dev.synod.state.Command;
 import dev.synod.state.KeyRange;
+import dev.synod.state.LockMode;
 import dev.synod.state.Operation;
 import dev.synod.state.Reply;
 import dev.synod.state.Request;
@@ -365,7 +366,7 @@ final class PodsInJvm implements AutoCloseable {
         PersistentVolumeClaim claim =
                 client.persistentVolumeClaims().inNamespace(namespace).withName(name).require();
         hasItsSize(claim);
-        return Files.createDirectories(folder.resolve(uid(claim)));
+        return Files.createDirectories(volume(claim));
     }
 
     private Path files(Pod pod, String name) throws IOException {
@@ -415,6 +416,27 @@ final class PodsInJvm implements AutoCloseable {
         return member().read(Consistency.linearizable(), PATIENCE, state -> ((Reply.Ranged) state
                 .range(wanted, 0)).found().values().stream().findAny()
                 .map(found -> new String(found.value().array(), StandardCharsets.UTF_8)).orElse("")).join();
+    }
+
+    /** Opens a session that nobody renews, and returns its number. */
+    long open(String identity, Duration ttl) {
+        return ((Reply.Attached) reply(new Command.OpenSession(Math.toIntExact(ttl.toMillis()), identity,
+                List.of(), Bytes.of(new byte[32])))).session();
+    }
+
+    /** Acquires a lock, or joins its queue. */
+    Reply acquire(long session, String lock) {
+        return reply(new Command.AcquireLock(Request.unremembered(session), "default/" + lock, "owner",
+                LockMode.EXCLUSIVE, 1, true));
+    }
+
+    private Reply reply(Command command) {
+        return ((Answer.Replied) member().submit(command, PATIENCE).join()).reply();
+    }
+
+    /** The folder of a claim's volume. */
+    Path volume(PersistentVolumeClaim claim) {
+        return folder.resolve(uid(claim));
     }
 
     /** The revision of each member. */

@@ -5,8 +5,6 @@ import dev.synod.crd.PodTemplate;
 import dev.synod.crd.Pods;
 import dev.synod.crd.Scheduling;
 import dev.synod.operator.plan.PodSet;
-import io.fabric8.kubernetes.api.model.Affinity;
-import io.fabric8.kubernetes.api.model.AffinityBuilder;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.EnvVar;
@@ -18,8 +16,6 @@ import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodSpecBuilder;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpecBuilder;
-import io.fabric8.kubernetes.api.model.TopologySpreadConstraint;
-import io.fabric8.kubernetes.api.model.TopologySpreadConstraintBuilder;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import java.util.ArrayList;
@@ -183,15 +179,8 @@ final class MemberPod {
 
     static void schedule(DesiredObjects desired, PodSet set, PodSpec asked, PodSpecBuilder pod) {
         Scheduling scheduling = desired.spec().scheduling();
-        Affinity affinity = scheduling.affinity() == null ? asked.getAffinity() : scheduling.affinity();
-        pod.withAffinity(affinity == null ? apart(desired, set) : affinity);
-        List<TopologySpreadConstraint> spread = scheduling.topologySpreadConstraints();
-        if (spread == null) {
-            spread = asked.getTopologySpreadConstraints().isEmpty()
-                    ? List.of(overZones(desired, set))
-                    : asked.getTopologySpreadConstraints();
-        }
-        pod.withTopologySpreadConstraints(spread);
+        pod.withAffinity(Spreading.overNodes(desired, set, asked))
+                .withTopologySpreadConstraints(Spreading.overZones(desired, set, asked));
         if (!scheduling.tolerations().isEmpty()) {
             pod.withTolerations(scheduling.tolerations());
         }
@@ -201,29 +190,6 @@ final class MemberPod {
         if (scheduling.priorityClassName() != null) {
             pod.withPriorityClassName(scheduling.priorityClassName());
         }
-    }
-
-    /**
-     * Preferred and not required, because a required rule would leave pods pending in a small Kubernetes
-     * cluster.
-     */
-    private static Affinity apart(DesiredObjects desired, PodSet set) {
-        return new AffinityBuilder().withNewPodAntiAffinity()
-                .addNewPreferredDuringSchedulingIgnoredDuringExecution()
-                .withWeight(100)
-                .withNewPodAffinityTerm()
-                .withTopologyKey("kubernetes.io/hostname")
-                .withNewLabelSelector().withMatchLabels(desired.selector(set)).endLabelSelector()
-                .endPodAffinityTerm()
-                .endPreferredDuringSchedulingIgnoredDuringExecution()
-                .endPodAntiAffinity().build();
-    }
-
-    private static TopologySpreadConstraint overZones(DesiredObjects desired, PodSet set) {
-        return new TopologySpreadConstraintBuilder().withMaxSkew(1)
-                .withTopologyKey("topology.kubernetes.io/zone")
-                .withWhenUnsatisfiable("ScheduleAnyway")
-                .withNewLabelSelector().withMatchLabels(desired.selector(set)).endLabelSelector().build();
     }
 
     private static Map<String, String> labels(DesiredObjects desired, PodSet set,

@@ -45,7 +45,8 @@ public final class DesiredReader {
                 spec.bootstrap().restore() == null
                         ? OptionalLong.empty()
                         : OptionalLong.of(
-                                Objects.requireNonNullElse(cluster.getMetadata().getGeneration(), 1L)));
+                                Objects.requireNonNullElse(cluster.getMetadata().getGeneration(), 1L)),
+                spec.hibernate());
     }
 
     private static FirstRevision firstRevision(@Nullable String asked) {

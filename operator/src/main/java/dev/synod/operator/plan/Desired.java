@@ -22,11 +22,12 @@ import org.jspecify.annotations.Nullable;
  * @param recoverFrom a member from whose volume to create a new cluster after the quorum was permanently lost
  * @param firstRevision the revision at which a new cluster starts
  * @param restore the generation of the spec if a new cluster starts from a backup, and else empty
+ * @param hibernate whether all pods are to be stopped
  */
 public record Desired(
         int voters, int observers, long volumeBytes, long stateBytes, boolean adopt, String voterHash,
         String observerHash, String appImages, String image, boolean paused, @Nullable UUID replace,
-        @Nullable UUID recoverFrom, FirstRevision firstRevision, OptionalLong restore) {
+        @Nullable UUID recoverFrom, FirstRevision firstRevision, OptionalLong restore, boolean hibernate) {
     /**
      * Space for the log, for its preallocated files and for the file system itself, independent of the state.
      */
@@ -35,12 +36,12 @@ public record Desired(
     /** A volume keeps two snapshots while a third one is written or received. */
     private static final int SNAPSHOTS = 3;
 
-    /** Without a restore. */
+    /** Without a restore and without a hibernation. */
     public Desired(int voters, int observers, long volumeBytes, long stateBytes, boolean adopt,
             String voterHash, String observerHash, String appImages, String image, boolean paused,
             @Nullable UUID replace, @Nullable UUID recoverFrom, FirstRevision firstRevision) {
         this(voters, observers, volumeBytes, stateBytes, adopt, voterHash, observerHash, appImages, image,
-                paused, replace, recoverFrom, firstRevision, OptionalLong.empty());
+                paused, replace, recoverFrom, firstRevision, OptionalLong.empty(), false);
     }
 
     /**
@@ -54,13 +55,13 @@ public record Desired(
     /** Returns the same with volumes that keep their size. */
     public Desired withoutGrowth() {
         return new Desired(voters, observers, 0, stateBytes, adopt, voterHash, observerHash, appImages, image,
-                paused, replace, recoverFrom, firstRevision, restore);
+                paused, replace, recoverFrom, firstRevision, restore, hibernate);
     }
 
     /** Returns the same without the pause. */
     public Desired resumed() {
         return new Desired(voters, observers, volumeBytes, stateBytes, adopt, voterHash, observerHash,
-                appImages, image, false, replace, recoverFrom, firstRevision, restore);
+                appImages, image, false, replace, recoverFrom, firstRevision, restore, hibernate);
     }
 
     /** Hash of the desired pods of a set. */

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A level that the members use is recorded, and an image that is too old for it is refused:
  *   {@link Upgrade}.
  *   <li>Nothing else happens during a restore ({@link Restoring}) or a recovery ({@link Recoveries}).
+ *   <li>A cluster whose voters were stopped for a {@link Hibernation} stays stopped.
  *   <li>A pod of an outdated template that does not run is recreated, so that a bad image can be corrected in
  *   the spec alone.
  *   <li>Until the cluster is initialised: {@link Bootstrap}. After that, an empty volume never belongs to an
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Voters whose pods have a higher number than an unused one, as after a recovery: {@link VoterPacking}.
  *   <li>Voters: {@link VoterScaling}. The membership changes before the pods, and new members catch up before
  *   they vote.
+ *   <li>The voters are stopped if the spec asks for a {@link Hibernation}.
  *   <li>Observers: {@link ObserverScaling}.
  *   <li>Volumes: {@link VolumeGrowth}.
  *   <li>More memory for the state: {@link StateMemory}.
@@ -40,8 +42,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Planner {
     private static final List<Rule> RULES =
-            List.of(new Replacement(), new VoterPacking(), new VoterScaling(), new ObserverScaling(),
-                    new VolumeGrowth(), new StateMemory(), new Roll());
+            List.of(new Replacement(), new VoterPacking(), new VoterScaling(), new Hibernation(),
+                    new ObserverScaling(), new VolumeGrowth(), new StateMemory(), new Roll());
 
     private Planner() {}
 
@@ -67,6 +69,10 @@ public final class Planner {
         Decision remembered = Recoveries.remembered(desired, observed);
         if (remembered != null) {
             return remembered;
+        }
+        Decision hibernation = Hibernation.underWay(desired, observed);
+        if (hibernation != null) {
+            return hibernation;
         }
         Decision stuck = stuckPod(desired, observed);
         if (stuck != null) {

@@ -7,6 +7,10 @@ public enum Reason {
     AsDesired,
     /** A person has paused the cluster. */
     Paused,
+    /** The pods are being stopped, because the spec asks for it. */
+    Hibernating,
+    /** All pods are stopped, because the spec asks for it. */
+    Hibernated,
     /** The cluster is being created. */
     Bootstrapping,
     /** The cluster is being created from a backup. */

@@ -367,7 +367,7 @@ final class Recoveries {
     /**
      * Refuses a recovery: the refusal is recorded first, and then reported as long as the request remains.
      */
-    private static Decision refused(Latch latch, UUID wanted, String why) {
+    static Decision refused(Latch latch, UUID wanted, String why) {
         String message =
                 """
                         %s. Remove the annotation synod.dev/recover-from. If you still need a recovery, set \

@@ -111,7 +111,8 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
     private final OlderDefinition definition = new OlderDefinition();
     private final Successors successors;
     private final AtomicInteger underWay = new AtomicInteger();
-    private final Map<Names, Boolean> available = new ConcurrentHashMap<>();
+    private final NodeReader nodes;
+    private final Map<Names, CoordinationClusterStatus> statuses = new ConcurrentHashMap<>();
 
     /**
      * Creates the parts that a pass uses.
@@ -131,6 +132,7 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
                 new MemberRequests(members, requests, problems, clock),
                 new ObjectKeeper(client, random),
                 new Steps(client, members, UUID::randomUUID), members, settings, leads, System::nanoTime);
+        this.nodes = new NodeReader(client);
         this.successors = new Successors(reader);
         this.events = new ClusterEvents(client, clock, instance);
         this.clock = clock;
@@ -205,7 +207,7 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
             return UpdateControl.noUpdate();
         }
         if (!tools.leads().getAsBoolean()) {
-            available.remove(names); // the active operator reports it
+            statuses.remove(names); // the active operator reports it
             return UpdateControl.<CoordinationCluster>noUpdate().rescheduleAfter(Pace.STANDING_BY);
         }
         CoordinationCluster cluster = latest(watched);
@@ -216,7 +218,7 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
         }
         Pass.Result result = new Pass(tools, cluster).run();
         CoordinationClusterStatus status = status(cluster, result);
-        note(names, status);
+        statuses.put(names, status);
         report(cluster, result.outcome(), status);
         warn(cluster, result, status);
         logSilentMembers(cluster, result, status);
@@ -226,22 +228,9 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
         return control.rescheduleAfter(Pace.after(result.outcome()));
     }
 
-    /**
-     * Whether each existing cluster is available. A cluster that the operator could not observe is left out.
-     * Any thread may call this.
-     */
-    public Map<Names, Boolean> available() {
-        return Map.copyOf(available);
-    }
-
-    private void note(Names names, CoordinationClusterStatus status) {
-        String truth = status.conditions().stream().filter(condition -> condition.type().equals("Available"))
-                .map(condition -> condition.status().name()).findAny().orElse("Unknown");
-        if (truth.equals("Unknown")) {
-            available.remove(names);
-        } else {
-            available.put(names, truth.equals("True"));
-        }
+    /** The last status of each existing cluster; empty unless this operator is active. Any thread. */
+    public Map<Names, CoordinationClusterStatus> statuses() {
+        return Map.copyOf(statuses);
     }
 
     /**
@@ -260,7 +249,7 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
         tools.members().forget(names);
         tools.secrets().forget(names);
         leaders.forget(names);
-        available.remove(names);
+        statuses.remove(names);
     }
 
     /**
@@ -324,6 +313,7 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
                 new StatusBuilder(result.desiredObjects(), cluster.getMetadata().getGeneration(),
                         before(cluster), DesiredReader.paused(cluster), now)
                         .with(result.backups())
+                        .located(objects == null ? Map.of() : nodes.locations(objects.pods(), now))
                         .build(result.observed(), pods, result.outcome(), result.agentNamespace()),
                 now);
         boolean isRecent = ObjectReader.time(status.checkedAt())

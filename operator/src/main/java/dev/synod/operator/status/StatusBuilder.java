@@ -7,6 +7,7 @@ import dev.synod.crd.CoordinationClusterStatus.Role;
 import dev.synod.crd.CoordinationClusterStatus.Truth;
 import dev.synod.operator.model.DesiredObjects;
 import dev.synod.operator.model.PodNames;
+import dev.synod.operator.observe.Location;
 import dev.synod.operator.observe.ObjectReader;
 import dev.synod.operator.observe.ObservedBackups;
 import dev.synod.operator.observe.PodReadiness;
@@ -35,6 +36,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +60,7 @@ public final class StatusBuilder {
     private final Optional<CoordinationClusterStatus> before;
     private final Optional<Boolean> paused;
     private final Instant now;
+    private Map<String, Location> locations = Map.of();
     private @Nullable BackupReport backups;
 
     /**
@@ -84,6 +87,12 @@ public final class StatusBuilder {
         return this;
     }
 
+    /** Adds where the pods run, by their names. */
+    public StatusBuilder located(Map<String, Location> ofPods) {
+        locations = ofPods;
+        return this;
+    }
+
     /**
      * Builds the complete status.
      *
@@ -100,13 +109,17 @@ public final class StatusBuilder {
         long healthy = reports.stream()
                 .filter(report -> report.seat() == Seat.VOTER && report.state() == State.HEALTHY).count();
         SortedMap<Slot, String> problems = observed.map(Observed::problems).orElse(new TreeMap<>());
-        Fact available = available(observed, reports, confirmed);
+        Fact hibernated = HibernationReport.of(desired.spec().hibernate(), observed, before, now);
+        Fact available = HibernationReport.expectsNoQuorum(hibernated.reason())
+                ? hibernated.as(Truth.False)
+                : available(observed, reports, confirmed);
         Fact ofMembers = degraded(reports, confirmed, outcome, available);
         Fact ready = unlessTrue(ready(available, ofMembers, outcome, confirmed),
                 fact -> explained(fact, outcome, problems));
-        Fact progressing = explained(progressing(outcome), outcome, problems);
-        Fact application =
-                unlessTrue(PodConditions.application(desired, pods), fact -> explained(fact, problems));
+        Fact progressing = explained(progressing(outcome, hibernated), outcome, problems);
+        Fact application = hibernated.isTrue() && desired.spec().template() != null
+                ? available
+                : unlessTrue(PodConditions.application(desired, pods), fact -> explained(fact, problems));
         boolean applicationFails = available.isTrue() && application.reason().equals(PodConditions.FAILING);
         Fact degraded = ofMembers.isTrue()
                 ? explained(ofMembers, outcome, problems)
@@ -126,7 +139,11 @@ public final class StatusBuilder {
                 condition("DisruptionAllowed", PodConditions.disruption(desired, pods)),
                 condition("Reconciling", reconciling(ready.isTrue() ? application : ready, stalled)),
                 condition("Stalled", stalled),
-                condition(AccessReport.TYPE, AccessReport.of(desired.spec(), members, isApplied))));
+                condition(AccessReport.TYPE, AccessReport.of(desired.spec(), members, isApplied)),
+                condition(FaultTolerance.TYPE, hibernated.isTrue()
+                        ? hibernated.as(Truth.Unknown)
+                        : observed.isEmpty() ? Fact.NOT_OBSERVED : faultTolerance(members, confirmed)),
+                condition(HibernationReport.TYPE, hibernated)));
         if (backups != null) {
             conditions.add(condition(BackupReport.TYPE, backups.fresh(desired.spec(),
                     before.map(CoordinationClusterStatus::conditions).orElse(List.of()), now)));
@@ -154,6 +171,17 @@ public final class StatusBuilder {
                         : agentNamespace,
                 before.map(CoordinationClusterStatus::checkedAt).orElse(null),
                 backups == null ? null : backups.status());
+    }
+
+    /** Without a quorum, the voters are assumed to be those of the spec. */
+    private Fact faultTolerance(List<CoordinationClusterStatus.Member> members, @Nullable Confirmed confirmed) {
+        List<String> pods = confirmed == null
+                ? IntStream.range(0, desired.spec().voters().replicas()).mapToObj(Slot::voter)
+                        .map(desired.names()::pod).toList()
+                : confirmed.members().stream().filter(Confirmed.Configured::voter)
+                        .map(it -> it.slot() == null ? "" : desired.names().pod(it.slot())).toList();
+        return FaultTolerance.of(members.stream().filter(it -> pods.contains(it.name())).toList(), pods.size(),
+                locations);
     }
 
     private static Fact unlessTrue(Fact fact, UnaryOperator<Fact> change) {
@@ -192,6 +220,9 @@ public final class StatusBuilder {
         if (stalled.isTrue()) {
             return stalled.as(Truth.False);
         }
+        if (done.reason().equals(Reason.Hibernated.name())) {
+            return done;
+        }
         return done.isTrue()
                 ? new Fact(Truth.False, Reason.AsDesired.name(), "the cluster is as the spec describes")
                 : done.as(done.reason().equals(Reason.Paused.name()) ? Truth.False : Truth.True);
@@ -229,6 +260,9 @@ public final class StatusBuilder {
         if (outcome instanceof PassResult.Decided(Decision.Blocked blocked)) {
             return new Fact(Truth.True, blocked.reason().name(), blocked.message());
         }
+        if (HibernationReport.expectsNoQuorum(available.reason())) {
+            return available;
+        }
         if (confirmed == null) {
             boolean begins = available.reason().equals(Reason.Bootstrapping.name());
             return new Fact(begins ? Truth.False : Truth.True, available.reason(), available.message());
@@ -249,8 +283,10 @@ public final class StatusBuilder {
                 : new Fact(Truth.True, Reason.MemberDown.name(), String.join(", ", sick));
     }
 
-    private static Fact progressing(PassResult outcome) {
+    private static Fact progressing(PassResult outcome, Fact hibernated) {
         return switch (outcome) {
+            case PassResult.Decided(Decision.Await it)
+                    when HibernationReport.expectsNoQuorum(hibernated.reason()) -> hibernated.as(Truth.True);
             case PassResult.Failed failed -> new Fact(Truth.False, failed.reason(), failed.message());
             case PassResult.Paused it -> new Fact(Truth.False, Reason.Paused.name(), whilePaused(it));
             case PassResult.Decided(Decision decision) -> {
@@ -388,10 +424,12 @@ public final class StatusBuilder {
         return there.values().stream().map(report -> {
             String name = desired.names().pod(report.slot());
             List<String> said = words.get(report.slot());
+            Location at = locations.get(name);
             return new CoordinationClusterStatus.Member(name,
                     report.id() == null ? null : report.id().toString(), role(report.seat(), name),
                     health(report.state()), report.version().isEmpty() ? null : report.version(),
-                    said == null ? null : PodNames.in(String.join("; ", said), desired.names()), null, null);
+                    said == null ? null : PodNames.in(String.join("; ", said), desired.names()),
+                    at == null ? null : at.node(), at == null ? null : at.zone());
         }).toList();
     }
 

@@ -180,7 +180,7 @@ final class PlannerWalkTest {
         reasons.removeAll(EnumSet.of(Reason.Paused, Reason.VolumesFound, Reason.LatchLost, Reason.VolumeTaken,
                 Reason.RecoveryRequested, Reason.RecoveryRefused, Reason.RecoveryFailed,
                 Reason.MembersUnreachable,
-                Reason.QuorumLost,
+                Reason.QuorumLost, Reason.Hibernating, Reason.Hibernated,
                 // Upgrade decides about these.
                 Reason.RaisingLevel, Reason.RecordingLevel, Reason.ImageTooOld));
         assertThat(seen).containsAll(reasons.stream().map(Reason::name).toList());

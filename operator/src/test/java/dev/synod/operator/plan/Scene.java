@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -45,6 +46,7 @@ final class Scene {
     List<Observed.Attempt> attempts = List.of();
     boolean established = true;
     boolean quorum = true;
+    boolean hibernate;
     FirstRevision firstRevision = FirstRevision.DEFAULT;
     @Nullable UUID leader = id(Slot.voter(0));
 
@@ -285,7 +287,7 @@ final class Scene {
     Desired desired() {
         return new Desired(wantedVoters, wantedObservers, size, stateBytes, adopt, hash, hash, images, image,
                 paused,
-                replace, recoverFrom, firstRevision);
+                replace, recoverFrom, firstRevision, OptionalLong.empty(), hibernate);
     }
 
     Action action() {

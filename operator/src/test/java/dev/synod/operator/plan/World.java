@@ -459,7 +459,7 @@ final class World {
 
     private void scale(PodSet set, int replicas) {
         Replicas now = Objects.requireNonNull(sets.get(set));
-        if (replicas == 0 && latch().recovery() != null) {
+        if (replicas == 0 && (latch().recovery() != null || desired.hibernate())) {
             sets.put(set, new Replicas(0, now.claimBytes()));
             return;
         }

@@ -79,20 +79,20 @@ final class CoordinationClusterReconcilerTest {
     }
 
     @Test
-    void onlyTheActiveOperatorReportsWhetherAnExistingClusterIsAvailable() {
-        Map<Names, Boolean> down = Map.of(new Names("orders", "shop"), false);
+    void onlyTheActiveOperatorHasTheStatusOfAnExistingClusterForMetrics() {
+        Names names = new Names("orders", "shop");
         api.has(PATH, cluster("first"));
         reconciler.reconcile(cluster("first"), context(0));
-        assertThat(reconciler.available()).isEqualTo(down);
+        assertThat(reconciler.statuses()).containsOnlyKeys(names);
         leads = false;
         reconciler.reconcile(cluster("first"), context(0));
-        assertThat(reconciler.available()).isEmpty();
+        assertThat(reconciler.statuses()).isEmpty();
         leads = true;
         reconciler.reconcile(cluster("first"), context(0));
-        assertThat(reconciler.available()).isEqualTo(down);
+        assertThat(reconciler.statuses()).containsOnlyKeys(names);
         api.has(PATH, null);
         reconciler.reconcile(cluster("first"), context(0));
-        assertThat(reconciler.available()).isEmpty();
+        assertThat(reconciler.statuses()).isEmpty();
     }
 
     @Test

@@ -88,6 +88,9 @@ final class GitOpsTest {
                         new PassResult.Failed("InvalidSpec", "correct it")), "Stalled", "Degraded"),
                 new Case("a person has to act", after(0, DEDICATED, healthy, READY, new PassResult.Decided(
                         new Decision.Blocked(Reason.ImageTooOld, "set spec.image"))), "Stalled", "Degraded"),
+                new Case("it hibernates", after(9, COMPACT + "\nhibernate: true",
+                        HibernationReportTest.withoutPods(0), STARTING, HibernationReportTest.ASLEEP), "",
+                        "Suspended"),
                 new Case("a change waits for the end of a pause",
                         after(9, DEDICATED, healthy, READY, new PassResult.Paused(ROLLS)), "", "Suspended"));
     }

@@ -213,7 +213,7 @@ final class StatusBuilderTest {
         assertThat(first.conditions()).extracting(Condition::type).containsExactly("Ready", "Available",
                 "Progressing",
                 "Degraded", "ReconciliationPaused", "ApplicationReady", "DisruptionAllowed", "Reconciling",
-                "Stalled", "AccessEnforced");
+                "Stalled", "AccessEnforced", "FaultTolerant", "Hibernated");
     }
 
     @Test
