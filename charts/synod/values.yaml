@@ -107,6 +107,22 @@ podMonitor:
   # -- Labels of the PodMonitors, with which Prometheus selects them.
   labels: {}
 
+prometheusRule:
+  # -- Create a PrometheusRule with the alerts of Synod. They need the three PodMonitors.
+  enabled: false
+  # -- Labels of the PrometheusRule, with which Prometheus selects it.
+  labels: {}
+  # -- Address at which your team reads the folder docs of Synod, for the links of alerts. If empty, a link is the path of the page.
+  docsUrl: ""
+
+grafanaDashboard:
+  # -- Create a ConfigMap with the dashboard of Synod. It needs the three PodMonitors.
+  enabled: false
+  # -- Namespace of the ConfigMap. If empty, that of the release.
+  namespace: ""
+  # -- Labels of the ConfigMap, with which Grafana finds it. If empty, the label grafana_dashboard is 1.
+  labels: {}
+
 service:
   # -- Annotations of the Service for the operator's metrics.
   annotations: {}

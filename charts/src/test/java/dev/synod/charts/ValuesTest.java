@@ -57,7 +57,8 @@ final class ValuesTest {
     /** {@code helm upgrade --reuse-values} renders this chart with the values of the previous release. */
     @Test
     void valuesOfThePreviousReleaseAreEnough() {
-        assertThat(Chart.rendered("--set", "webhook=null,podMonitor.agents=null,certManager=null").text())
+        assertThat(Chart.rendered("--set", "webhook=null,podMonitor.agents=null,certManager=null",
+                "--set", "prometheusRule=null,grafanaDashboard=null,rbac.readNodes=null").text())
                 .isEqualTo(Chart.rendered().text());
     }
 }

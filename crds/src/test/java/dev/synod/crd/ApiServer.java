@@ -39,7 +39,9 @@ public final class ApiServer implements BeforeAllCallback {
         this(SHARED);
     }
 
-    /** A tier of {@code e2e/cluster}. Any but {@code apiserver} is started for one class, and ends with it. */
+    /**
+     * A tier of {@code e2e/cluster}. Any but {@code apiserver} is started for one class, and ends with it.
+     */
     public ApiServer(String tier) {
         this.tier = tier;
     }

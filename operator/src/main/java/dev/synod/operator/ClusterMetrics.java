@@ -50,7 +50,8 @@ final class ClusterMetrics {
         List<Row<?>> ofBackups = new ArrayList<>();
         clusters.get().forEach((names, status) -> {
             // Prometheus replaces a label "namespace" with that of the operator's pod.
-            Tags cluster = Tags.of("cluster.namespace", names.namespace(), "synod.dev.cluster", names.cluster());
+            Tags cluster =
+                    Tags.of("cluster.namespace", names.namespace(), "synod.dev.cluster", names.cluster());
             var backup = status.backup();
             ObjectReader.time(backup == null ? null : backup.lastSuccessTime()).ifPresent(
                     at -> ofBackups.add(Row.of(cluster, Duration.between(at, clock.instant()).toSeconds())));

@@ -32,7 +32,8 @@ final class ExpiredCertificates {
         this.client = client;
         this.names = names;
         this.authority =
-                new CertificateAuthority(ClusterSecrets.material(secret(names.authority()).get()), new SecureRandom());
+                new CertificateAuthority(ClusterSecrets.material(secret(names.authority()).get()),
+                        new SecureRandom());
     }
 
     private Resource<Secret> secret(String name) {

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * The real scheduler places the pods on Node objects without a kubelet. Zone a has three nodes, and the zones b
- * and c have one each.
+ * The real scheduler places the pods on Node objects without a kubelet. Zone a has three nodes, and the zones
+ * b and c have one each.
  */
 @Tag("apiserver")
 @Tag("long")
@@ -97,7 +97,8 @@ final class ZonesTest {
                   storage: {storageClassName: local}
                   scheduling: {tolerations: [{operator: Exists}], %s}
                 """.formatted(name, voters, scheduling), "create", "-f", "-");
-        try (var operator = new OperatorLife("default", name, write -> false, InstantSource.system(), write -> {})) {
+        try (var operator =
+                new OperatorLife("default", name, write -> false, InstantSource.system(), write -> {})) {
             await().atMost(Duration.ofMinutes(2)).pollInterval(Duration.ofMillis(200)).untilAsserted(() -> {
                 operator.pass();
                 assertion.accept(client.resources(CoordinationCluster.class).inNamespace("default")
@@ -145,7 +146,8 @@ final class ZonesTest {
 
     @Test
     void byDefaultAllVotersMayShareANodeWhichIsReported() {
-        expect("one", 3, "nodeSelector: {far: 'yes'}", status -> assertThat(condition(status, "FaultTolerant"))
-                .startsWith("False NodeHasMajority: 3 of 3 voters run on the node c1"));
+        expect("one", 3, "nodeSelector: {far: 'yes'}",
+                status -> assertThat(condition(status, "FaultTolerant"))
+                        .startsWith("False NodeHasMajority: 3 of 3 voters run on the node c1"));
     }
 }

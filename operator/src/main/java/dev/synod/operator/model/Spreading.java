@@ -41,7 +41,8 @@ public final class Spreading {
         Scheduling.Spread spread = scheduling.spread();
         return set == PodSet.VOTERS && spread != null && spread.nodes() == Strictness.Required
                 ? new AffinityBuilder(affinity).editOrNewPodAntiAffinity()
-                        .addToRequiredDuringSchedulingIgnoredDuringExecution(apart).endPodAntiAffinity().build()
+                        .addToRequiredDuringSchedulingIgnoredDuringExecution(apart).endPodAntiAffinity()
+                        .build()
                 : affinity;
     }
 

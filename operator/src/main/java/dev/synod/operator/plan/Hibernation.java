@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * Stops all pods and keeps the volumes.
  *
  * <ol>
- *   <li>A quorum confirms that the voters are those of the spec and that no change of them is in progress.
- *   No claim of a voter is being deleted, because its volume would end with its pod.
+ *   <li>A quorum confirms that the voters are those of the spec and that no change of them is in progress. No
+ *   claim of a voter is being deleted, because its volume would end with its pod.
  *   <li>The set of voters is scaled to 0. This one write starts the hibernation, and nothing else records it.
  *   <li>The set of observers is scaled to 0. No other rule applies until the spec changes.
  * </ol>
@@ -62,7 +62,8 @@ public final class Hibernation implements Rule {
                 .filter(entry -> entry.getValue().terminating()).map(entry -> entry.getKey()).toList();
         if (!ending.isEmpty()) {
             return new Decision.Await(Reason.VolumeLost,
-                    "the claims of %s are being deleted, so these voters are replaced first".formatted(ending));
+                    "the claims of %s are being deleted, so these voters are replaced first"
+                            .formatted(ending));
         }
         boolean hasNewcomer = health.observers().stream().map(Confirmed.Configured::slot)
                 .anyMatch(slot -> slot != null && slot.set() == PodSet.VOTERS);

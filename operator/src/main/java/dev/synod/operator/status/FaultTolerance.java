@@ -56,7 +56,8 @@ final class FaultTolerance {
                 .filter(Objects::nonNull).map(Location::whyNoZone).filter(it -> !it.isEmpty()).findFirst();
         if (why.isPresent()) {
             return new Fact(Truth.Unknown, "ZonesUnknown",
-                    "no node has a majority of the voters, but their zones are not known, because " + why.get());
+                    "no node has a majority of the voters, but their zones are not known, because "
+                            + why.get());
         }
         return voters.stream().anyMatch(voter -> voter.zone() == null)
                 ? new Fact(Truth.True, "NodesWithoutZone",

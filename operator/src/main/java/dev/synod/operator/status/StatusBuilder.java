@@ -174,13 +174,15 @@ public final class StatusBuilder {
     }
 
     /** Without a quorum, the voters are assumed to be those of the spec. */
-    private Fact faultTolerance(List<CoordinationClusterStatus.Member> members, @Nullable Confirmed confirmed) {
+    private Fact faultTolerance(List<CoordinationClusterStatus.Member> members,
+            @Nullable Confirmed confirmed) {
         List<String> pods = confirmed == null
                 ? IntStream.range(0, desired.spec().voters().replicas()).mapToObj(Slot::voter)
                         .map(desired.names()::pod).toList()
                 : confirmed.members().stream().filter(Confirmed.Configured::voter)
                         .map(it -> it.slot() == null ? "" : desired.names().pod(it.slot())).toList();
-        return FaultTolerance.of(members.stream().filter(it -> pods.contains(it.name())).toList(), pods.size(),
+        return FaultTolerance.of(members.stream().filter(it -> pods.contains(it.name())).toList(),
+                pods.size(),
                 locations);
     }
 
@@ -285,8 +287,8 @@ public final class StatusBuilder {
 
     private static Fact progressing(PassResult outcome, Fact hibernated) {
         return switch (outcome) {
-            case PassResult.Decided(Decision.Await it)
-                    when HibernationReport.expectsNoQuorum(hibernated.reason()) -> hibernated.as(Truth.True);
+            case PassResult.Decided(Decision.Await it) when HibernationReport
+                    .expectsNoQuorum(hibernated.reason()) -> hibernated.as(Truth.True);
             case PassResult.Failed failed -> new Fact(Truth.False, failed.reason(), failed.message());
             case PassResult.Paused it -> new Fact(Truth.False, Reason.Paused.name(), whilePaused(it));
             case PassResult.Decided(Decision decision) -> {

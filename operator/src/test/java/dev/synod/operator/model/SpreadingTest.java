@@ -36,7 +36,8 @@ final class SpreadingTest {
                   - {topologyKey: topology.kubernetes.io/zone, maxSkew: 2, whenUnsatisfiable: DoNotSchedule}
                 """), PodSet.VOTERS).getSpec();
         assertThat(pod.getAffinity().getPodAntiAffinity().getRequiredDuringSchedulingIgnoredDuringExecution())
-                .extracting(PodAffinityTerm::getTopologyKey).containsExactly("rack", "kubernetes.io/hostname");
+                .extracting(PodAffinityTerm::getTopologyKey)
+                .containsExactly("rack", "kubernetes.io/hostname");
         assertThat(pod.getTopologySpreadConstraints())
                 .extracting(TopologySpreadConstraint::getTopologyKey, TopologySpreadConstraint::getMaxSkew)
                 .containsExactly(tuple("rack", 2), tuple(Spreading.ZONE, 1));

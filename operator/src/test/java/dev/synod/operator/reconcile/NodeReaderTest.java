@@ -21,7 +21,8 @@ final class NodeReaderTest {
 
     NodeReaderTest() {
         api.has("/api/v1/nodes/n1",
-                new NodeBuilder().withNewMetadata().withName("n1").addToLabels(Spreading.ZONE, "a").endMetadata()
+                new NodeBuilder().withNewMetadata().withName("n1").addToLabels(Spreading.ZONE, "a")
+                        .endMetadata()
                         .build());
     }
 
@@ -33,7 +34,8 @@ final class NodeReaderTest {
     private Location at(int minute, Map<String, String> labels) {
         Pod pod = new PodBuilder().withNewMetadata().withName("p").withLabels(labels).endMetadata()
                 .withNewSpec().withNodeName("n1").endSpec().build();
-        return Objects.requireNonNull(nodes.locations(List.of(pod), Instant.ofEpochSecond(60L * minute)).get("p"));
+        return Objects
+                .requireNonNull(nodes.locations(List.of(pod), Instant.ofEpochSecond(60L * minute)).get("p"));
     }
 
     @Test

@@ -18,14 +18,16 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 final class HibernationReportTest {
-    static final PassResult ASLEEP = new PassResult.Decided(new Decision.Settled(Reason.Hibernated, "stopped"));
+    static final PassResult ASLEEP =
+            new PassResult.Decided(new Decision.Settled(Reason.Hibernated, "stopped"));
     private static final PassResult WAITS =
             new PassResult.Decided(new Decision.Await(Reason.MembersUnreachable, "nothing responds"));
 
     private Optional<CoordinationClusterStatus> status = Optional.empty();
 
     static Observed withoutPods(int voters) {
-        return new Observed(new Latch(new UUID(7, 7), List.of(), true), null, 0, new Replicas(voters, 1), null,
+        return new Observed(new Latch(new UUID(7, 7), List.of(), true), null, 0, new Replicas(voters, 1),
+                null,
                 new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), null, null, List.of(), new TreeMap<>(),
                 Instant.EPOCH);
     }

@@ -81,6 +81,7 @@ public final class AgentNode implements Running {
         Sidecar sidecar = new Sidecar(settings, agent, runtime.loops(), metrics, offers);
         FrontEndRegistry.ALL.forEach(front -> front.atAgent(sidecar, agent.upstream()));
         agent.bindTo(metrics.registry());
+        metrics.ofCertificate(security::chain);
         var probes = new Probes(runtime.probes().next(), runtime.loop(),
                 () -> ports.areOpen() && agent.wasAnswered(),
                 () -> ports.areOpen() && agent.connected() && !draining.get(), metrics, offers.probeRoutes());

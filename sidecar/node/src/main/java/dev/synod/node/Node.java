@@ -134,6 +134,7 @@ public final class Node implements Running {
                 api.readinessChanged(); // the volume may have been read already
             });
             metrics.ofMember(host.loop()::status);
+            metrics.ofCertificate(security::chain);
             AdminIdentity identity = new AdminIdentity(settings.text(Setting.CLUSTER_NAME),
                     settings.memberName(), Version.current(), System.nanoTime());
             ports.probes(new ProbeServer(new Probes(runtime.probes().next(), loop,

@@ -16,6 +16,8 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code -Dsynod.update=true} writes the table again. */
 final class MetricsDocumentTest {
@@ -37,16 +39,18 @@ final class MetricsDocumentTest {
                 .isEqualTo(wanted);
     }
 
-    @Test
-    void theAlertRulesUseMetricsThatExist() throws Exception {
-        String text = Files.readString(
-                Path.of(System.getProperty("synod.tree"), "docs", "operate", "metrics.md"));
-        int table = text.indexOf(MARK);
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"docs/operate/metrics.md", "docs/operate/alerts.md", "charts/synod/files/alerts.yaml"})
+    void thePagesAndTheAlertRulesNameOnlyMetricsThatExist(String file) throws Exception {
+        Path tree = Path.of(System.getProperty("synod.tree"));
+        String page = Files.readString(tree.resolve("docs/operate/metrics.md"));
         // synod_dev_cluster is a label.
-        assertThat(Pattern.compile("synod_(?!dev_)\\w+").matcher(text.substring(0, table)).results())
+        assertThat(
+                Pattern.compile("synod_(?!dev_)\\w+").matcher(Files.readString(tree.resolve(file))).results())
                 .isNotEmpty()
-                .allSatisfy(metric -> assertThat(text.substring(table)).contains(
-                        "\n| `" + metric.group() + "` |"));
+                .allSatisfy(metric -> assertThat(page.substring(page.indexOf(MARK))).contains(
+                        "\n| `" + metric.group().replaceFirst("_(bucket|count)$", "") + "` |"));
     }
 
     private String scrape() throws Exception {

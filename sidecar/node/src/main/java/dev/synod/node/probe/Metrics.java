@@ -13,16 +13,24 @@ import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.netty.util.internal.PlatformDependent;
+import io.prometheus.metrics.model.registry.MultiCollector;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.nio.charset.StandardCharsets;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** All meters of a process, and their text. */
@@ -112,6 +120,34 @@ public final class Metrics implements AutoCloseable {
         AtomicLong sample = new AtomicLong();
         samplers.add(() -> sample.set(value.getAsLong()));
         Gauge.builder(name, sample::get).description(description).register(registry);
+    }
+
+    /**
+     * Adds metrics whose values can only be read on the event loop.
+     *
+     * @param sample copies the values, on the event loop
+     * @param metrics converts the copy, on the bulk thread
+     */
+    public <T> void ofLoop(Supplier<List<T>> sample, Function<List<T>, MetricSnapshots> metrics) {
+        AtomicReference<List<T>> copy = new AtomicReference<>(List.of());
+        samplers.add(() -> copy.set(sample.get()));
+        MultiCollector collector = () -> metrics.apply(Objects.requireNonNull(copy.get()));
+        registry.getPrometheusRegistry().register(collector);
+    }
+
+    /** Adds the validity of the certificate in use, which ends when one certificate of its chain does. */
+    public void ofCertificate(Supplier<List<X509Certificate>> chain) {
+        Gauge.builder("synod.certificate.start.timestamp.seconds",
+                () -> earliest(chain.get().stream().limit(1).map(it -> it.getNotBefore().toInstant())))
+                .description("when the certificate in use became valid; NaN without TLS").register(registry);
+        Gauge.builder("synod.certificate.end.timestamp.seconds",
+                () -> earliest(chain.get().stream().map(it -> it.getNotAfter().toInstant())))
+                .description("when the certificate in use or an intermediate expires; NaN without TLS")
+                .register(registry);
+    }
+
+    private static double earliest(Stream<Instant> times) {
+        return times.mapToDouble(Instant::getEpochSecond).min().orElse(Double.NaN);
     }
 
     /** Counts log lines that were dropped. */

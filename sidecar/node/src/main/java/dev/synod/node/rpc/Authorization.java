@@ -8,20 +8,22 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import org.jspecify.annotations.Nullable;
 
-/** Identifies the client of a call, checks its rights, and writes the audit log. */
+/** Identifies the client of a call, checks its rights, and records how the call ends. */
 final class Authorization {
     private final Caller caller;
     private final CallCheck check;
     private final AuditLog audit;
+    private final RefusedCalls refused;
     /** The subject of the call until its outcome is logged; null for a call that is not logged. */
     private @Nullable String auditedNames;
     /** Whether the call was accepted here. A later refusal must then still be logged. */
     private boolean isLetIn;
 
-    Authorization(Caller caller, CallCheck check, AuditLog audit) {
+    Authorization(Caller caller, CallCheck check, AuditLog audit, RefusedCalls refused) {
         this.caller = caller;
         this.check = check;
         this.audit = audit;
+        this.refused = refused;
     }
 
     Caller caller() {
@@ -59,6 +61,7 @@ final class Authorization {
      * because its client has not proved that the session is its own.
      */
     void ended(Status status) {
+        refused.ended(caller, status.getCode());
         if (auditedNames != null) {
             audit.done(caller.shownName(), check.method(), auditedNames, status.getCode().name());
         } else if (isLetIn && status.getCode() == Status.Code.PERMISSION_DENIED) {

@@ -37,7 +37,7 @@ final class CallerCheck implements ServerInterceptor {
         } catch (StatusRuntimeException refusal) {
             audit.refused(Caller.UNKNOWN.shownName(), call.getMethodDescriptor().getFullMethodName(), "",
                     refusal.getStatus().getCode().name());
-            return Gate.refuse(call, refusal);
+            return gate.refuse(call, Caller.UNKNOWN, refusal);
         }
         if (local != null) {
             local.identified(caller);

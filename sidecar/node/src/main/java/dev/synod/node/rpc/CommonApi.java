@@ -72,6 +72,11 @@ public final class CommonApi {
         return audit;
     }
 
+    /** The calls that ended with an error. */
+    public RefusedCalls refused() {
+        return gate.refused();
+    }
+
     /** The limits for clients. */
     CallLimits limits() {
         return limits;

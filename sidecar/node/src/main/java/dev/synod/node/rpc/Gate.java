@@ -41,6 +41,7 @@ final class Gate {
     private final ByteBudget answers;
     private final Backlog backlog;
     private final PartialRequests requests;
+    private final RefusedCalls refused = new RefusedCalls();
     /** The kind and check of each method, so that they are not looked up by name for each call. */
     private final IdentityHashMap<MethodDescriptor<?, ?>, Entry> methods = new IdentityHashMap<>();
     private final Set<OpenCall<?, ?>> open = new HashSet<>();
@@ -76,27 +77,26 @@ final class Gate {
     <Q, R> ServerCall.Listener<Q> enter(ServerCall<Q, R> call, Metadata headers,
             ServerCallHandler<Q, R> next, Connection connection, Caller caller) {
         if (connection.isIdle() && connection.isOfAgent() && agents >= limits.agentsMax()) {
-            return refuse(call, Errors.tooManyAgents(limits.agentsMax()));
+            return refuse(call, caller, Errors.tooManyAgents(limits.agentsMax()));
         }
         if (connection.isIdle() && !connection.isOfAgent() && applications >= limits.connectionsMax()) {
-            return refuse(call, Errors.tooManyConnections(limits.connectionsMax()));
+            return refuse(call, caller, Errors.tooManyConnections(limits.connectionsMax()));
         }
         Entry method = methods.computeIfAbsent(call.getMethodDescriptor(), this::entry);
         CallKind kind = method.kind;
         if (kind == CallKind.PUBLIC) {
             enter(connection);
-            PartialRequests.onRefused(() -> refuse(call, Errors.tooManyRequests()));
+            PartialRequests.onRefused(() -> refuse(call, caller, Errors.tooManyRequests()));
             return new Counted<>(next.startCall(call, headers), connection);
         }
         StatusRuntimeException wrong = wrong(kind, connection);
         if (wrong != null) {
-            return refuse(call, wrong);
+            return refuse(call, caller, wrong);
         }
         enter(connection);
         connection.begins(kind);
-        var opened =
-                new OpenCall<>(this, call, kind, connection, new Authorization(caller, method.check, audit),
-                        next);
+        var opened = new OpenCall<>(this, call, kind, connection,
+                new Authorization(caller, method.check, audit, refused), next);
         open.add(opened);
         return opened.begin(headers);
     }
@@ -157,7 +157,8 @@ final class Gate {
         return connection.wrong(kind);
     }
 
-    static <Q, R> ServerCall.Listener<Q> refuse(ServerCall<Q, R> call, StatusRuntimeException why) {
+    <Q, R> ServerCall.Listener<Q> refuse(ServerCall<Q, R> call, Caller caller, StatusRuntimeException why) {
+        refused.ended(caller, why.getStatus().getCode());
         call.close(why.getStatus(), trailers(why));
         return new ServerCall.Listener<>() {};
     }
@@ -181,6 +182,10 @@ final class Gate {
             throw new IllegalStateException("every call passes the gate");
         }
         return viewer;
+    }
+
+    RefusedCalls refused() {
+        return refused;
     }
 
     ByteBudget answers() {

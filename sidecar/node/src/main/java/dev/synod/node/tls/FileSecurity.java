@@ -71,7 +71,7 @@ final class FileSecurity implements PeerSecurity {
      * start.
      */
     private final CompletableFuture<Optional<StartException>> pair;
-    private CertificateFiles.Loaded loaded;
+    private volatile CertificateFiles.Loaded loaded;
     private volatile InUse inUse;
     private volatile String request = "";
     private volatile Membership membership = member -> null;
@@ -233,6 +233,12 @@ final class FileSecurity implements PeerSecurity {
     @Override
     public String certificate() {
         return OwnCertificate.pem(inUse.own());
+    }
+
+    @Override
+    public List<X509Certificate> chain() {
+        OwnCertificate.Held held = inUse.own();
+        return List.of(held == null ? loaded.chain() : held.chain());
     }
 
     @Override

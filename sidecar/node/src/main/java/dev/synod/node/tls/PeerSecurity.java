@@ -8,6 +8,7 @@ import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -99,6 +100,11 @@ public interface PeerSecurity {
      */
     default String certificate() {
         return "";
+    }
+
+    /** The certificate in use and its intermediates; empty without TLS. Any thread may call it. */
+    default List<X509Certificate> chain() {
+        return List.of();
     }
 
     /** The request in PEM for this member's own certificate; empty if there is none, or not yet. */

@@ -22,7 +22,8 @@ final class AuthorizationTest {
 
     private Authorization to(MethodDescriptor<?, ?> method) {
         return new Authorization(Caller.AGENT, Methods.of(method).check(Access.toAll(null)),
-                lines.log(new EmbeddedChannel().eventLoop()));
+                lines.log(new EmbeddedChannel().eventLoop()),
+                new RefusedCalls());
     }
 
     /** Also without rules, because only the handler notices that the call uses the number of a session. */
@@ -43,7 +44,8 @@ final class AuthorizationTest {
         Access access = Access.of(null, null, Files.writeString(folder.resolve("rules"), "mode names audit"));
         Caller caller = new Callers(access).of(ServedApi.Trust.TOKEN, new Metadata(), Caller.UNKNOWN);
         var broken = new Authorization(caller, Methods.of(LockServiceGrpc.getBreakLockMethod()).check(access),
-                lines.log(new EmbeddedChannel().eventLoop()));
+                lines.log(new EmbeddedChannel().eventLoop()),
+                new RefusedCalls());
 
         assertThat(broken.denial(BreakLockRequest.newBuilder().setName("a").build())).isNull();
         broken.ended(Status.OK);

@@ -11,6 +11,7 @@ import dev.synod.node.settings.Setting;
 public final class GrpcFrontEnd implements FrontEnd {
     @Override
     public void atMember(Sidecar sidecar, MemberHost member) {
+        sidecar.metrics().ofLoop(() -> ApplicationMetrics.sample(member.loop()), ApplicationMetrics::ofUsage);
         offer(sidecar);
     }
 
@@ -20,6 +21,7 @@ public final class GrpcFrontEnd implements FrontEnd {
     }
 
     private static void offer(Sidecar sidecar) {
+        sidecar.metrics().ofLoop(sidecar.api().common().refused()::counts, ApplicationMetrics::ofRefusals);
         sidecar.offers().ports.add(new Offers.GrpcPort(Setting.LISTEN_NATIVE));
         if (sidecar.settings().path(Setting.NATIVE_SOCKET) != null) {
             sidecar.offers().ports.add(new Offers.GrpcPort(Setting.NATIVE_SOCKET));

@@ -1,0 +1,57 @@
+package dev.synod.charts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.client.utils.Serialization;
+import org.junit.jupiter.api.Test;
+
+/** The chart delivers the rules and the dashboard as they are tested in their files. */
+@WithHelm
+final class MonitoringTest {
+    private static JsonNode tree(Object object) {
+        return Serialization.unmarshal(Serialization.asJson(object), JsonNode.class);
+    }
+
+    private static JsonNode rules(String values) {
+        return tree(Chart.rendered("--set", values).ofKind("PrometheusRule").getFirst()).path("spec");
+    }
+
+    @Test
+    void rulesAndDashboardAreCreatedOnlyOnRequest() {
+        Rendered rendered = Chart.rendered();
+        assertThat(rendered.ofKind("PrometheusRule")).isEmpty();
+        assertThat(rendered.all(ConfigMap.class)).isEmpty();
+    }
+
+    @Test
+    void theRulesAreThoseOfTheFileWithLinksToTheDocsOfTheUser() {
+        assertThat(rules("prometheusRule.enabled=true"))
+                .isEqualTo(Serialization.unmarshal(Chart.text("charts/synod/files/alerts.yaml"),
+                        JsonNode.class));
+        assertThat(rules("prometheusRule.enabled=true,prometheusRule.docsUrl=https://example.com/synod/")
+                .findValuesAsText("runbook_url")).isNotEmpty()
+                .allMatch(url -> url.startsWith("https://example.com/synod/operate/alerts.md#synod"));
+    }
+
+    @Test
+    void theDashboardIsThatOfTheFileWithTheLabelThatGrafanaLooksFor() {
+        ConfigMap map =
+                Chart.rendered("--set", "grafanaDashboard.enabled=true,grafanaDashboard.namespace=charts")
+                        .the(ConfigMap.class);
+        assertThat(map.getData()).containsEntry("synod.json",
+                Chart.text("charts/synod/files/dashboard.json"));
+        assertThat(map.getMetadata().getLabels()).containsEntry("grafana_dashboard", "1");
+        assertThat(map.getMetadata().getNamespace()).isEqualTo("charts");
+    }
+
+    /** The test with a real Prometheus, in the operator, gives its targets the same labels. */
+    @Test
+    void theMonitorsAddTheLabelsThatRulesAndDashboardUse() {
+        assertThat(Chart.rendered("--set", "podMonitor.members.enabled=true,podMonitor.agents.enabled=true")
+                .ofKind("PodMonitor")).map(monitor -> tree(monitor).at("/spec/podTargetLabels").toString())
+                .containsExactlyInAnyOrder("[\"synod.dev/cluster\",\"synod.dev/set\"]",
+                        "[\"synod.dev/agent-of\"]");
+    }
+}

@@ -1,0 +1,86 @@
+# For each alert: series with which it fires, and series with which it stays silent. AlertsTest runs them with promtool.
+# A value is constant for an hour. MEMBER, PEER, AGENT and OPERATOR stand for the labels of these targets.
+SynodNoLeader:
+  fires:
+    - ['synod_member_has_leader{MEMBER} 0', 'synod_member_has_leader{PEER} 0']
+  silent:
+    - ['synod_member_has_leader{MEMBER} 0', 'synod_member_has_leader{PEER} 1']
+    - ['synod_member_has_leader{MEMBER} 0', 'coordinationcluster_condition{OPERATOR, type="Hibernated", reason="Waking"} 0']
+SynodNoMember:
+  fires:
+    - ['coordinationcluster_available{OPERATOR} 0']
+  silent:
+    - ['coordinationcluster_available{OPERATOR} 1']
+    - ['coordinationcluster_available{OPERATOR} 0', 'synod_member_voters{MEMBER} 3']
+SynodMemberDown:
+  fires:
+    - ['up{MEMBER} 0', 'coordinationcluster_condition{OPERATOR, type="Hibernated", reason="NotRequested"} 0']
+  silent:
+    - ['up{MEMBER} 1', 'up{AGENT} 0']
+    - ['up{MEMBER} 0', 'coordinationcluster_condition{OPERATOR, type="Hibernated", reason="Hibernating"} 0']
+SynodVoterMissing:
+  fires:
+    - ['synod_member_voters{MEMBER} 3', 'synod_member_voters{PEER} 3']
+  silent:
+    - ['synod_member_voters{MEMBER} 1']
+    - ['synod_member_voters{MEMBER} 3', 'coordinationcluster_condition{OPERATOR, type="Hibernated", reason="Waking"} 0']
+SynodMemberNotReady:
+  fires:
+    - ['synod_member_ready{MEMBER} 0']
+  silent:
+    - ['synod_member_ready{MEMBER} 1']
+    - ['synod_member_ready{MEMBER} 0', 'coordinationcluster_condition{OPERATOR, type="Hibernated", reason="Waking"} 0']
+SynodDiskFull:
+  fires:
+    - ['synod_disk_full{MEMBER} 1']
+  silent:
+    - ['synod_disk_full{MEMBER} 0']
+SynodStateNearlyFull:
+  fires:
+    - ['synod_state_bytes{MEMBER} 81', 'synod_state_bytes_max{MEMBER} 100']
+    - ['synod_state_memory_bytes{MEMBER} 81', 'synod_state_memory_bytes_max{MEMBER} 100']
+  silent:
+    - ['synod_state_bytes{MEMBER} 79', 'synod_state_bytes_max{MEMBER} 100']
+    - ['synod_state_memory_bytes{MEMBER} 79', 'synod_state_memory_bytes_max{MEMBER} 100']
+SynodSlowDisk:
+  fires:
+    - ['synod_wal_sync_seconds_max{MEMBER} 0.6']
+  silent:
+    - ['synod_wal_sync_seconds_max{MEMBER} 0.4']
+SynodAgentNotConnected:
+  fires:
+    - ['synod_agent_connected{AGENT} 0']
+    # A cluster with the same name hibernates in another namespace.
+    - - 'synod_agent_connected{AGENT} 0'
+      - 'coordinationcluster_condition{cluster_namespace="test", synod_dev_cluster="orders", type="Hibernated", reason="Hibernated"} 1'
+  silent:
+    - ['synod_agent_connected{AGENT} 1']
+    - ['synod_agent_connected{AGENT} 0', 'coordinationcluster_condition{OPERATOR, type="Hibernated", reason="Hibernated"} 1']
+SynodCertificateExpiring:
+  fires:
+    # 13 of 90 days are left, and then 3 of 24 hours.
+    - ['synod_certificate_start_timestamp_seconds{MEMBER} -6652800', 'synod_certificate_end_timestamp_seconds{MEMBER} 1123200']
+    - ['synod_certificate_start_timestamp_seconds{AGENT} -75600', 'synod_certificate_end_timestamp_seconds{AGENT} 10800']
+  silent:
+    # 30 of 90 days are left, 8 of 24 hours, and 30 of 365 days.
+    - ['synod_certificate_start_timestamp_seconds{MEMBER} -5184000', 'synod_certificate_end_timestamp_seconds{MEMBER} 2592000']
+    - ['synod_certificate_start_timestamp_seconds{AGENT} -57600', 'synod_certificate_end_timestamp_seconds{AGENT} 28800']
+    - ['synod_certificate_start_timestamp_seconds{MEMBER} -28944000', 'synod_certificate_end_timestamp_seconds{MEMBER} 2592000']
+SynodBackupStale:
+  fires:
+    - ['coordinationcluster_condition{OPERATOR, type="BackupFresh"} 0']
+  silent:
+    - ['coordinationcluster_condition{OPERATOR, type="BackupFresh"} 1']
+    - - 'coordinationcluster_condition{OPERATOR, type="BackupFresh"} 0'
+      - 'coordinationcluster_condition{OPERATOR, type="Hibernated", reason="Waking"} 0'
+SynodClusterStalled:
+  fires:
+    - ['coordinationcluster_condition{OPERATOR, type="Stalled"} 1']
+  silent:
+    - ['coordinationcluster_condition{OPERATOR, type="Stalled"} 0', 'coordinationcluster_condition{OPERATOR, type="Degraded"} 1']
+SynodNotFaultTolerant:
+  fires:
+    - ['coordinationcluster_condition{OPERATOR, type="FaultTolerant", reason="ZoneHasMajority"} 0']
+  silent:
+    - ['coordinationcluster_condition{OPERATOR, type="FaultTolerant", reason="Spread"} 1']
+    - ['coordinationcluster_condition{OPERATOR, type="FaultTolerant", reason="SingleVoter"} 0']

@@ -1,0 +1,132 @@
+# The alert rules of Synod. Prometheus reads this file as it is, and the chart puts it into a PrometheusRule.
+# The rules need the labels that the PodMonitors of the chart add.
+groups:
+  - name: synod
+    rules:
+      # Clusters whose pods are stopping, stopped or starting because of spec.hibernate.
+      - record: synod:cluster_hibernating
+        expr: |-
+          max by (namespace, synod_dev_cluster) (label_replace(
+            coordinationcluster_condition{type="Hibernated", reason=~"Hibernating|Hibernated|Waking"},
+            "namespace", "$1", "cluster_namespace", "(.+)"))
+      - alert: SynodNoLeader
+        expr: |-
+          max by (namespace, synod_dev_cluster) (synod_member_has_leader) == 0
+          unless on (namespace, synod_dev_cluster) synod:cluster_hibernating
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "No member of {{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} knows a leader. Writes fail."
+          runbook_url: docs/operate/alerts.md#synodnoleader
+      - alert: SynodNoMember
+        expr: |-
+          max by (namespace, synod_dev_cluster) (label_replace(
+            coordinationcluster_available,
+            "namespace", "$1", "cluster_namespace", "(.+)")) == 0
+          unless max by (namespace, synod_dev_cluster) (synod_member_voters)
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} has no quorum, and Prometheus reaches no member."
+          runbook_url: docs/operate/alerts.md#synodnomember
+      - alert: SynodMemberDown
+        expr: |-
+          up{synod_dev_cluster!=""} == 0
+          unless on (namespace, synod_dev_cluster) synod:cluster_hibernating
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Prometheus cannot reach {{ $labels.namespace }}/{{ $labels.pod }}."
+          runbook_url: docs/operate/alerts.md#synodmemberdown
+      - alert: SynodVoterMissing
+        expr: |-
+          count by (namespace, synod_dev_cluster) (synod_member_voters{synod_dev_set="voter"})
+          < max by (namespace, synod_dev_cluster) (synod_member_voters)
+          unless on (namespace, synod_dev_cluster) synod:cluster_hibernating
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A voter of {{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} does not run."
+          runbook_url: docs/operate/alerts.md#synodvotermissing
+      - alert: SynodMemberNotReady
+        expr: |-
+          synod_member_ready == 0
+          unless on (namespace, synod_dev_cluster) synod:cluster_hibernating
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Member {{ $labels.namespace }}/{{ $labels.pod }} is not ready."
+          runbook_url: docs/operate/alerts.md#synodmembernotready
+      - alert: SynodDiskFull
+        expr: synod_disk_full == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "A volume is full, as {{ $labels.namespace }}/{{ $labels.pod }} reports. Writes are refused."
+          runbook_url: docs/operate/alerts.md#synoddiskfull
+      - alert: SynodStateNearlyFull
+        expr: |-
+          synod_state_bytes / synod_state_bytes_max > 0.8
+          or synod_state_memory_bytes / synod_state_memory_bytes_max > 0.8
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The state of {{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} is 80 % full."
+          runbook_url: docs/operate/alerts.md#synodstatenearlyfull
+      - alert: SynodSlowDisk
+        expr: synod_wal_sync_seconds_max > 0.5
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Syncing the log of {{ $labels.namespace }}/{{ $labels.pod }} takes longer than 0.5 s."
+          runbook_url: docs/operate/alerts.md#synodslowdisk
+      - alert: SynodAgentNotConnected
+        expr: |-
+          synod_agent_connected == 0
+          unless on (namespace, synod_dev_agent_of)
+          label_replace(synod:cluster_hibernating, "synod_dev_agent_of", "$1", "synod_dev_cluster", "(.+)")
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The agent in {{ $labels.namespace }}/{{ $labels.pod }} reaches no member that is ready."
+          runbook_url: docs/operate/alerts.md#synodagentnotconnected
+      - alert: SynodCertificateExpiring
+        expr: |-
+          synod_certificate_end_timestamp_seconds - time() < clamp_max(
+            (synod_certificate_end_timestamp_seconds - synod_certificate_start_timestamp_seconds) / 6, 14 * 86400)
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The certificate of {{ $labels.namespace }}/{{ $labels.pod }} was not renewed, and expires soon."
+          runbook_url: docs/operate/alerts.md#synodcertificateexpiring
+      - alert: SynodBackupStale
+        expr: |-
+          max by (namespace, synod_dev_cluster) (label_replace(
+            coordinationcluster_condition{type="BackupFresh"},
+            "namespace", "$1", "cluster_namespace", "(.+)")) == 0
+          unless on (namespace, synod_dev_cluster) synod:cluster_hibernating
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The last backup of {{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} failed, or is too old."
+          runbook_url: docs/operate/alerts.md#synodbackupstale
+      - alert: SynodClusterStalled
+        expr: |-
+          max by (namespace, synod_dev_cluster) (label_replace(
+            coordinationcluster_condition{type="Stalled"},
+            "namespace", "$1", "cluster_namespace", "(.+)")) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The operator cannot apply the spec of {{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} without you."
+          runbook_url: docs/operate/alerts.md#synodclusterstalled
+      - alert: SynodNotFaultTolerant
+        expr: |-
+          max by (namespace, synod_dev_cluster) (label_replace(
+            coordinationcluster_condition{type="FaultTolerant", reason!="SingleVoter"},
+            "namespace", "$1", "cluster_namespace", "(.+)")) == 0
+        for: 30m
+        labels: {severity: info}
+        annotations:
+          summary: "One node or zone has a majority of the voters of {{ $labels.namespace }}/{{ $labels.synod_dev_cluster }}."
+          runbook_url: docs/operate/alerts.md#synodnotfaulttolerant

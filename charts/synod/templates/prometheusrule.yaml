@@ -1,0 +1,13 @@
+{{- /* "helm upgrade --reuse-values" keeps the values of a release that did not have these. */}}
+{{- if (.Values.prometheusRule).enabled }}
+{{- $docs := .Values.prometheusRule.docsUrl | default "docs" | trimSuffix "/" }}
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  name: {{ include "synod.fullname" . }}
+  namespace: {{ .Release.Namespace }}
+  labels:
+    {{- include "synod.labelsWith" (list . (.Values.prometheusRule.labels | default dict)) | nindent 4 }}
+spec:
+  {{- .Files.Get "files/alerts.yaml" | replace "runbook_url: docs/" (printf "runbook_url: %s/" $docs) | trim | nindent 2 }}
+{{- end }}
