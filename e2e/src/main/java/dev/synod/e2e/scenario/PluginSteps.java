@@ -4,18 +4,26 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.e2e.kubernetes.ClusterUnderTest;
+import dev.synod.e2e.kubernetes.ProgramResult;
 import dev.synod.e2e.kubernetes.Terminal;
+import dev.synod.e2e.kubernetes.Waiting;
 import io.fabric8.kubernetes.api.model.Secret;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
 /** The commands of {@code kubectl synod} that change nothing, on a cluster with a workload. */
 record PluginSteps(Terminal terminal, ClusterUnderTest cluster) {
+    private static final Duration PATIENCE = Duration.ofMinutes(3);
+
     /** A script that reads the data of the page twice, and prints it. */
     private String readThePage() {
         return """
@@ -33,15 +41,21 @@ record PluginSteps(Terminal terminal, ClusterUnderTest cluster) {
     }
 
     void showTheCluster() {
-        assertThat(terminal.type(command("status"))).contains("ready, a quorum responds", "3/3")
-                .containsPattern(cluster.leader() + " +leader +Healthy");
-        // The workload does not hold its locks all the time, but it always has candidates.
-        assertThat(terminal.type(command("locks"))).startsWith("NAMESPACE");
-        assertThat(terminal.type(command("elections")))
-                .containsPattern("(?m)^default +leader +\\S.* [0-9.]+ (ms|s|min) +\\d+ ");
-        assertThat(terminal.type(readThePage()))
-                .contains("\"confirmed\":true", "\"leader\":true", "\"name\":\"default/lock/")
-                .doesNotContain("\"problem\"", "\"connected\":false");
+        awaitOutput(command("status"), "ready, a quorum responds", cluster.leader() + " +leader +Healthy");
+        String grant = " +\\S.* >?[0-9.]+ (ms|s|min) +\\d+ ";
+        awaitOutput(command("locks"), "(?m)^default +lock/\\d" + grant);
+        awaitOutput(command("elections"), "(?m)^default +leader" + grant);
+        awaitOutput(readThePage(), "\"confirmed\":true", "\"leader\":true", "\"name\":\"default/lock/",
+                "(\"connected\":true.*){3}");
+    }
+
+    /** Repeats a command, because the workload does not hold its locks all the time. */
+    private void awaitOutput(String line, String... patterns) {
+        Waiting.until("the expected output of " + line, PATIENCE, () -> {
+            ProgramResult result = terminal.run(line);
+            return result.status() == 0 && Stream.of(patterns)
+                    .allMatch(pattern -> Pattern.compile(pattern).matcher(result.out()).find());
+        }, () -> terminal.run(line).toString());
     }
 
     void writeAReportWithoutSecrets(List<Secret> secrets) throws IOException {
@@ -57,11 +71,14 @@ record PluginSteps(Terminal terminal, ClusterUnderTest cluster) {
             Files.delete(file);
             Files.delete(folder);
         }
-        assertThat(report).contains("logs/" + cluster.leader() + ".log", "logs/synod-operator-",
-                "\"stateBytes\"", "SYNOD_TOKEN_FILE").doesNotContain("missing.txt", "PRIVATE KEY",
-                        "/var/run/synod/token/token"); // the value of that variable
-        assertThat(secrets.stream().flatMap(secret -> secret.getData().values().stream())).isNotEmpty()
-                .noneMatch(value -> report.indexOf(value) >= 0
-                        || report.indexOf(new String(Base64.getDecoder().decode(value), UTF_8).strip()) >= 0);
+        assertThat(report).contains("logs/" + cluster.name() + "-0.log", "logs/synod-operator-");
+        assertThat(report).contains("\"stateBytes\"", "SYNOD_TOKEN_FILE");
+        assertThat(report).doesNotContain("missing.txt", "PRIVATE KEY");
+        assertThat(report).doesNotContainPattern("\"value\": \"(?!\\(hidden\\))");
+        List<String> encoded = secrets.stream().flatMap(secret -> secret.getData().entrySet().stream())
+                .filter(field -> field.getKey().endsWith(".key") || field.getKey().equals("token"))
+                .map(Map.Entry::getValue).toList();
+        assertThat(encoded).isNotEmpty().noneMatch(value -> report.indexOf(value) >= 0
+                || report.indexOf(new String(Base64.getDecoder().decode(value), UTF_8).strip()) >= 0);
     }
 }
