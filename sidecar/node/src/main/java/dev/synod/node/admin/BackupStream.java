@@ -38,9 +38,16 @@ final class BackupStream {
         }
     }
 
-    /** Sends the next chunk if the client can receive it. */
+    /** Sends the next chunk if the client can receive it, or gives up the snapshot if the client has left. */
     void pump() {
-        if (encoding || ended || stream.isCancelled() || !stream.isReady()) {
+        if (encoding || ended) {
+            return;
+        }
+        if (stream.isCancelled()) {
+            snapshot.close();
+            return;
+        }
+        if (!stream.isReady()) {
             return;
         }
         encoding = true;
@@ -54,6 +61,7 @@ final class BackupStream {
     private void send(Bytes chunk) {
         encoding = false;
         if (stream.isCancelled()) {
+            snapshot.close();
             return;
         }
         if (chunk.length() > 0) {
