@@ -33,6 +33,7 @@ final class WatchIndex<W> {
     private final List<Group<W>> concerned = new ArrayList<>();
     /** The tree of {@link #ranges}. It is built again when a value changes after they have changed. */
     private @Nullable Interval<W> root;
+    private long eventsMax;
 
     /**
      * A node of a balanced tree that is sorted by the first keys of the ranges.
@@ -107,8 +108,11 @@ final class WatchIndex<W> {
     /**
      * Passes each concerned watch to {@code notify}, with its events in their order. The watches of a group
      * follow each other and get the same list. {@code notify} must not change this index.
+     *
+     * @param eventsMax a list ends after this many events, and the rest is omitted
      */
-    void match(List<StateEvent> events, BiConsumer<W, List<StateEvent>> notify) {
+    void match(List<StateEvent> events, long eventsMax, BiConsumer<W, List<StateEvent>> notify) {
+        this.eventsMax = eventsMax;
         for (StateEvent event : events) {
             if (event instanceof StateEvent.OfValue change) {
                 collect(keys.get(change.key()), event);
@@ -151,6 +155,8 @@ final class WatchIndex<W> {
             group.events = new ArrayList<>();
             concerned.add(group);
         }
-        group.events.add(event);
+        if (group.events.size() < eventsMax) {
+            group.events.add(event);
+        }
     }
 }

@@ -2,9 +2,11 @@ package dev.synod.member;
 
 import dev.synod.member.MemberEffects.WatchNotice;
 import dev.synod.state.Applied;
+import dev.synod.state.Limits;
 import dev.synod.state.Replay;
 import dev.synod.state.StateEvent;
 import dev.synod.state.StateMachine;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
@@ -52,6 +54,9 @@ final class Watches {
 
     /** Maximum number of events that are replayed at once; a revision is never divided. */
     private static final int REPLAY_EVENTS = 256;
+
+    /** The limit that follows from this is above the number of keys that release 0.2 could hold. */
+    private static final int STATE_BYTES_PER_EVENT = 320;
 
     /** Maximum number at a time; more are refused (I18). */
     private static final int WATCHES_MAX = 4_096;
@@ -137,6 +142,10 @@ final class Watches {
                 end(watch, Failure.COMPACTED, member.state().compactedRevision());
                 return;
             }
+            if (changes.events().size() > eventsMax() + REPLAY_EVENTS) {
+                end(watch, Failure.COMPACTED, ((StateEvent.OfValue) changes.events().getLast()).revision());
+                return;
+            }
             next = changes.next();
             if (!changes.events().isEmpty()) {
                 long told = Math.min(next - 1, member.state().revision());
@@ -163,12 +172,26 @@ final class Watches {
         if (watches.isEmpty() || applied.events().isEmpty()) {
             return;
         }
-        started.match(applied.events(), (watch, events) -> {
+        long eventsMax = eventsMax();
+        List<Watch> overrun = new ArrayList<>();
+        started.match(applied.events(), eventsMax + 1, (watch, events) -> {
             List<StateEvent> wanted = watch.wanted(events);
-            if (watch.shows == null && !wanted.isEmpty()) {
+            if (wanted.size() > eventsMax) {
+                overrun.add(watch);
+            } else if (watch.shows == null && !wanted.isEmpty()) {
                 member.out().tell(new WatchNotice.Changes(watch.id, applied.revision(), wanted));
             }
         });
+        overrun.forEach(watch -> end(watch, Failure.COMPACTED, applied.revision()));
+    }
+
+    /**
+     * The most events of one revision that a watch gets. One command can delete more keys than the heap has
+     * space for as a message. The watch then ends as if that revision were compacted, so that its client
+     * reads the current values.
+     */
+    private long eventsMax() {
+        return Math.max(member.state().bytesMax(), Limits.STATE_BYTES_MAX) / STATE_BYTES_PER_EVENT;
     }
 
     /**

@@ -54,7 +54,8 @@ final class WatchIndexTest {
 
     private Map<Integer, List<StateEvent>> matched(List<StateEvent> events) {
         Map<Integer, List<StateEvent>> matched = new TreeMap<>();
-        index.match(events, (watch, own) -> assertThat(matched.put(watch, own)).isNull());
+        index.match(events, Long.MAX_VALUE,
+                (watch, own) -> assertThat(matched.put(watch, own)).isNull());
         return matched;
     }
 

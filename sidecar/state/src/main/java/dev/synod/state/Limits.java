@@ -27,8 +27,8 @@ public final class Limits {
     public static final long STATE_BYTES_LARGEST = 256L << 20;
 
     /**
-     * The maximum memory of a state with this maximum size, which is one and a half times as much. Values of
-     * a few hundred bytes or more reach the limit of the size first, and smaller values reach this limit
+     * The maximum memory of a state with this maximum size, which is one and a half times as much. Most
+     * values reach the limit of the size first. Locks, sessions and values with long keys reach this limit
      * first.
      */
     public static long memoryMax(long stateBytesMax) {
