@@ -69,9 +69,17 @@ final class Utf8 {
      * @throws MalformedException for anything but the shortest form of a code point that is not half a
      *     surrogate pair
      */
+    @SuppressWarnings("deprecation") // that constructor of String is right for ASCII, and needs no charset
     static String decode(byte[] array, int at, int length) {
         if (length == 0) {
             return "";
+        }
+        int ascii = at;
+        while (ascii < at + length && array[ascii] >= 0) {
+            ascii++;
+        }
+        if (ascii == at + length) {
+            return new String(array, 0, at, length);
         }
         char[] units = new char[length];
         int count = 0;
