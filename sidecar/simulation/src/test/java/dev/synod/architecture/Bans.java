@@ -44,6 +44,9 @@ final class Bans {
     /** Names the sources that it compiles in memory; the compiler wants URIs. */
     private static final String MUTANT_COMPILER = "dev\\.synod\\.simulation\\.mutants\\.MutantCompiler.*";
 
+    /** Finds a copy that is in use. If it was collected, the caller makes an equal one. */
+    private static final String COPIES = "dev\\.synod\\.state\\.\\w+\\.Copies.*";
+
     /** Names a ByteOrder, which is a value. */
     private static final String LITTLE_ENDIAN = "dev\\.synod\\.paxos\\.LittleEndian";
 
@@ -91,7 +94,7 @@ final class Bans {
             Ban.in(EVERYWHERE, "java.util.IdentityHashMap", IDENTITY).except(TIMELINE),
             Ban.in(EVERYWHERE, "java.lang.Object", IDENTITY).of("hashCode").except(MEMORY),
             Ban.in(EVERYWHERE, "java.lang.Enum", IDENTITY).of("hashCode"),
-            Ban.in(EVERYWHERE, "java.lang.ref.*", COLLECTOR),
+            Ban.in(EVERYWHERE, "java.lang.ref.*", COLLECTOR).except(COPIES),
             Ban.in(EVERYWHERE, "java.util.WeakHashMap", COLLECTOR),
             Ban.in(WHAT_DECIDES, "java.util.HashMap", HASHED),
             Ban.in(WHAT_DECIDES, "java.util.HashSet", HASHED),

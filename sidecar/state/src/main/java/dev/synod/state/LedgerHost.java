@@ -1,5 +1,6 @@
 package dev.synod.state;
 
+import dev.synod.paxos.ByteReader;
 import dev.synod.paxos.ByteWriter;
 import dev.synod.state.pages.PagePool;
 import org.jspecify.annotations.Nullable;
@@ -32,13 +33,18 @@ record LedgerHost(Ledger ledger, Sessions sessions) implements StoreHost {
     }
 
     @Override
-    public long add(ByteWriter form, long memoryBytes) {
-        return ledger.tally().add(form, memoryBytes);
+    public void add(ByteWriter form) {
+        ledger.tally().add(form);
     }
 
     @Override
-    public void remove(long hash, int formBytes, long memoryBytes) {
-        ledger.tally().remove(hash, formBytes, memoryBytes);
+    public void remove(ByteReader form) {
+        ledger.tally().remove(form);
+    }
+
+    @Override
+    public void countMemory(long bytes) {
+        ledger.tally().footprint().change(bytes);
     }
 
     @Override

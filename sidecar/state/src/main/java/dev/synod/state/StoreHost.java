@@ -1,5 +1,6 @@
 package dev.synod.state;
 
+import dev.synod.paxos.ByteReader;
 import dev.synod.paxos.ByteWriter;
 import dev.synod.state.pages.PagePool;
 import org.jspecify.annotations.Nullable;
@@ -31,19 +32,16 @@ public interface StoreHost {
      * Adds an element to the size and the digest of the state.
      *
      * @param form the element as it is encoded in a snapshot; valid during the call
-     * @param memoryBytes upper bound of the memory that it takes
-     * @return the hash of the element, which {@link #remove} needs
      */
-    long add(ByteWriter form, long memoryBytes);
+    void add(ByteWriter form);
+
+    /** Removes an element from the size and the digest of the state, in the form in which it was added. */
+    void remove(ByteReader form);
 
     /**
-     * Removes an element from the size and the digest of the state.
-     *
-     * @param hash returned by {@link #add}
-     * @param formBytes the size of the encoded element
-     * @param memoryBytes the same number as in the call of {@link #add}
+     * Counts an upper bound of the memory that the store has taken; negative for memory that it has freed.
      */
-    void remove(long hash, int formBytes, long memoryBytes);
+    void countMemory(long bytes);
 
     /**
      * Whether the state is larger than its limit.

@@ -38,25 +38,20 @@ final class Tally {
         footprint.add(element);
     }
 
-    /** Adds an element whose form is written already, and returns its hash. */
-    long add(ByteWriter form, long memoryBytes) {
-        long hash = hash(new ByteReader(form.array(), 0, form.size()));
-        sum += hash;
+    /** Adds an element whose form is written already. The caller counts its memory. */
+    void add(ByteWriter form) {
+        sum += hash(new ByteReader(form.array(), 0, form.size()));
         bytes += form.size();
-        footprint.change(memoryBytes);
-        return hash;
     }
 
     /** Removes an element that was added by its form. */
-    void remove(long hash, int formBytes, long memoryBytes) {
-        sum -= hash;
-        bytes -= formBytes;
-        footprint.change(-memoryBytes);
+    void remove(ByteReader form) {
+        bytes -= form.remaining();
+        sum -= hash(form);
     }
 
-    /** Removes an element that was added by its form, and without memory. */
     void remove(ByteWriter form) {
-        remove(hash(new ByteReader(form.array(), 0, form.size())), form.size(), 0);
+        remove(new ByteReader(form.array(), 0, form.size()));
     }
 
     void remove(Element element) {

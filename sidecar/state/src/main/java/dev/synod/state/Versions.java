@@ -173,7 +173,7 @@ final class Versions {
         if (ended.deleted()) {
             ByteWriter form = writerFor(0);
             ended.writeDeletion(form);
-            ledger.tally().add(form, 0);
+            ledger.tally().add(form);
             historyBytes += form.size();
             deletions++;
             changes.add(ended.endRevision(), ended.key());
@@ -187,7 +187,7 @@ final class Versions {
         cursor.insert(writer, version.headBytes());
         writer.clear();
         version.writeForm(writer, value);
-        ledger.tally().add(writer, 0);
+        ledger.tally().add(writer);
         if (version.session() != 0) {
             bound.add(version.session(), version.key());
         }

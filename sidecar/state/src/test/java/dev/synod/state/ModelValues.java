@@ -269,7 +269,7 @@ final class ModelValues {
         if (version.modRevision() > compacted) {
             changes.merge(version.modRevision(), List.of(key), ModelValues::joined);
         }
-        ledger.tally().add(formOf(key, version), 0);
+        ledger.tally().add(formOf(key, version));
     }
 
     private static Collection<String> joined(Collection<String> there, Collection<String> more) {

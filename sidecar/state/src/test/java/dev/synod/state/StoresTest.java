@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.synod.paxos.Ballot;
+import dev.synod.paxos.ByteReader;
 import dev.synod.paxos.ByteWriter;
 import dev.synod.paxos.Bytes;
 import dev.synod.paxos.Entry;
@@ -12,7 +13,7 @@ import dev.synod.paxos.Payload;
 import dev.synod.state.tree.Tree;
 import dev.synod.state.tree.TreeStore;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** A second store works beside the registered one, without any change to the state machine. */
@@ -32,10 +33,10 @@ final class StoresTest {
         assertThat(CommandHead.of(command, BOTH).session()).isEqualTo(session);
         assertThat(machine.state.growthOf(command).grows()).isTrue();
         assertThat(machine.apply(command)).isEqualTo(new Reply.Done(true));
-        assertThat(machine.state.store(Marks.class).hashes).containsOnlyKeys(session);
+        assertThat(machine.state.store(Marks.class).sessions).containsOnly(session);
 
         machine.apply(new Command.CloseSession(session));
-        assertThat(machine.state.store(Marks.class).hashes).isEmpty();
+        assertThat(machine.state.store(Marks.class).sessions).isEmpty();
     }
 
     @Test
@@ -47,7 +48,7 @@ final class StoresTest {
 
         StateMachine restored = restoredWith(BOTH);
         assertThat(restored.digest()).isEqualTo(machine.state.digest());
-        assertThat(restored.store(Marks.class).hashes).containsOnlyKeys(session);
+        assertThat(restored.store(Marks.class).sessions).containsOnly(session);
         assertThat(Tree.of(restored).find("/")).isNotNull();
     }
 
@@ -114,7 +115,7 @@ final class StoresTest {
         private static final int FORM_BYTES = 1 + Long.BYTES;
 
         private final StoreHost host;
-        private final TreeMap<Long, Long> hashes = new TreeMap<>();
+        private final TreeSet<Long> sessions = new TreeSet<>();
 
         Marks(StoreHost host) {
             this.host = host;
@@ -131,22 +132,26 @@ final class StoresTest {
 
         @Override
         public void end(long session) {
-            Long hash = hashes.remove(session);
-            if (hash != null) {
-                host.remove(hash, FORM_BYTES, 0);
+            if (sessions.remove(session)) {
+                host.remove(new ByteReader(formOf(new Mark(session)).toArray()));
             }
         }
 
         @Override
         public void capture(SnapshotParts parts) {
-            hashes.keySet().forEach(session -> parts.add(new Mark(session)));
+            sessions.forEach(session -> parts.add(new Mark(session)));
         }
 
         @Override
         public void restore(StoreElement element) {
+            sessions.add(((Mark) element).session());
+            host.add(formOf(element));
+        }
+
+        private static ByteWriter formOf(StoreElement element) {
             var form = new ByteWriter(FORM_BYTES);
             element.write(form);
-            hashes.put(((Mark) element).session(), host.add(form, 0));
+            return form;
         }
 
         @Override

@@ -21,6 +21,8 @@ import dev.synod.state.tree.TreeLevel;
 import dev.synod.state.tree.TreeOperation;
 import dev.synod.state.tree.TreeOperation.Create;
 import dev.synod.state.tree.TreeOutcome;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -66,6 +68,47 @@ final class TreeCommandsTest {
         agree(TreeLevel.NODES);
         assertThat(Tree.of(machine.state).find("/zookeeper/config")).isNotNull();
         assertThat(change(session, 1, 1, create("/a", 0))).isEqualTo(new Reply.Done(true));
+    }
+
+    /** Creates nodes of 300 bytes until the state is full, and returns the number of the next write. */
+    private long fill(long session, long firstWrite) {
+        var create = new Create("/orders/order-", Bytes.of(new byte[300]), Acls.OPEN, 2, -1);
+        long number = firstWrite;
+        int before;
+        do {
+            before = Tree.of(machine.state).size();
+            change(session, 1, number++, Collections.nCopies(100, create).toArray(Create[]::new));
+        } while (Tree.of(machine.state).size() > before);
+        assertThat(machine.state.memoryBytes()).isLessThan(Limits.memoryMax(Limits.STATE_BYTES_MAX));
+        return number;
+    }
+
+    @Test
+    void theDefaultStateHoldsMoreNodesFromTheLevelOfLightNodesOn() {
+        agree(TreeLevel.LIGHT_NODES - 1);
+        long session = machine.open();
+        change(session, 1, 1, create("/orders", 0));
+        long next = fill(session, 2);
+        assertThat(Tree.of(machine.state).size()).isEqualTo(26_205);
+
+        agree(TreeLevel.LIGHT_NODES);
+        fill(session, next);
+        assertThat(Tree.of(machine.state).size()).isEqualTo(37_505);
+    }
+
+    @Test
+    void aCaptureKeepsTheNodesOfItsTime() {
+        agree(Level.KNOWN);
+        long session = machine.open();
+        change(session, 1, 1, create("/a", 0), create("/a/mine", 1));
+        List<Bytes> expected = new ArrayList<>();
+        machine.state.capture().writeTo(expected::add);
+        StateSnapshot snapshot = machine.state.capture();
+        change(session, 1, 2, create("/a/b", 0), new TreeOperation.SetData("/a", null, -1));
+        machine.apply(new Command.CloseSession(session));
+        List<Bytes> written = new ArrayList<>();
+        snapshot.writeTo(written::add);
+        assertThat(written).isEqualTo(expected);
     }
 
     @Test

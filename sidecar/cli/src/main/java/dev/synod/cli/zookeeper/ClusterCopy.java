@@ -15,6 +15,7 @@ import dev.synod.state.tree.Stat;
 import dev.synod.state.tree.Tree;
 import dev.synod.state.tree.TreeElement;
 import dev.synod.state.tree.TreeImport;
+import dev.synod.state.tree.TreeLimits;
 import dev.synod.state.tree.TreeNode;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -41,8 +42,8 @@ import org.jspecify.annotations.Nullable;
 final class ClusterCopy implements CopyRounds.Copy {
     private static final int PIECE_BYTES = 512 << 10;
     private static final int PIECE_NODES = 1_000;
-    /** What the state counts for a node beside its data and its path, at least. */
-    private static final int OVERHEAD_BYTES = 320;
+    /** What the form of a node has beside its data and its path. */
+    private static final int FORM_BYTES = 64;
     /** Changes of access control lists are not reported, so the trees are compared from time to time. */
     private static final Duration PAUSE = Duration.ofSeconds(10);
     /** How often a round begins again when others write at the same time. Each time, it writes something. */
@@ -113,7 +114,8 @@ final class ClusterCopy implements CopyRounds.Copy {
                 acl.forEach(entry -> listBytes.addAndGet(ZkAcl.text(entry).length()));
             }
         });
-        long bytes = bytes(source) + listBytes.get();
+        var status = admin.status();
+        long bytes = bytes(source, status.getLevel()) + listBytes.get();
         progress.accept(
                 "%s nodes to copy, about %s KiB; ephemeral nodes left out: %s"
                         .formatted(source.nodes().size(), bytes / 1_024, source.ephemerals()));
@@ -126,7 +128,6 @@ final class ClusterCopy implements CopyRounds.Copy {
                         .formatted(path, path));
             }
         }
-        var status = admin.status();
         if (bytes > status.getStateBytesMax() - status.getStateBytes()) {
             throw tooLarge(bytes, status.getStateBytes(), status.getStateBytesMax());
         }
@@ -154,11 +155,12 @@ final class ClusterCopy implements CopyRounds.Copy {
     }
 
     /** How many bytes of the state the copy takes, about. */
-    private static long bytes(ServerTree source) {
+    private static long bytes(ServerTree source, int level) {
+        int overhead = FORM_BYTES + TreeLimits.overheadBytes(level);
         long bytes = 0;
         for (Map.Entry<String, Stat> node : source.nodes().entrySet()) {
-            bytes += node.getValue().dataLength() + 2L * node.getKey().length() + OVERHEAD_BYTES;
-            bytes += ServerTree.creates(node.getValue()) == 0 ? 0 : OVERHEAD_BYTES; // its children's counter
+            bytes += node.getValue().dataLength() + 2L * node.getKey().length() + overhead;
+            bytes += ServerTree.creates(node.getValue()) == 0 ? 0 : overhead; // its children's counter
         }
         return bytes;
     }

@@ -39,14 +39,8 @@ final class TreePruner {
     }
 
     private void prune() {
-        long nowMillis = host.now().wallMillis();
-        int count = 0;
-        for (TreeNode node : Tree.of(host.state()).prunable()) {
-            boolean isOver =
-                    node.ttlMillis() == 0 || nowMillis - node.stat().mtimeMillis() > node.ttlMillis();
-            if (isOver && ++count <= NODES_MAX) {
-                submit(new TreeCommand.PruneTree(node.path(), node.lastChange()).asCommand());
-            }
+        for (TreeNode node : Tree.of(host.state()).prunable(host.now().wallMillis(), NODES_MAX)) {
+            submit(new TreeCommand.PruneTree(node.path(), node.lastChange()).asCommand());
         }
     }
 

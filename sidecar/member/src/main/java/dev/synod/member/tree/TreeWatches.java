@@ -3,7 +3,6 @@ package dev.synod.member.tree;
 import dev.synod.member.tree.TreeOutput.Change;
 import dev.synod.member.tree.TreeRequest.Watch;
 import dev.synod.state.tree.Acl;
-import dev.synod.state.tree.Memory;
 import dev.synod.state.tree.Paths;
 import dev.synod.state.tree.Tree;
 import dev.synod.state.tree.TreeEvent;
@@ -93,7 +92,7 @@ final class TreeWatches {
     }
 
     private static long bytesOf(String path) {
-        return WATCH_BYTES + PATH_BYTES + LINK_BYTES + Memory.ofText(path);
+        return WATCH_BYTES + PATH_BYTES + LINK_BYTES + Paths.memoryOf(path);
     }
 
     /** All paths that a connection watches, as they are now. */
@@ -148,10 +147,10 @@ final class TreeWatches {
     private void set(String path, long[] before, long[] after) {
         bytes += (long) WATCH_BYTES * (after.length - before.length);
         if (before.length == 0) {
-            bytes += PATH_BYTES + Memory.ofText(path);
+            bytes += PATH_BYTES + Paths.memoryOf(path);
         }
         if (after.length == 0) {
-            bytes -= PATH_BYTES + Memory.ofText(path);
+            bytes -= PATH_BYTES + Paths.memoryOf(path);
             watchesByPath.remove(path);
         } else {
             watchesByPath.put(path, after);

@@ -1,17 +1,21 @@
 package dev.synod.state.tree;
 
+import dev.synod.paxos.ByteReader;
 import dev.synod.paxos.ByteWriter;
 import dev.synod.state.StoreHost;
+import dev.synod.state.pages.Cursor;
+import dev.synod.state.pages.SortedPages;
 
 /** Counts the elements of the tree in the state around it. */
 final class Accounting {
-    private static final int CAPACITY_BYTES = 1_024;
-    private static final int OVERHEAD_BYTES = 256;
+    /** The memory of an element that is an object: with its entry in a map, and in a running snapshot. */
+    private static final int OBJECT_BYTES = 128;
 
     private final StoreHost host;
-    private final ByteWriter scratch = new ByteWriter(CAPACITY_BYTES);
+    private final ByteWriter scratch = new ByteWriter(0);
     private long bytes;
     private long count;
+    private long reservedBytes;
 
     Accounting(StoreHost host) {
         this.host = host;
@@ -20,7 +24,7 @@ final class Accounting {
     /**
      * The size of all elements that counts towards the limit of the state. It is greater than the size of
      * their encoded forms, so that the limit also covers the memory of small nodes. It determines which
-     * commands are refused, so it must never change.
+     * commands are refused, so it may change only with a level.
      */
     long weight() {
         return bytes + overhead();
@@ -28,7 +32,7 @@ final class Accounting {
 
     /** The part of {@link #weight()} beside the forms. */
     long overhead() {
-        return count * OVERHEAD_BYTES;
+        return count * TreeLimits.overheadBytes(host.level());
     }
 
     /** Whether the state is full. */
@@ -36,17 +40,63 @@ final class Accounting {
         return host.isFull(overhead());
     }
 
-    <E extends TreeElement> Counted<E> add(E element) {
-        scratch.clear();
-        TreeForms.write(scratch, element);
-        bytes += scratch.size();
-        count++;
-        return new Counted<>(element, host.add(scratch, Memory.of(element)), scratch.size());
+    SortedPages newPages() {
+        return new SortedPages(host.pages());
     }
 
-    void remove(Counted<?> element) {
-        bytes -= element.formBytes();
+    void addRow(Table.Kind kind, ByteWriter row) {
+        host.countMemory(SortedPages.memoryOf(row.size()));
+        if (kind == Table.Kind.ELEMENTS) {
+            add(row);
+        }
+    }
+
+    void removeRow(Table.Kind kind, Cursor row) {
+        host.countMemory(-SortedPages.memoryOf(row.length()));
+        if (kind == Table.Kind.ELEMENTS) {
+            remove(row.read());
+        }
+    }
+
+    /** Adds an element that is kept as an object. */
+    void add(TreeElement element) {
+        host.countMemory(OBJECT_BYTES);
+        add(formOf(element));
+    }
+
+    void remove(TreeElement element) {
+        host.countMemory(-OBJECT_BYTES);
+        ByteWriter form = formOf(element);
+        remove(new ByteReader(form.array(), 0, form.size()));
+    }
+
+    private ByteWriter formOf(TreeElement element) {
+        scratch.clear();
+        TreeForms.write(scratch, element);
+        return scratch;
+    }
+
+    private void add(ByteWriter form) {
+        bytes += form.size();
+        count++;
+        host.add(form);
+        reserveMemory();
+    }
+
+    private void remove(ByteReader form) {
+        bytes -= form.remaining();
         count--;
-        host.remove(element.hash(), element.formBytes(), Memory.of(element.element()));
+        host.remove(form);
+        reserveMemory();
+    }
+
+    /**
+     * At earlier levels, some members may keep the nodes as objects. The leader must not admit more than fits
+     * into their memory, so it counts the overhead too.
+     */
+    void reserveMemory() {
+        long wanted = host.level() < TreeLevel.LIGHT_NODES ? overhead() : 0;
+        host.countMemory(wanted - reservedBytes);
+        reservedBytes = wanted;
     }
 }

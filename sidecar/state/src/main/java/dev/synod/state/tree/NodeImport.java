@@ -95,7 +95,7 @@ final class NodeImport {
         if (isReserved(path)) {
             return "the node " + path + " cannot be deleted";
         }
-        if (!node.childrenByName().isEmpty()) {
+        if (node.hasChildren()) {
             return "the node " + path + " cannot be deleted, because it has children";
         }
         if (node.stat().mzxid() > known) {
@@ -130,8 +130,8 @@ final class NodeImport {
             return "the node " + path + " has no parent that can have children";
         }
         long revision = host.nextRevision();
-        nodes.setFamily(parent, new TreeElement.OfFamily(parent.path(), parent.creates() + 1, revision));
-        nodes.add(parent, new TreeElement.OfNode(parent.pathOfChildren(), wanted.name(), wanted.data(),
+        nodes.setFamily(new TreeElement.OfFamily(parent.path(), parent.creates() + 1, revision));
+        nodes.add(new TreeElement.OfNode(parent.path(), wanted.name(), wanted.data(),
                 wanted.acl(), revision, revision, wanted.ctimeMillis(), wanted.mtimeMillis(),
                 wanted.version(), wanted.aclVersion(), wanted.lifetime(), wanted.owner()));
         transactions.report(
@@ -140,7 +140,7 @@ final class NodeImport {
     }
 
     private @Nullable String replace(TreeNode node, TreeElement.OfNode wanted, long known) {
-        TreeElement.OfNode before = node.self.element();
+        TreeElement.OfNode before = node.element();
         long revision = host.nextRevision();
         boolean sameData = Objects.equals(before.data(), wanted.data())
                 && before.version() == wanted.version() && before.mtimeMillis() == wanted.mtimeMillis();
@@ -158,7 +158,7 @@ final class NodeImport {
         if (known != 0 && before.mzxid() > known) {
             return changed(node.path(), known);
         }
-        nodes.set(node, next);
+        nodes.set(next);
         if (!sameData) {
             transactions.report(new TreeEvent(TreeEvent.Kind.CHANGED, node.path(), revision, next.acl(),
                     List.of()));
@@ -173,8 +173,7 @@ final class NodeImport {
             return "the node " + wanted.path() + " does not exist";
         }
         if (wanted.creates() - node.creates() > 0) { // also right when the counter has wrapped around
-            nodes.setFamily(node,
-                    new TreeElement.OfFamily(node.path(), wanted.creates(), node.stat().pzxid()));
+            nodes.setFamily(new TreeElement.OfFamily(node.path(), wanted.creates(), node.stat().pzxid()));
         }
         return null;
     }

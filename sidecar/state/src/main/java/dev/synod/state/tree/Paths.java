@@ -7,7 +7,20 @@ public final class Paths {
 
     private static final int SEQUENCE_DIGITS = 10;
 
+    /** A string and its array, without its characters; and what rounding up may add. */
+    private static final int STRING_BYTES = 24 + 12 + 7;
+
     private Paths() {}
+
+    /** The memory of a path as a string. One character beyond Latin-1 makes all take two bytes. */
+    public static long memoryOf(String path) {
+        for (int i = 0; i < path.length(); i++) {
+            if (path.charAt(i) > 0xFF) {
+                return STRING_BYTES + 2L * path.length();
+            }
+        }
+        return (long) STRING_BYTES + path.length();
+    }
 
     /**
      * Whether a node may have this path. It begins with a slash and does not end with one; no part of it is

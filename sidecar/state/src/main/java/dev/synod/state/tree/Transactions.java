@@ -5,6 +5,7 @@ import dev.synod.state.StoreHost;
 import dev.synod.state.tree.TreeOutcome.Result;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,10 +46,9 @@ final class Transactions {
             boolean isRoot = path.equals(Paths.ROOT);
             boolean isConfig = path.endsWith("/config");
             String parent = isRoot ? "" : Paths.parent(path);
-            nodes.add(isRoot ? null : nodes.find(parent),
-                    new TreeElement.OfNode(parent, Paths.name(path), Bytes.EMPTY,
-                            isConfig ? Acls.READABLE : Acls.OPEN, 0, 0, 0, 0, 0, isConfig ? -1 : 0,
-                            Lifetime.PERSISTENT, 0));
+            nodes.add(new TreeElement.OfNode(parent, Paths.name(path), Bytes.EMPTY,
+                    isConfig ? Acls.READABLE : Acls.OPEN, 0, 0, 0, 0, 0, isConfig ? -1 : 0,
+                    Lifetime.PERSISTENT, 0));
         }
         nodes.keep();
     }
@@ -119,16 +119,16 @@ final class Transactions {
 
         long revision = host.nextRevision();
         String parentPath = parent.path();
-        nodes.setFamily(parent, new TreeElement.OfFamily(parentPath, parent.creates() + 1, revision));
+        nodes.setFamily(new TreeElement.OfFamily(parentPath, parent.creates() + 1, revision));
         long owner = switch (mode.lifetime) {
             case EPHEMERAL -> session;
             case TTL -> wanted.ttlMillis();
             case PERSISTENT, CONTAINER -> 0;
         };
-        TreeNode node = nodes.add(parent, new TreeElement.OfNode(parentPath, path.substring(slash + 1),
+        TreeNode node = nodes.add(new TreeElement.OfNode(parentPath, path.substring(slash + 1),
                 wanted.data(), acl, revision, revision, millis, millis, 0, 0, mode.lifetime, owner));
         events.add(new TreeEvent(TreeEvent.Kind.CREATED, path, revision, acl, parent.acl()));
-        return new Result(path, node.stat());
+        return new Result(path, node.stat(null, 0));
     }
 
     private static boolean hasTimeToLive(CreateMode mode, long ttlMillis) {
@@ -144,20 +144,20 @@ final class Transactions {
         TreeNode parent = existing(path.substring(0, slash));
         require(Acls.permits(parent.acl(), Acl.DELETE, client), ErrorCode.NO_AUTH);
         TreeNode node = existing(path);
-        requireVersion(wanted.version(), node.self.element().version());
-        require(node.childrenByName().isEmpty(), ErrorCode.NOT_EMPTY);
+        requireVersion(wanted.version(), node.bare.version());
+        require(!node.hasChildren(), ErrorCode.NOT_EMPTY);
         remove(node);
         return new Result(path, null);
     }
 
     void remove(TreeNode node) {
-        TreeNode parent = node.parent;
+        TreeNode parent = node.path().equals(Paths.ROOT) ? null : nodes.find(node.bare.parent());
         if (parent == null) {
             throw new IllegalArgumentException("the root cannot be deleted");
         }
         long revision = host.nextRevision();
         nodes.remove(node);
-        nodes.setFamily(parent, new TreeElement.OfFamily(parent.path(), parent.creates(), revision));
+        nodes.setFamily(new TreeElement.OfFamily(parent.path(), parent.creates(), revision));
         events.add(new TreeEvent(TreeEvent.Kind.DELETED, node.path(), revision, node.acl(), parent.acl()));
     }
 
@@ -166,11 +166,11 @@ final class Transactions {
         require(Paths.isValid(wanted.path()), ErrorCode.BAD_ARGUMENTS);
         TreeNode node = existing(wanted.path());
         require(Acls.permits(node.acl(), Acl.WRITE, client), ErrorCode.NO_AUTH);
-        requireVersion(wanted.version(), node.self.element().version());
+        requireVersion(wanted.version(), node.bare.version());
         long revision = host.nextRevision();
-        nodes.set(node, node.self.element().withData(wanted.data(), revision, millis));
+        TreeNode changed = nodes.set(node.bare.withData(wanted.data(), revision, millis));
         events.add(new TreeEvent(TreeEvent.Kind.CHANGED, wanted.path(), revision, node.acl(), List.of()));
-        return new Result(wanted.path(), node.stat());
+        return new Result(wanted.path(), changed.stat());
     }
 
     private Result setAcl(List<AuthId> client, TreeOperation.SetAcl wanted) throws FailedException {
@@ -178,16 +178,15 @@ final class Transactions {
         List<Acl> acl = given(Acls.settled(wanted.acl(), client), ErrorCode.INVALID_ACL);
         TreeNode node = existing(wanted.path());
         require(Acls.permits(node.acl(), Acl.ADMIN, client), ErrorCode.NO_AUTH);
-        requireVersion(wanted.version(), node.self.element().aclVersion());
-        nodes.set(node, node.self.element().withAcl(acl));
-        return new Result(wanted.path(), node.stat());
+        requireVersion(wanted.version(), node.bare.aclVersion());
+        return new Result(wanted.path(), nodes.set(node.element().withAcl(acl)).stat());
     }
 
     private Result check(List<AuthId> client, TreeOperation.Check wanted) throws FailedException {
         require(Paths.isValid(wanted.path()), ErrorCode.BAD_ARGUMENTS);
         TreeNode node = existing(wanted.path());
         require(Acls.permits(node.acl(), Acl.READ, client), ErrorCode.NO_AUTH);
-        requireVersion(wanted.version(), node.self.element().version());
+        requireVersion(wanted.version(), node.bare.version());
         return new Result(wanted.path(), null);
     }
 
@@ -221,13 +220,16 @@ final class Transactions {
 
     /** Deletes the nodes of a session that ended. */
     void end(long session) {
-        new ArrayList<>(nodes.of(session).values()).forEach(this::remove);
+        for (String path : nodes.of(session)) {
+            nodes.keep(); // nothing can fail, so only the last deletion is remembered for the commit
+            remove(Objects.requireNonNull(nodes.find(path)));
+        }
         commit();
     }
 
     /** See {@link Tree#prune}. */
     boolean prune(String path, long revision) {
-        TreeNode node = nodes.prunable().get(path);
+        TreeNode node = nodes.find(path);
         if (node == null || !node.isPrunable() || node.lastChange() > revision) {
             return false;
         }

@@ -1,6 +1,7 @@
 package dev.synod.state.tree;
 
 import dev.synod.paxos.MalformedException;
+import dev.synod.state.SnapshotParts;
 import dev.synod.state.StateMachine;
 import dev.synod.state.StoreHost;
 import java.util.ArrayList;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * A tree of nodes with the data model of ZooKeeper. The outcome of a transaction depends only on the tree and
  * the transaction, so it is equal on all members.
  *
- * <p>For one thread. Reads change nothing.
+ * <p>For one thread. Reads change nothing that can be seen.
  */
 public final class Tree {
     /** What {@link #plant(TreeImport)} returns if the state is full. */
@@ -27,8 +28,8 @@ public final class Tree {
     private final Nodes nodes;
     private final Transactions transactions;
     private final NodeImport nodeImport;
-    private final TreeMap<Long, Counted<TreeElement.OfStream>> streams = new TreeMap<>();
-    private @Nullable Counted<TreeElement.OfClock> clock;
+    private final TreeMap<Long, TreeElement.OfStream> streams = new TreeMap<>();
+    private TreeElement.@Nullable OfClock clock;
 
     /** A tree without any node, which {@link #plant()} or {@link #restore} fills. */
     Tree(StoreHost host) {
@@ -45,8 +46,9 @@ public final class Tree {
 
     // Changing.
 
-    /** Creates the nodes that every tree has; does nothing if they exist. */
+    /** Called at each new level. Creates the nodes that every tree has, unless they exist. */
     public void plant() {
+        accounting.reserveMemory();
         if (nodes.find(Paths.ROOT) == null) {
             transactions.plant();
         }
@@ -57,7 +59,8 @@ public final class Tree {
         if (clock != null) {
             accounting.remove(clock);
         }
-        clock = accounting.add(new TreeElement.OfClock(millis));
+        clock = new TreeElement.OfClock(millis);
+        accounting.add(clock);
     }
 
     /**
@@ -77,7 +80,8 @@ public final class Tree {
     }
 
     private void count(TreeElement.OfStream write) {
-        Counted<TreeElement.OfStream> last = streams.put(write.session(), accounting.add(write));
+        accounting.add(write);
+        TreeElement.OfStream last = streams.put(write.session(), write);
         if (last != null) {
             accounting.remove(last);
         }
@@ -95,7 +99,7 @@ public final class Tree {
 
     /** Deletes the nodes of a session that ended, all at one revision, and forgets its writes. */
     public void end(long session) {
-        Counted<TreeElement.OfStream> last = streams.remove(session);
+        TreeElement.OfStream last = streams.remove(session);
         if (last != null) {
             accounting.remove(last);
         }
@@ -132,8 +136,8 @@ public final class Tree {
      * same revision and the next number.
      */
     public boolean isCurrent(TreeImport imported) {
-        Counted<TreeElement.OfStream> last = streams.get(IMPORTS);
-        boolean isLate = last != null && imported.revision() < last.element().attachment();
+        TreeElement.OfStream last = streams.get(IMPORTS);
+        boolean isLate = last != null && imported.revision() < last.attachment();
         return !isLate && imported.number() == nextImport(imported.revision())
                 && nodeImport.isCurrent(imported);
     }
@@ -147,8 +151,7 @@ public final class Tree {
 
     /** Number of all nodes. */
     public int size() {
-        TreeNode root = nodes.find(Paths.ROOT);
-        return root == null ? 0 : 1 + root.descendants();
+        return nodes.size();
     }
 
     /** What the tree counts beside the size of the state when it decides whether the state is full. */
@@ -158,11 +161,7 @@ public final class Tree {
 
     /** Number of the nodes that end with their session. */
     public int ephemerals() {
-        int count = 0;
-        for (long session : nodes.owners()) {
-            count += nodes.of(session).size();
-        }
-        return count;
+        return nodes.ephemerals();
     }
 
     /** The sessions that own nodes, ascending. */
@@ -172,25 +171,28 @@ public final class Tree {
 
     /** Paths of the nodes that end with a session, ascending. */
     public List<String> ephemerals(long session) {
-        return new ArrayList<>(nodes.of(session).keySet());
+        return new ArrayList<>(nodes.of(session));
     }
 
     /** Containers that have lost their children, and nodes with a time to live and no children. */
     public List<TreeNode> prunable() {
-        List<TreeNode> found = new ArrayList<>(nodes.prunable().values());
-        found.removeIf(node -> !node.isPrunable());
-        return found;
+        return prunable(Long.MAX_VALUE, Integer.MAX_VALUE);
+    }
+
+    /** The first {@code countMax} of {@link #prunable()} whose time to live, if they have one, is over. */
+    public List<TreeNode> prunable(long nowMillis, int countMax) {
+        return nodes.prunable(nowMillis, countMax);
     }
 
     /** Milliseconds since 1970, as the leader has last written it into the log; 0 before that. */
     public long clockMillis() {
-        return clock == null ? 0 : clock.element().millis();
+        return clock == null ? 0 : clock.millis();
     }
 
     /** The last write of a session that was carried out in this attachment; 0 for none. */
     public long lastWrite(long session, long attachment) {
-        Counted<TreeElement.OfStream> last = streams.get(session);
-        return last != null && last.element().attachment() == attachment ? last.element().number() : 0;
+        TreeElement.OfStream last = streams.get(session);
+        return last != null && last.attachment() == attachment ? last.number() : 0;
     }
 
     /** The number of the next import for a caller that has read the tree at this revision. */
@@ -200,13 +202,22 @@ public final class Tree {
 
     // Snapshots.
 
-    /** All elements, in the order in which {@link #restore} takes them. */
+    /** Captures all elements, in the order in which {@link #restore} takes them. */
+    void capture(SnapshotParts parts) {
+        nodes.capture(parts);
+        forEachObject(parts::add);
+    }
+
+    /** All elements, in the order of a snapshot. */
     public void forEach(Consumer<TreeElement> sink) {
         nodes.forEach(sink);
-        nodes.forEachFamily(sink);
-        streams.values().forEach(stream -> sink.accept(stream.element()));
+        forEachObject(sink);
+    }
+
+    private void forEachObject(Consumer<TreeElement> sink) {
+        streams.values().forEach(sink);
         if (clock != null) {
-            sink.accept(clock.element());
+            sink.accept(clock);
         }
     }
 
@@ -220,9 +231,10 @@ public final class Tree {
             case TreeElement.OfNode e -> restore(e);
             case TreeElement.OfFamily e -> restore(e);
             case TreeElement.OfStream e -> {
-                if (e.number() < 1 || streams.put(e.session(), accounting.add(e)) != null) {
+                if (e.number() < 1 || streams.containsKey(e.session())) {
                     throw new MalformedException("an invalid last write of a session");
                 }
+                count(e);
             }
             case TreeElement.OfClock e -> setClock(e.millis());
         }
@@ -232,22 +244,21 @@ public final class Tree {
         boolean isRoot = element.name().isEmpty() && element.parent().isEmpty();
         TreeNode parent = isRoot ? null : nodes.find(element.parent());
         if (!Paths.isValid(element.path()) || element.name().indexOf('/') >= 0 || !isRoot && parent == null
-                || parent != null && parent.session() != 0 || nodes.find(element.path()) != null) {
+                || parent != null && (parent.session() != 0 || element.parent().isEmpty())
+                || nodes.find(element.path()) != null) {
             throw new MalformedException("a node at an invalid place in the tree");
         }
-        // The children of one node share the string of its path, as they did before the snapshot.
-        String path = parent == null ? element.parent() : parent.pathOfChildren();
-        nodes.add(parent, element.below(path));
+        nodes.add(element);
         nodes.keep();
     }
 
     private void restore(TreeElement.OfFamily element) {
         TreeNode node = nodes.find(element.path());
-        if (node == null || node.family != null) {
+        if (node == null || element.path().isEmpty()
+                || nodes.family(new Key(element.path())) != null) {
             throw new MalformedException("children of a node that does not exist");
         }
-        nodes.setFamily(node, new TreeElement.OfFamily(node.pathOfChildren(), element.creates(),
-                element.pzxid()));
+        nodes.setFamily(element);
         nodes.keep();
     }
 

@@ -28,7 +28,7 @@ public sealed interface TreeElement extends StoreElement {
     /**
      * A node, without what its children change.
      *
-     * @param parent path of its parent; empty for the root. The children of one node share the string
+     * @param parent path of its parent; empty for the root
      * @param name empty for the root
      * @param czxid revision that created it
      * @param mzxid revision that changed its data last
@@ -54,8 +54,8 @@ public sealed interface TreeElement extends StoreElement {
                     aclVersion + 1, lifetime, owner);
         }
 
-        OfNode below(String sharedParent) {
-            return new OfNode(sharedParent, name, data, acl, czxid, mzxid, ctimeMillis, mtimeMillis, version,
+        OfNode holding(@Nullable Bytes next) {
+            return new OfNode(parent, name, next, acl, czxid, mzxid, ctimeMillis, mtimeMillis, version,
                     aclVersion, lifetime, owner);
         }
     }

@@ -29,6 +29,9 @@ public final class TreeForms {
 
     private static final Lifetime[] LIFETIMES = Lifetime.values();
 
+    /** The bytes of a node after its access control list. */
+    static final int NODE_NUMBERS_BYTES = 5 * Long.BYTES + 2 * Integer.BYTES + 1;
+
     /** Fewest bytes of an access control entry: its permissions and two texts. */
     private static final int ACL_BYTES_MIN = Integer.BYTES + 2 * Short.BYTES;
 
@@ -105,9 +108,14 @@ public final class TreeForms {
     }
 
     private static TreeElement.OfNode readNode(ByteReader r) {
-        return new TreeElement.OfNode(readPath(r), readPath(r), readData(r), readAcl(r), r.readLong(),
-                r.readLong(), r.readLong(), r.readLong(), r.readInt(), r.readInt(), readLifetime(r),
-                r.readLong());
+        return readNumbers(r, readPath(r), readPath(r), readData(r), readAcl(r));
+    }
+
+    /** Reads the last {@link #NODE_NUMBERS_BYTES} of a node. */
+    static TreeElement.OfNode readNumbers(ByteReader r, String parent, String name, @Nullable Bytes data,
+            List<Acl> acl) {
+        return new TreeElement.OfNode(parent, name, data, acl, r.readLong(), r.readLong(), r.readLong(),
+                r.readLong(), r.readInt(), r.readInt(), readLifetime(r), r.readLong());
     }
 
     private static Lifetime readLifetime(ByteReader r) {
@@ -298,7 +306,7 @@ public final class TreeForms {
         }
     }
 
-    private static List<Acl> readAcl(ByteReader r) {
+    static List<Acl> readAcl(ByteReader r) {
         if (r.readBoolean()) {
             return Acls.OPEN;
         }

@@ -18,4 +18,9 @@ public final class TreeLimits {
     public static final long TTL_MILLIS_MAX = (1L << 40) - 1;
 
     private TreeLimits() {}
+
+    /** What each element counts beside its form against the size of the state, at a level. */
+    public static int overheadBytes(int level) {
+        return level < TreeLevel.LIGHT_NODES ? 256 : 64;
+    }
 }

@@ -118,7 +118,7 @@ public final class TreeStore implements Store {
 
     @Override
     public void capture(SnapshotParts parts) {
-        tree.forEach(parts::add);
+        tree.capture(parts);
     }
 
     @Override

@@ -48,23 +48,28 @@ final class PlainHost implements StoreHost {
     }
 
     @Override
-    public long add(ByteWriter form, long moreMemoryBytes) {
-        long hash = 1;
-        var reader = new ByteReader(form.array(), 0, form.size());
-        while (reader.remaining() > 0) {
-            hash = SeededRandom.mix(hash * 31 + reader.readByte());
-        }
-        hashes += hash;
+    public void add(ByteWriter form) {
         bytes += form.size();
-        memoryBytes += moreMemoryBytes;
+        hashes += hash(new ByteReader(form.array(), 0, form.size()));
+    }
+
+    @Override
+    public void remove(ByteReader form) {
+        bytes -= form.remaining();
+        hashes -= hash(form);
+    }
+
+    private static long hash(ByteReader form) {
+        long hash = 1;
+        while (form.remaining() > 0) {
+            hash = SeededRandom.mix(hash * 31 + form.readByte());
+        }
         return hash;
     }
 
     @Override
-    public void remove(long hash, int formBytes, long lessMemoryBytes) {
-        hashes -= hash;
-        bytes -= formBytes;
-        memoryBytes -= lessMemoryBytes;
+    public void countMemory(long more) {
+        memoryBytes += more;
     }
 
     @Override

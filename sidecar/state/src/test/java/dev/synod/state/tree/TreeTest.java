@@ -135,6 +135,25 @@ final class TreeTest {
     }
 
     @Test
+    void readersShareOneCopyOfLargeDataAndOfListsUntilTheyChange() {
+        Bytes large = Bytes.of(new byte[10_000]);
+        List<Acl> acl = List.of(new Acl(Acl.ALL, "world", "anyone"), new Acl(Acl.ALL, "digest", "anna:x"));
+        change(new Create("/a", large, acl, 0, -1), create("/a/b", 0));
+        TreeElement.OfNode read = node("/a").element();
+        List<String> children = node("/a").children();
+        assertThat(node("/a").data()).isSameAs(read.data()).isEqualTo(large);
+        assertThat(node("/a").acl()).isSameAs(read.acl()).isEqualTo(acl);
+        assertThat(node("/a").children()).isSameAs(children);
+
+        Bytes next = Bytes.of(new byte[20_000]);
+        change(new SetData("/a", next, -1), create("/a/c", 0));
+        assertThat(node("/a").data()).isEqualTo(next);
+        assertThat(node("/a").children()).containsExactly("b", "c").first().isSameAs(children.getFirst());
+        assertThat(read.data()).isEqualTo(large);
+        assertThat(children).containsExactly("b");
+    }
+
+    @Test
     void anOrdinaryNodeIsNeverPruned() {
         created("/plain", 0);
         created("/mine", 1);

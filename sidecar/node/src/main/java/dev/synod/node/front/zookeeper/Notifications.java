@@ -2,7 +2,7 @@ package dev.synod.node.front.zookeeper;
 
 import dev.synod.member.tree.TreeOutput.Notified;
 import dev.synod.node.core.ByteBudget;
-import dev.synod.state.tree.Memory;
+import dev.synod.state.tree.Paths;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -138,7 +138,7 @@ final class Notifications {
             batch = new Batch(++batches);
             current = batch;
         }
-        long bytes = NOTIFICATION_BYTES + Memory.ofText(notification.path());
+        long bytes = NOTIFICATION_BYTES + Paths.memoryOf(notification.path());
         batch.notifications.add(notification);
         batch.bytes += bytes;
         budget.take(all, bytes);
