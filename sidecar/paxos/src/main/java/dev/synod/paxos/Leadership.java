@@ -14,7 +14,9 @@ import org.jspecify.annotations.Nullable;
 final class Leadership {
     private static final int RETRY_DOUBLINGS_MAX = 4;
     /**
-     * A follower that lacks more than this many windows of bytes is sent a snapshot instead, if there is one.
+     * A Sync is sent, staged and written as a whole, so it should have at most this many windows of bytes. A
+     * follower that lacks more is sent a snapshot instead, unless it can get the entries by Accepts and they
+     * are smaller than the snapshot.
      */
     private static final int SNAPSHOT_INSTEAD_WINDOWS = 2;
 
@@ -161,7 +163,7 @@ final class Leadership {
         sync(peer);
     }
 
-    /** Sends the follower all entries after the last one that both logs are known to share. */
+    /** Sends the follower the entries after the last one that both logs are known to share. */
     private void sync(Progress peer) {
         Message.Promise promise = peer.promise;
         if (promise == null) {
@@ -175,10 +177,13 @@ final class Leadership {
         SnapshotRef begun = peer.snapshot;
         SnapshotRef snapshot = null;
         Snapshot newest = core.snapshot;
-        boolean shorter = newest != null
-                && newest.index() > from
-                && core.log.weightBytesFrom(from + 1)
-                        > (long) SNAPSHOT_INSTEAD_WINDOWS * core.options.windowBytes();
+        // I7: a voter accepts this ballot only together with the whole log that this leader began with.
+        boolean accepted = peer.match > 0 || promise.accepted().equals(ballot);
+        long required = accepted ? 0 : Math.max(adoptedLast, startIndex);
+        long bytesMax = (long) SNAPSHOT_INSTEAD_WINDOWS * core.options.windowBytes();
+        boolean shorter = newest != null && newest.index() > from
+                && (core.log.weightBytes(from + 1, required) > bytesMax
+                        || core.log.weightBytesFrom(from + 1) > Math.max(bytesMax, newest.ref().lengthBytes()));
         if (from < core.log.base() || shorter) {
             if (newest == null) {
                 return;
@@ -190,9 +195,17 @@ final class Leadership {
                 from = snapshot.index();
             }
         }
+        if (core.decided > from && core.log.weightBytes(from + 1, required) > bytesMax) {
+            // The follower treats this Sync as lost, and asks again until there is a newer snapshot.
+            peer.snapshot = null;
+            core.out.act(new SnapshotAction.Take());
+            return;
+        }
+        boolean whole = core.log.weightBytesFrom(from + 1) <= core.options.windowBytes();
+        long through = whole ? core.log.last() : Math.max(from, required); // Accepts bring the rest
         peer.snapshot = snapshot;
-        sendSync(peer, from, snapshot);
-        peer.next = core.log.last() + 1;
+        sendSync(peer, from, through, snapshot);
+        peer.next = through + 1;
     }
 
     /**
@@ -215,8 +228,7 @@ final class Leadership {
         return Math.min(promise.decided(), core.log.last());
     }
 
-    private void sendSync(Progress peer, long from, @Nullable SnapshotRef snapshot) {
-        long through = core.log.last();
+    private void sendSync(Progress peer, long from, long through, @Nullable SnapshotRef snapshot) {
         long sent = from;
         do {
             List<Entry> piece = sent < through
