@@ -1028,7 +1028,7 @@ spec:
                         \ <= 0"
                   stateSize:
                     default: "16Mi"
-                    description: "Maximum size of the replicated state, 16Mi to 256Mi.\
+                    description: "Maximum size of the replicated state, 16Mi to 1024Mi.\
                       \ It determines the heap of the members and the memory of their\
                       \ containers. A change restarts the pods one by one. If more\
                       \ than the new size is in use, the state stops growing, and\
@@ -1039,13 +1039,13 @@ spec:
                 type: "object"
                 x-kubernetes-validations:
                 - fieldPath: ".stateSize"
-                  message: "spec.sidecar.stateSize must be 16Mi to 256Mi, such as\
+                  message: "spec.sidecar.stateSize must be 16Mi to 1024Mi, such as\
                     \ 64Mi"
-                  messageExpression: "\"spec.sidecar.stateSize must be 16Mi to 256Mi,\
+                  messageExpression: "\"spec.sidecar.stateSize must be 16Mi to 1024Mi,\
                     \ such as 64Mi (\" + 'given: ' + self.stateSize + \")\""
                   reason: "FieldValueInvalid"
                   rule: "isQuantity(self.stateSize) && quantity(self.stateSize).compareTo(quantity('16Mi'))\
-                    \ >= 0 && quantity(self.stateSize).compareTo(quantity('256Mi'))\
+                    \ >= 0 && quantity(self.stateSize).compareTo(quantity('1024Mi'))\
                     \ <= 0"
               storage:
                 default:

@@ -33,16 +33,21 @@ fi
 # itself reports an invalid size.
 heap=
 size=${SYNOD_STATE_SIZE:-}
-number=${size%[KM]iB}
+number=${size%[KMG]iB}
 case $program:$number in
     sidecar: | sidecar:0* | sidecar:*[!0-9]* | sidecar:??????????*) ;;
     sidecar:*)
         case $size in
+            *GiB) size=$((number * 1024 * 1024)) ;;
             *MiB) size=$((number * 1024)) ;;
             *KiB) size=$number ;;
             *) size=$((number / 1024)) ;;
         esac
-        heap=-Xmx$((68 * 1024 + size * 13 / 4))k
+        heap=$((76 * 1024 + size * 13 / 4))
+        case ${SYNOD_LISTEN_ZOOKEEPER:+--listen-zookeeper}$* in
+            *--listen-zookeeper*) heap=$((heap + size / 4 - 4 * 1024)) ;;
+        esac
+        heap=-Xmx${heap}k
         ;;
 esac
 

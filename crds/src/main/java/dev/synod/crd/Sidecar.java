@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
         messageExpression = "'given: ' + self.stateSize")
 public record Sidecar(
         @JsonPropertyDescription("""
-                Maximum size of the replicated state, 16Mi to 256Mi. It determines the heap of the members \
+                Maximum size of the replicated state, 16Mi to 1024Mi. It determines the heap of the members \
                 and the memory of their containers. A change restarts the pods one by one. If more than the \
                 new size is in use, the state stops growing, and the members keep their memory until less is \
                 in use.""") @Size(min = 1,
@@ -65,7 +65,7 @@ public record Sidecar(
     /** The smallest size of a state, and the default. */
     public static final String STATE_SIZE_MIN = "16Mi";
     /** The largest size of a state. */
-    public static final String STATE_SIZE_MAX = "256Mi";
+    public static final String STATE_SIZE_MAX = "1024Mi";
 
     /** The defaults for a spec without this part. */
     public static final Sidecar DEFAULT = new Sidecar(null, null, null, null, null, null, null);

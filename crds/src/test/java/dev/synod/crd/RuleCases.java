@@ -264,13 +264,13 @@ public final class RuleCases {
 
     private static Stream<Case> stateSizes() {
         return Stream.concat(
-                Stream.of("16Mi", "64Mi", "256Mi", "0.25Gi", "100M").map(
+                Stream.of("16Mi", "64Mi", "256Mi", "320Mi", "0.25Gi", "100M").map(
                         size -> allowed("the size of the state is bounded",
                                 "sidecar: {stateSize: " + size + "}")),
-                Stream.of("16383Ki", "15Mi", "257Mi", "1Gi", "much", "64MiB").map(
+                Stream.of("16383Ki", "15Mi", "1025Mi", "2Gi", "much", "64MiB").map(
                         size -> refused("the size of the state is bounded",
                                 "sidecar: {stateSize: " + size + "}", "spec.sidecar.stateSize", size,
-                                "16Mi to 256Mi")));
+                                "16Mi to 1024Mi")));
     }
 
     private static Stream<Case> upgrades() {

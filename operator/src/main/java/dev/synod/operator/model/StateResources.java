@@ -35,7 +35,7 @@ final class StateResources {
         return bytes == SidecarMemory.STATE_BYTES_MIN
                 ? List.of()
                 : List.of(SidecarContainer.variable("_JAVA_OPTIONS",
-                        "-Xmx" + Mebibytes.of(SidecarMemory.heapBytes(bytes)) + "m"));
+                        "-Xmx" + Mebibytes.of(SidecarMemory.heapBytes(bytes) + forZooKeeper(desired)) + "m"));
     }
 
     /** The requested resources, with more memory if a larger state needs it. */
@@ -45,18 +45,30 @@ final class StateResources {
         Map<String, Quantity> limits = quantities(asked.limits());
         long bytes = desired.provisionedBytes();
         if (bytes != SidecarMemory.STATE_BYTES_MIN) {
-            long needed = Mebibytes.of(SidecarMemory.containerBytes(bytes));
+            long needed = Mebibytes.of(SidecarMemory.containerBytes(bytes) + forZooKeeper(desired));
             limits.computeIfPresent(MEMORY, (memory, limit) -> atLeast(needed, limit));
             // By default, the request is half of the limit. Another value of the user is kept.
-            requests.computeIfPresent(MEMORY, (memory, request) -> isDefault(request)
+            requests.computeIfPresent(MEMORY, (memory, request) -> isSame(request, Sidecar.Resources.MEMORY_REQUEST)
                     ? atLeast(needed / 2, request)
                     : request);
         }
         return new ResourceRequirementsBuilder().withRequests(requests).withLimits(limits).build();
     }
 
-    private static boolean isDefault(Quantity request) {
-        return bytes(request).compareTo(bytes(new Quantity(Sidecar.Resources.MEMORY_REQUEST))) == 0;
+    /** The additional memory for clients of ZooKeeper, as far as a limit that the user has set allows it. */
+    private static long forZooKeeper(DesiredObjects desired) {
+        Sidecar sidecar = desired.spec().sidecar();
+        long state = desired.provisionedBytes();
+        long wanted = sidecar.ports().zookeeper() == null ? 0 : SidecarMemory.zooKeeperBytes(state);
+        Quantity limit = quantities(sidecar.resources().limits()).get(MEMORY);
+        if (limit == null || isSame(limit, Sidecar.Resources.MEMORY_LIMIT)) {
+            return wanted;
+        }
+        return Math.clamp(bytes(limit).longValue() - SidecarMemory.containerBytes(state), 0, wanted);
+    }
+
+    private static boolean isSame(Quantity quantity, String other) {
+        return bytes(quantity).compareTo(bytes(new Quantity(other))) == 0;
     }
 
     private static Quantity atLeast(long mebibytes, Quantity asked) {

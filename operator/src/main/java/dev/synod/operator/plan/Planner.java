@@ -87,10 +87,12 @@ public final class Planner {
             return withoutQuorum(desired, observed);
         }
         Decision change = withQuorum(desired, observed, confirmed);
-        Decision last = change == null ? upgrade.last(observed, confirmed.levels()) : change;
-        return last == null
-                ? new Decision.Settled(Reason.AsDesired, "the cluster is as the spec describes")
-                : last;
+        if (change == null) {
+            change = new Decision.Settled(Reason.AsDesired, "the cluster is as the spec describes");
+        }
+        // Also if the size of the state is not as desired yet, because it may be waiting for a level.
+        Decision last = change instanceof Decision.Settled ? upgrade.last(observed, confirmed.levels()) : null;
+        return last == null ? change : last;
     }
 
     /**

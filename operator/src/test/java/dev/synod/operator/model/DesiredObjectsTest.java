@@ -26,6 +26,7 @@ import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class DesiredObjectsTest {
@@ -145,24 +146,32 @@ final class DesiredObjectsTest {
     void heapAndContainerFollowFromTheSizeOfTheState() {
         for (Container sidecar : List.of(pod("sidecar: {stateSize: 64Mi}").getContainers().getFirst(),
                 pod(Clusters.COMPACT + "sidecar: {stateSize: 64Mi}").getInitContainers().getFirst())) {
-            assertMemory(sidecar, "206Mi", "412Mi", "276m");
+            assertMemory(sidecar, "206Mi", "412Mi", "284m");
             assertThat(env(sidecar)).containsEntry("SYNOD_STATE_SIZE", "64MiB");
             assertThat(sidecar.getResources().getRequests()).containsEntry("cpu", new Quantity("100m"));
         }
         assertThat(env(pod("sidecar: {stateSize: 100M}").getContainers().getFirst()))
-                .containsEntry("SYNOD_STATE_SIZE", "96MiB").containsEntry("_JAVA_OPTIONS", "-Xmx380m");
+                .containsEntry("SYNOD_STATE_SIZE", "96MiB").containsEntry("_JAVA_OPTIONS", "-Xmx388m");
     }
 
     @Test
     void resourcesInTheSpecApplyIfTheyAreLargeEnoughForTheState() {
         String spec = "sidecar: {stateSize: 64Mi, resources: {requests: {memory: %s}, limits: {memory: %s}}}";
-        assertMemory(pod(spec.formatted("300Mi", "1Gi")).getContainers().getFirst(), "300Mi", "1Gi", "276m");
+        assertMemory(pod(spec.formatted("300Mi", "1Gi")).getContainers().getFirst(), "300Mi", "1Gi", "284m");
         assertMemory(pod(spec.formatted("96Mi", "256Mi")).getContainers().getFirst(), "96Mi", "412Mi",
-                "276m");
+                "284m");
         Container unlimited = pod("sidecar: {stateSize: 64Mi, resources: {requests: {cpu: 1}, limits: {}}}")
                 .getContainers().getFirst();
         assertThat(unlimited.getResources().getLimits()).isEmpty();
         assertThat(unlimited.getResources().getRequests()).containsOnlyKeys("cpu");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"256Mi, 212Mi, 424Mi, 296m", "412Mi, 206Mi, 412Mi, 284m", "1Gi, 212Mi, 1Gi, 296m"})
+    void clientsOfZooKeeperGetMoreMemoryIfTheLimitAllowsIt(String asked, String request, String limit,
+            String heap) {
+        String spec = "sidecar: {stateSize: 64Mi, ports: {zookeeper: 2181}, resources: {limits: {memory: %s}}}";
+        assertMemory(pod(spec.formatted(asked)).getContainers().getFirst(), request, limit, heap);
     }
 
     @Test
@@ -170,7 +179,7 @@ final class DesiredObjectsTest {
         Container sidecar = Clusters.desired("sidecar: {stateSize: 32Mi}")
                 .provisionedFor(OptionalLong.of(64 << 20)).set(PodSet.VOTERS, 3, "1Gi").getSpec()
                 .getTemplate().getSpec().getContainers().getFirst();
-        assertMemory(sidecar, "206Mi", "412Mi", "276m");
+        assertMemory(sidecar, "206Mi", "412Mi", "284m");
         assertThat(env(sidecar)).containsEntry("SYNOD_STATE_SIZE", "32MiB");
     }
 

@@ -67,7 +67,7 @@ final class RecoveryPodTest {
         var tool = job("sidecar: {stateSize: 64Mi}").getSpec().getTemplate().getSpec().getContainers()
                 .getFirst();
         assertThat(tool.getEnv()).anyMatch(heap -> heap.getName().equals("_JAVA_OPTIONS")
-                && heap.getValue().equals("-Xmx276m"));
+                && heap.getValue().equals("-Xmx284m"));
         assertThat(tool.getResources().getLimits()).containsEntry("memory", new Quantity("412Mi"));
     }
 

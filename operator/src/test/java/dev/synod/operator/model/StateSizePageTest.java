@@ -22,7 +22,7 @@ final class StateSizePageTest {
     private static final long VOLUME_BYTES_MIN = 256 << 20;
 
     @ParameterizedTest
-    @ValueSource(longs = {16, 64, 128, 256})
+    @ValueSource(longs = {16, 64, 128, 256, 512, 1_024})
     void theDocumentedTableMatchesTheResourcesOfMembers(long mebibytes) throws IOException {
         long state = mebibytes << 20;
         ResourceRequirements resources = Clusters.desired("sidecar: {stateSize: " + mebibytes + "Mi}")
@@ -45,11 +45,11 @@ final class StateSizePageTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {16, 256})
-    void aVolumeHoldsTheSnapshotsThatAreKeptOneMoreAndTheLog(long mebibytes) {
+    @ValueSource(longs = {16, 256, 1_024})
+    void aVolumeHoldsTheSnapshotsThatAreKeptAndTheLog(long mebibytes) {
         VolumeLimits limits = VolumeLimits.DEFAULT;
-        long snapshots = (limits.snapshotsKept() + 1) * (mebibytes << 20);
-        long log = 5L * limits.segmentBytes() + (long) limits.reserves() * limits.reserveBytes();
+        long snapshots = limits.snapshotsKept() * (mebibytes << 20);
+        long log = (mebibytes << 20) / 4 + 5L * limits.segmentBytes() + (long) limits.reserves() * limits.reserveBytes();
         assertThat(Desired.volumeBytesFor(mebibytes << 20)).isGreaterThan(snapshots + log);
         assertThat(limits.snapshotBytesMax()).as("what a newcomer may be sent")
                 .isGreaterThan((int) ((mebibytes << 20) * 9 / 8));

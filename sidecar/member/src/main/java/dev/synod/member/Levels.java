@@ -5,6 +5,7 @@ import dev.synod.paxos.Event;
 import dev.synod.paxos.MemberRef;
 import dev.synod.paxos.Role;
 import dev.synod.state.Level;
+import dev.synod.state.Limits;
 import dev.synod.state.StateMachine;
 import java.util.ArrayList;
 import java.util.List;
@@ -171,10 +172,11 @@ final class Levels {
         }
         boolean raises = raisesAfterNanos() <= 0;
         int level = raises ? common.level() : state.level();
-        boolean resizes = level > Level.FIRST && common.stateBytes() != state.bytesMax();
+        long stateBytes = Math.min(common.stateBytes(), Limits.stateBytesLargest(level));
+        boolean resizes = level > Level.FIRST && stateBytes != state.bytesMax();
         if ((raises || resizes) && state.appliedIndex() >= proposedIndex) {
             // If it is refused or lost, it is proposed again a second later.
-            member.paxos(new Event.Agree(level, common.stateBytes()));
+            member.paxos(new Event.Agree(level, stateBytes));
             proposedIndex = member.replica().last();
         }
     }

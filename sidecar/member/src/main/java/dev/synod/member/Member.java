@@ -110,7 +110,7 @@ public final class Member {
         this.levels = new Levels(this);
         this.history = new HistoryKeeper(this);
         this.changes = new Changes(this);
-        this.snapshots = new SnapshotSchedule(this, restoredIndex);
+        this.snapshots = new SnapshotSchedule(this, restoredIndex, random.child("snapshots"));
         this.fault = recovered.fault();
     }
 
@@ -251,6 +251,7 @@ public final class Member {
                 case SnapshotAction.Take take -> snapshots.want();
                 case SnapshotAction.Restore restore -> {
                     restoring = restore.snapshot();
+                    state.trimMemory(); // the second state needs it
                     out.act(restore);
                 }
                 default -> out.act(action);

@@ -14,8 +14,8 @@ import dev.synod.state.Limits;
  *     after it; default 20 ms
  * @param renewalNanosMax longest time between two renewals of a session; a session of a short TTL is renewed
  *     ten times within it; default 1 s
- * @param snapshotEntries entries applied between two snapshots; default 10,000
- * @param snapshotBytes entry bytes applied between two snapshots; default 4 MiB
+ * @param snapshotEntries entries applied between two snapshots; default {@link #AUTO}
+ * @param snapshotBytes entry bytes applied between two snapshots; default {@link #AUTO}
  * @param keepEntries entries kept in the log behind the snapshot, for members that are a little behind;
  *     default 5,000
  * @param keepBytes most bytes of those entries; default 4 MiB
@@ -54,6 +54,12 @@ public record MemberOptions(
         int levelMax,
         long levelAfterNanos,
         long stateBytes) {
+    /** In place of a limit between two snapshots: the limit grows with the state. */
+    public static final int AUTO = 0;
+
+    /** The least bytes between two snapshots with {@link #AUTO}. */
+    static final long SNAPSHOT_BYTES_LEAST = 4 << 20;
+
     private static final long MILLISECOND_NANOS = 1_000_000;
     private static final long SECOND_NANOS = 1_000 * MILLISECOND_NANOS;
 
@@ -62,7 +68,7 @@ public record MemberOptions(
 
     /** The defaults with different timing of the protocol. */
     public static MemberOptions of(Options paxos) {
-        return new MemberOptions(paxos, 10, 20 * MILLISECOND_NANOS, SECOND_NANOS, 10_000, 4 << 20, 5_000,
+        return new MemberOptions(paxos, 10, 20 * MILLISECOND_NANOS, SECOND_NANOS, AUTO, AUTO, 5_000,
                 4 << 20, 1_024, 10_000, 300 * SECOND_NANOS, 4_096, 8 << 20, 500 * MILLISECOND_NANOS,
                 3 * SECOND_NANOS, Level.KNOWN, 600 * SECOND_NANOS, Limits.STATE_BYTES_MAX);
     }
@@ -77,13 +83,16 @@ public record MemberOptions(
 
     /** Checks the limits, and derives from them the limit of the log in memory. */
     public MemberOptions {
-        if (snapshotEntries < 1 || snapshotBytes < 1 || keepEntries < 0 || keepBytes < 0) {
+        if (snapshotEntries < 0 || snapshotBytes < 0 || keepEntries < 0 || keepBytes < 0) {
             throw new IllegalArgumentException("a snapshot every " + snapshotEntries + " entries or "
                     + snapshotBytes + " bytes, " + keepEntries + " entries of at most " + keepBytes
-                    + " bytes kept: the first two must be at least 1, the others at least 0");
+                    + " bytes kept: none of these may be negative");
         }
         long undecided = Math.max(paxos.windowBytes(), Limits.REQUEST_BYTES_MAX);
-        paxos = paxos.withLogBytesMax(keepBytes + 2 * snapshotBytes + undecided);
+        long afterSnapshot = snapshotBytes == AUTO
+                ? SNAPSHOT_BYTES_LEAST + Math.max(SNAPSHOT_BYTES_LEAST, stateBytes / 4)
+                : 2 * snapshotBytes;
+        paxos = paxos.withLogBytesMax(keepBytes + afterSnapshot + undecided);
     }
 
     /**
@@ -92,8 +101,8 @@ public record MemberOptions(
      *
      * <ul>
      *   <li>{@link #keepBytes} behind the newest snapshot,
-     *   <li>{@link #snapshotBytes} until the next snapshot is due,
-     *   <li>as much again while that one is being written,
+     *   <li>{@link #snapshotBytes} until the next snapshot is due, and as much again while that one is being
+     *   written; with {@link #AUTO}, 4 MiB and a quarter of {@link #stateBytes} for both,
      *   <li>the window of undecided commands, or a single larger command.
      * </ul>
      *

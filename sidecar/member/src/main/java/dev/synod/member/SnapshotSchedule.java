@@ -1,27 +1,46 @@
 package dev.synod.member;
 
+import static dev.synod.member.MemberOptions.AUTO;
+import static dev.synod.member.MemberOptions.SNAPSHOT_BYTES_LEAST;
+
 import dev.synod.paxos.Event;
 import dev.synod.paxos.Replica;
+import dev.synod.paxos.SeededRandom;
 import dev.synod.paxos.Snapshot;
 
 /**
  * Decides when to take a snapshot of the state: after a number of entries or bytes, when a peer needs one,
  * and when the disk is full, because files of the log can only be deleted after a snapshot.
+ *
+ * <p>By default, the number grows with the state, so that snapshots cost each write the same at any size. Each
+ * snapshot is due at a random point, so that the members of a quorum rarely write theirs at the same time.
  */
 final class SnapshotSchedule {
     /** Time between two attempts when there was no space for a snapshot. */
     private static final long AGAIN_AFTER_NANOS = 2_000_000_000;
 
+    /** By default, the limit of entries has this many for each 4 MiB of the limit of bytes. */
+    private static final long ENTRIES_LEAST = 10_000;
+
     private final Member member;
+    private final SeededRandom random;
+    /** The part of the default limits after which the next snapshot is due. */
+    private long percent;
     private long lastIndex;
     private long bytesSince;
     private boolean wanted;
     private boolean underWay;
     private long againAtNanos = Long.MIN_VALUE;
 
-    SnapshotSchedule(Member member, long lastIndex) {
+    SnapshotSchedule(Member member, long lastIndex, SeededRandom random) {
         this.member = member;
         this.lastIndex = lastIndex;
+        this.random = random;
+        drawPercent();
+    }
+
+    private void drawPercent() {
+        percent = random.between(75, 100);
     }
 
     /** A peer needs a snapshot and there is none. */
@@ -35,6 +54,7 @@ final class SnapshotSchedule {
 
     void written(long index) {
         underWay = false;
+        wanted = false; // a peer that needs a newer one asks again
         lastIndex = Math.max(lastIndex, index);
         againAtNanos = member.replica().diskFull() ? member.nowNanos() + AGAIN_AFTER_NANOS : againAtNanos;
     }
@@ -74,9 +94,7 @@ final class SnapshotSchedule {
         Replica replica = member.replica();
         long applied = member.state().appliedIndex();
         long since = applied - lastIndex;
-        boolean due = since >= member.options().snapshotEntries()
-                || bytesSince >= member.options().snapshotBytes() || replica.logFull() || replica.diskFull()
-                || wanted;
+        boolean due = reachedLimit(since) || replica.logFull() || replica.diskFull() || wanted;
         boolean possible = since > 0 && !underWay && member.nowNanos() >= againAtNanos && !member.restoring()
                 && member.fault() == null && applied == replica.decided();
         if (!due || !possible) {
@@ -85,9 +103,20 @@ final class SnapshotSchedule {
         underWay = true;
         wanted = false;
         bytesSince = 0;
+        drawPercent();
         int keepEntries = replica.diskFull() ? 0 : member.options().keepEntries();
         long base = replica.baseKeeping(applied, keepEntries, member.options().keepBytes());
         member.out().write(new MemberEffects.WriteSnapshot(member.state().capture(), member.state().level(),
                 replica.configuration(), replica.seal(), base));
+    }
+
+    private boolean reachedLimit(long entriesSince) {
+        MemberOptions options = member.options();
+        // A fifth of the state's size leaves the log some space for the writes during the snapshot.
+        long half = Math.min(member.state().bytes() / 2, options.stateBytes() / 5);
+        long bytes = Math.max(SNAPSHOT_BYTES_LEAST, half) * percent / 100;
+        long entries = ENTRIES_LEAST * bytes / SNAPSHOT_BYTES_LEAST;
+        return entriesSince >= (options.snapshotEntries() == AUTO ? entries : options.snapshotEntries())
+                || bytesSince >= (options.snapshotBytes() == AUTO ? bytes : options.snapshotBytes());
     }
 }

@@ -68,6 +68,8 @@ public final class Cluster {
         /** So many snapshots find the disk full. */
         int snapshotsWithoutSpace;
         int snapshotsWanted;
+        /** The most bytes that it sent in one step. A real link drops what its queue cannot hold. */
+        long stepBytesMost;
         private long incarnation = 1;
 
         Node(UUID uuid, Configuration configuration, MemberOptions options) {
@@ -138,6 +140,8 @@ public final class Cluster {
                 later(snapshotNanos, () -> write(write));
             }
             sent.addAll(effects.outgoing());
+            stepBytesMost = Math.max(stepBytesMost,
+                    effects.outgoing().stream().mapToLong(frame -> frame.frame().length).sum());
             for (Effects.Outgoing frame : List.copyOf(effects.outgoing())) {
                 // A disk that takes as long as the network: what waits for it leaves a little later.
                 send(uuid, frame.to(), frame.frame(), frame.afterSequence() == 0 ? DELAY : 3 * DELAY);

@@ -172,6 +172,21 @@ final class LevelsTest {
     }
 
     @Test
+    void aStateCanHaveMoreThan256MibOnlyFromLevelFiveOn() {
+        Cluster cluster = new Cluster(3, knowing(4, 1L << 30));
+        Cluster.Node leader = cluster.leader();
+        cluster.await(() -> all(cluster, state -> state.level() == 4 && state.bytesMax() == 256 << 20));
+        cluster.pass(2_000);
+        long last = leader.member.replica().last();
+        cluster.pass(5_000);
+        assertThat(leader.member.replica().last()).as("the size is not proposed again").isEqualTo(last);
+
+        cluster.restart(knowing(5, 1L << 30));
+        cluster.pass(2 * AFTER_MILLIS);
+        assertThat(all(cluster, state -> state.level() == 5 && state.bytesMax() == 1L << 30)).isTrue();
+    }
+
+    @Test
     void aMemberThatHearsOfALevelAboveItsOwnStopsAndSaysWhatToInstall() {
         Cluster cluster = new Cluster(3, knowing(Level.KNOWN, Limits.STATE_BYTES_MAX));
         Cluster.Node old = cluster.follower();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.synod.paxos.Bytes;
 import dev.synod.paxos.Options;
 import dev.synod.state.Command;
+import dev.synod.state.Level;
 import dev.synod.state.Operation;
 import dev.synod.state.Reply;
 import dev.synod.state.Request;
@@ -70,6 +71,7 @@ final class LogRetentionTest {
     @Test
     void theLimitOfTheLogIsTheSumOfItsParts() {
         assertThat(MemberOptions.DEFAULT.logBytesMax()).isEqualTo(16 << 20);
+        assertThat(MemberOptions.DEFAULT.knowing(Level.KNOWN, 0, 1 << 30).logBytesMax()).isEqualTo(268 << 20);
         assertThat(options.logBytesMax()).isEqualTo(
                 500_000 + 2 * 1_000_000 + options.paxos().windowBytes());
     }

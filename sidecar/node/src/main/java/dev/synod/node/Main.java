@@ -51,8 +51,7 @@ public final class Main {
                 AgentJvm.enter();
                 running = AgentNode.start(settings, halt);
             } else {
-                MemoryBudget.of(settings).check(Runtime.getRuntime().maxMemory());
-                running = Node.start(settings, halt);
+                running = Node.start(MemoryBudget.fit(settings, Runtime.getRuntime().maxMemory()), halt);
             }
             running.metrics().ofLog(log::dropped);
             sayStarted();

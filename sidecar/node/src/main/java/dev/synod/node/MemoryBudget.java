@@ -13,6 +13,8 @@ import dev.synod.state.Limits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The heap that a member needs when each part is at its limit. A heap of this size is enough for any load: at
@@ -20,10 +22,17 @@ import java.util.stream.IntStream;
  * {@code docs/use/limits.md} shows the table.
  */
 public final class MemoryBudget {
+    private static final Logger LOG = LoggerFactory.getLogger(MemoryBudget.class);
     private static final long MIB = 1 << 20;
 
     /** The JVM does not count one space of the young generation, which is up to a thirtieth of the heap. */
     private static final long UNCOUNTED_PART = 20;
+
+    /**
+     * This part of the young generation only saves collections. A heap without it, as earlier releases set
+     * it, is enough, because the young generation also keeps the objects that do not fit into the old one.
+     */
+    private static final long OPTIONAL_BYTES = 8 * MIB;
 
     private final long stateBytes;
     private final List<HeapPart> parts;
@@ -39,14 +48,14 @@ public final class MemoryBudget {
         long state = Limits.memoryMax(stateBytes);
         MemberOptions member = memberOptions(settings);
         List<HeapPart> parts = new ArrayList<>(List.of(
-                new HeapPart("the JVM itself: classes, threads, short-lived objects", 12 * MIB, "measured"),
+                new HeapPart("the JVM itself: classes, threads, short-lived objects", 20 * MIB, "measured"),
                 new HeapPart("the state", state, "one and a half times `--state-size`"),
                 new HeapPart(
                         "an older state while a snapshot is written, or a second one while it is installed",
                         state, "as above"),
                 new HeapPart("the log", member.logBytesMax(), """
-                        `--snapshot-bytes`: 4 MiB before the snapshot, twice this setting after it, and 4 \
-                        MiB of undecided entries"""),
+                        12 MiB and a quarter of `--state-size`; if `--snapshot-bytes` is set, 8 MiB and twice that \
+                        setting"""),
                 new HeapPart("waiting requests", member.waitingBytesMax() * 5 / 4,
                         "further requests fail with `OVERLOADED`"),
                 new HeapPart("answers and watches that clients have not read",
@@ -86,17 +95,35 @@ public final class MemoryBudget {
     }
 
     /**
-     * Checks that the heap of the JVM is large enough.
+     * The settings with which a member runs in this heap. If it has no space for a log in proportion to the
+     * state, the member takes its snapshots as often as with a small state.
      *
      * @param heapBytes {@link Runtime#maxMemory()}
-     * @throws StartException if the heap is too small; the message names the settings to change
+     * @throws StartException if the heap is too small even for that
      */
-    public void check(long heapBytes) throws StartException {
-        if (heapBytes + heapBytes / UNCOUNTED_PART >= bytes()) {
-            return;
+    public static Settings fit(Settings settings, long heapBytes) throws StartException {
+        MemoryBudget wanted = of(settings);
+        if (wanted.fits(heapBytes)) {
+            return settings;
         }
+        Settings shortLog = settings.with(Setting.SNAPSHOT_BYTES, "4MiB");
+        if (settings.count(Setting.SNAPSHOT_BYTES) != MemberOptions.AUTO || !of(shortLog).fits(heapBytes)) {
+            throw wanted.tooSmall(heapBytes);
+        }
+        LOG.warn("""
+                the heap has no space for a long log, so the whole state is written after each 4 MiB of \
+                writes: raise the heap to {} MiB, and the memory limit by the same amount""",
+                wanted.bytes() / MIB);
+        return shortLog;
+    }
+
+    private boolean fits(long heapBytes) {
+        return heapBytes + heapBytes / UNCOUNTED_PART >= bytes() - OPTIONAL_BYTES;
+    }
+
+    private StartException tooSmall(long heapBytes) {
         long wanted = Math.max(bytes(), SidecarMemory.heapBytes(stateBytes)) / MIB;
-        throw new StartException(ExitCode.USAGE, """
+        return new StartException(ExitCode.USAGE, """
                 the heap has %s MiB, but a member with a state of %s MiB may need %s MiB: start it with \
                 -Xmx%sm (SYNOD_JAVA_OPTIONS, in a container _JAVA_OPTIONS), or lower %s, %s or %s; see the \
                 table in docs/use/limits.md"""

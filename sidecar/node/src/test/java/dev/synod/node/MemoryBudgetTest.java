@@ -1,7 +1,6 @@
 package dev.synod.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.synod.node.core.StartException;
@@ -12,10 +11,12 @@ import dev.synod.spec.SidecarMemory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class MemoryBudgetTest {
@@ -23,24 +24,38 @@ final class MemoryBudgetTest {
     private static final Path TREE = Path.of(System.getProperty("synod.tree"));
 
     @ParameterizedTest
-    @ValueSource(ints = {16, 24, 32, 64, 100, 256})
+    @ValueSource(ints = {16, 24, 32, 64, 100, 256, 1_024})
     void theHeapThatIsDerivedFromAStateHoldsAllParts(int stateMib) throws Exception {
         Settings settings = Settings.defaults().with(Setting.STATE_SIZE, stateMib + "MiB");
         long heap = SidecarMemory.heapBytes(stateMib * MIB);
         assertThat(MemoryBudget.of(settings).bytes()).isLessThanOrEqualTo(heap);
         Settings zooKeeper = settings.with(Setting.LISTEN_ZOOKEEPER, "localhost:2181");
-        assertThat(MemoryBudget.of(zooKeeper).bytes()).isLessThanOrEqualTo(heap);
+        long larger = heap + SidecarMemory.zooKeeperBytes(stateMib * MIB);
+        assertThat(MemoryBudget.of(zooKeeper).bytes()).isLessThanOrEqualTo(larger);
         assertThat(MemoryBudget.of(zooKeeper).parts()).extracting(HeapPart::what)
                 .contains("watches of ZooKeeper clients", "requests of ZooKeeper clients",
                         "notifications that ZooKeeper clients have not read");
-        assertThatCode(() -> MemoryBudget.of(zooKeeper).check(heap)).doesNotThrowAnyException();
+        assertThat(MemoryBudget.fit(zooKeeper, larger)).isSameAs(zooKeeper);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"16, 120, 256", "32, 172, 308", "64, 276, 412", "256, 900, 1036"})
+    void theHeapAndTheContainerOfEarlierReleasesAreEnough(long state, long heap, long container)
+            throws Exception {
+        Settings settings = Settings.defaults().with(Setting.STATE_SIZE, state + "MiB");
+        long counted = (heap - 2) * MIB; // without one space of the young generation
+        assertThat(MemoryBudget.fit(settings, counted)).isSameAs(settings);
+        Settings zooKeeper = settings.with(Setting.LISTEN_ZOOKEEPER, "localhost:2181");
+        assertThat(MemoryBudget.fit(zooKeeper, counted).text(Setting.SNAPSHOT_BYTES))
+                .isEqualTo(state < 64 ? "auto" : "4MiB");
+        assertThat(SidecarMemory.containerBytes(state * MIB)).isEqualTo(container * MIB);
     }
 
     @Test
     void aHeapThatIsTooSmallEndsTheStartAndTheMessageSaysWhichNumberToChange() {
-        MemoryBudget budget = MemoryBudget.of(Settings.defaults());
-        assertThatThrownBy(() -> budget.check(64 * MIB)).isInstanceOf(StartException.class)
-                .hasMessageContainingAll("the heap has 64 MiB", "-Xmx120m", "--state-size");
+        assertThatThrownBy(() -> MemoryBudget.fit(Settings.defaults(), 64 * MIB))
+                .isInstanceOf(StartException.class)
+                .hasMessageContainingAll("the heap has 64 MiB", "-Xmx128m", "--state-size");
     }
 
     @Test
@@ -57,11 +72,18 @@ final class MemoryBudgetTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"16MiB", "64MiB", "256MiB", "65536KiB", "67108864"})
+    @ValueSource(strings = {"16MiB", "64MiB", "256MiB", "1GiB", "65536KiB", "67108864"})
     void theLauncherDerivesTheSameHeap(String size, @TempDir Path folder) throws Exception {
         Settings settings = Settings.defaults().with(Setting.STATE_SIZE, size);
         long heap = SidecarMemory.heapBytes(settings.count(Setting.STATE_SIZE));
         assertThat(launched(size, folder)).contains(" -Xmx" + heap / 1_024 + "k ");
+    }
+
+    @Test
+    void theLauncherAddsTheHeapForClientsOfZooKeeper(@TempDir Path folder) throws Exception {
+        long heap = SidecarMemory.heapBytes(64 * MIB) + SidecarMemory.zooKeeperBytes(64 * MIB);
+        assertThat(launched("64MiB", folder, "--listen-zookeeper=localhost:2181"))
+                .contains(" -Xmx" + heap / 1_024 + "k ");
     }
 
     @ParameterizedTest
@@ -71,7 +93,7 @@ final class MemoryBudgetTest {
     }
 
     /** The arguments that the launcher gives to java. */
-    private static String launched(String stateSize, Path folder) throws Exception {
+    private static String launched(String stateSize, Path folder, String... flags) throws Exception {
         Path java = folder.resolve("runtime/bin/java");
         Files.createDirectories(java.getParent());
         Files.writeString(java, "#!/bin/sh\necho \"$@\"\n");
@@ -83,6 +105,7 @@ final class MemoryBudgetTest {
         }
         Files.createFile(folder.resolve("lib/synod-node-1.jar"));
         ProcessBuilder launcher = new ProcessBuilder("/bin/sh", folder.resolve("bin/synod").toString());
+        launcher.command().addAll(List.of(flags));
         launcher.environment().putAll(Map.of("SYNOD_STATE_SIZE", stateSize, "SYNOD_AOT_CACHE", "none"));
         Process process = launcher.start();
         String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

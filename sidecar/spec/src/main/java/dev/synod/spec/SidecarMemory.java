@@ -11,14 +11,14 @@ public final class SidecarMemory {
     /** The smallest size that a state may be given, and the default: 16 MiB. */
     public static final long STATE_BYTES_MIN = 16 * MIB;
 
-    /** The largest size that a state may be given: 256 MiB. */
-    public static final long STATE_BYTES_MAX = 256 * MIB;
+    /** The largest size that a state may be given: 1 GiB. */
+    public static final long STATE_BYTES_MAX = 1_024 * MIB;
 
     /** Whatever the size of the state: the JVM's own objects, requests, answers, frames, connections. */
-    private static final long FIXED_HEAP_BYTES = 68 * MIB;
+    private static final long FIXED_HEAP_BYTES = 76 * MIB;
 
     /** Classes, compiled code, buffers outside the heap, stacks, the collector's and the C library's own. */
-    private static final long OUTSIDE_HEAP_BYTES = 136 * MIB;
+    private static final long OUTSIDE_HEAP_BYTES = 128 * MIB;
 
     private SidecarMemory() {}
 
@@ -26,10 +26,21 @@ public final class SidecarMemory {
      * The heap ({@code -Xmx}) of a member.
      *
      * @param stateBytes the size of the state
-     * @return 120 MiB for a state of 16 MiB, and 3.25 MiB more for each further MiB
+     * @return 128 MiB for a state of 16 MiB, and 3.25 MiB more for each further MiB
      */
     public static long heapBytes(long stateBytes) {
         return FIXED_HEAP_BYTES + stateBytes * 13 / 4;
+    }
+
+    /**
+     * What the heap and the container need in addition for the watches of ZooKeeper clients. A member also
+     * starts without it, but then has no space for a long log, and takes snapshots more often.
+     *
+     * @param stateBytes the size of the state
+     * @return nothing for a state of 16 MiB, and a quarter of each further MiB
+     */
+    public static long zooKeeperBytes(long stateBytes) {
+        return (stateBytes - STATE_BYTES_MIN) / 4;
     }
 
     /**

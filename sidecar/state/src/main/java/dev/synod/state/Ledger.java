@@ -75,7 +75,8 @@ final class Ledger {
                     "level " + nextLevel + " is not known, " + Level.KNOWN + " is");
         }
         level = Math.max(level, nextLevel);
-        stateBytesMax = Math.clamp(nextStateBytesMax, Limits.STATE_BYTES_LEAST, Limits.STATE_BYTES_LARGEST);
+        stateBytesMax =
+                Math.clamp(nextStateBytesMax, Limits.STATE_BYTES_LEAST, Limits.stateBytesLargest(level));
     }
 
     /** Goes to the next entry. */

@@ -7,8 +7,8 @@ package dev.synod.state;
  *
  * <p>At level 2, members agree on the size of the state, sessions have keys, and each request id is valid for
  * one command only. Levels 3 and 4 belong to a {@link Store}. At level 5, snapshot files have a faster
- * digest, and the elements of a store may count less against the size of the state. docs/internals/storage.md
- * lists all levels.
+ * digest, the state can be larger, and the elements of a store may count less against its size.
+ * docs/internals/storage.md lists all levels.
  */
 public final class Level {
     /** The level of the first release. */

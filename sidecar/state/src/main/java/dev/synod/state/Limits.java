@@ -23,8 +23,10 @@ public final class Limits {
      */
     public static final long STATE_BYTES_LEAST = 64L << 10;
 
-    /** The largest size on which members can agree. */
-    public static final long STATE_BYTES_LARGEST = 256L << 20;
+    /** The largest size on which members can agree: 1 GiB, and before level 5, 256 MiB. */
+    public static long stateBytesLargest(int level) {
+        return level >= 5 ? 1L << 30 : 256L << 20;
+    }
 
     /**
      * The maximum memory of a state with this maximum size, which is one and a half times as much. Most

@@ -95,7 +95,7 @@ public final class Restore {
         if (first.index() < 0 || first.revision() < 1 || first.compacted() < 0
                 || first.compacted() > first.revision() || first.nextSession() < 1
                 || first.stateBytesMax() < Limits.STATE_BYTES_LEAST
-                || first.stateBytesMax() > Limits.STATE_BYTES_LARGEST
+                || first.stateBytesMax() > Limits.stateBytesLargest(first.level())
                 || first.level() > Level.FIRST
                         && (first.firstWithKey() < 1 || first.firstWithKey() > first.nextSession())) {
             throw new MalformedException("impossible numbers in the header");

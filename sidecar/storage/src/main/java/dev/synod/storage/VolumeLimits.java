@@ -10,13 +10,13 @@ package dev.synod.storage;
  *     restart; default 3
  * @param snapshotsKept how many complete snapshots are kept at least, the newest ones; default 2, so that a
  *     peer can finish receiving one while the next is taken
- * @param snapshotBytesMax largest snapshot that is received; default 320 MiB, for the largest state, what is
+ * @param snapshotBytesMax largest snapshot that is received; default 1,280 MiB, for the largest state, what is
  *     let in beyond its size, and framing
  */
 public record VolumeLimits(
         int segmentBytes, int reserveBytes, int reserves, int snapshotsKept, int snapshotBytesMax) {
     /** The defaults of the product. */
-    public static final VolumeLimits DEFAULT = new VolumeLimits(8 << 20, 256 << 10, 3, 2, 320 << 20);
+    public static final VolumeLimits DEFAULT = new VolumeLimits(8 << 20, 256 << 10, 3, 2, 1_280 << 20);
 
     private static final int SEGMENT_BYTES_MIN = 4 << 10;
     private static final int SEGMENT_BYTES_MAX = 1 << 28;

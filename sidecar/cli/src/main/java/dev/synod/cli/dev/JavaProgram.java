@@ -20,7 +20,7 @@ final class JavaProgram {
      * when memory runs out.
      */
     static final List<String> FLAGS = List.of(
-            "-XX:+UseSerialGC", "-Xms40m", "-Xmx120m", "-Xmn12m", "-XX:SurvivorRatio=4",
+            "-XX:+UseSerialGC", "-Xms40m", "-Xmx128m", "-Xmn12m", "-XX:SurvivorRatio=4",
             "-XX:MinHeapFreeRatio=10",
             "-XX:MaxHeapFreeRatio=25", "-XX:-ShrinkHeapInSteps", "-Xss512k", "-XX:TieredStopAtLevel=1",
             "-XX:C1MaxInlineSize=70", "-XX:C1MaxInlineLevel=15", "-XX:C1InlineStackLimit=20",

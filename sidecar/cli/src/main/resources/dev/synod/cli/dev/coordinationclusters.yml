@@ -803,13 +803,13 @@ spec:
                 type: "object"
                 x-kubernetes-validations:
                 - fieldPath: ".stateSize"
-                  message: "spec.sidecar.stateSize must be 16Mi to 256Mi, such as\
+                  message: "spec.sidecar.stateSize must be 16Mi to 1024Mi, such as\
                     \ 64Mi"
-                  messageExpression: "\"spec.sidecar.stateSize must be 16Mi to 256Mi,\
+                  messageExpression: "\"spec.sidecar.stateSize must be 16Mi to 1024Mi,\
                     \ such as 64Mi (\" + 'given: ' + self.stateSize + \")\""
                   reason: "FieldValueInvalid"
                   rule: "isQuantity(self.stateSize) && quantity(self.stateSize).compareTo(quantity('16Mi'))\
-                    \ >= 0 && quantity(self.stateSize).compareTo(quantity('256Mi'))\
+                    \ >= 0 && quantity(self.stateSize).compareTo(quantity('1024Mi'))\
                     \ <= 0"
               storage:
                 default:

@@ -104,7 +104,7 @@ final class AccessListsTest {
     void aRefusalForSizeNamesASizeWithSpaceToGrow() {
         assertThat(ClusterCopy.tooLarge(30 << 20, 2 << 20, 16 << 20))
                 .hasMessageContainingAll("spec.sidecar.stateSize to 40Mi", "--state-size to 40MiB");
-        assertThat(ClusterCopy.tooLarge(250 << 20, 0, 16 << 20)).hasMessageContaining("to 256Mi");
-        assertThat(ClusterCopy.tooLarge(300 << 20, 0, 16 << 20)).hasMessageContaining("at most 256 MiB");
+        assertThat(ClusterCopy.tooLarge(1_000 << 20, 0, 16 << 20)).hasMessageContaining("to 1024Mi");
+        assertThat(ClusterCopy.tooLarge(1_100 << 20, 0, 16 << 20)).hasMessageContaining("at most 1024 MiB");
     }
 }

@@ -6,7 +6,7 @@ import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** The metrics of the event loop and the write-ahead log. Thread-safe. */
+/** The metrics of the event loop and the volume. Thread-safe. */
 public final class LoopMeters {
     private static final Duration[] BUCKETS = {
         Duration.ofNanos(100_000), Duration.ofNanos(250_000), Duration.ofNanos(500_000),
@@ -16,6 +16,7 @@ public final class LoopMeters {
 
     private final Timer sync;
     private final Counter records;
+    private final Counter snapshotBytes;
     private final Timer turn;
     private final Counter events;
     private final Counter framesNotHeld;
@@ -26,6 +27,8 @@ public final class LoopMeters {
                 .description("time to write and sync one batch of the write-ahead log").register(registry);
         records = Counter.builder("synod.wal.records")
                 .description("records written to the write-ahead log").register(registry);
+        snapshotBytes = Counter.builder("synod.snapshot.written.bytes")
+                .description("bytes of the snapshots that this member has taken").register(registry);
         turn = Timer.builder("synod.loop.turn").serviceLevelObjectives(BUCKETS)
                 .description("time of one turn of the event loop in the member").register(registry);
         events = Counter.builder("synod.loop.events")
@@ -37,6 +40,10 @@ public final class LoopMeters {
     void synced(long nanos, int recordCount) {
         sync.record(nanos, TimeUnit.NANOSECONDS);
         records.increment(recordCount);
+    }
+
+    void snapshotWritten(long bytes) {
+        snapshotBytes.increment((double) bytes);
     }
 
     void turned(long nanos, int eventCount) {

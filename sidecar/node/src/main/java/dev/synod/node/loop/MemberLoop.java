@@ -95,7 +95,7 @@ public final class MemberLoop {
         this.halt = halt;
         this.meters = meters;
         this.frames = new HeldFrames(sender, meters);
-        this.snapshots = new Snapshots(disk, this::report, why -> post(() -> faulty(why)),
+        this.snapshots = new Snapshots(disk, meters, this::report, why -> post(() -> faulty(why)),
                 why -> post(() -> outdated(why)));
     }
 

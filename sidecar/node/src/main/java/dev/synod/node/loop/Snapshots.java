@@ -20,6 +20,7 @@ import java.util.function.Consumer;
  */
 final class Snapshots {
     private final DiskThread disk;
+    private final LoopMeters meters;
     private final Consumer<MemberEvent> report;
     private final Consumer<String> damaged;
     private final Consumer<String> outdated;
@@ -29,9 +30,10 @@ final class Snapshots {
      * @param damaged receives the reason on any thread if the member cannot continue
      * @param outdated called on any thread with the reason if only a later release can read the snapshot
      */
-    Snapshots(DiskThread disk, Consumer<MemberEvent> report, Consumer<String> damaged,
+    Snapshots(DiskThread disk, LoopMeters meters, Consumer<MemberEvent> report, Consumer<String> damaged,
             Consumer<String> outdated) {
         this.disk = disk;
+        this.meters = meters;
         this.report = report;
         this.damaged = damaged;
         this.outdated = outdated;
@@ -116,7 +118,9 @@ final class Snapshots {
             if (wanted.state().hasNext()) {
                 disk.executeOnSnapshots(volume -> writeOn(wanted, writer));
             } else {
-                report.accept(new MemberEvent.SnapshotWritten(writer.finish(), wanted.base()));
+                Snapshot written = writer.finish();
+                meters.snapshotWritten(written.ref().lengthBytes());
+                report.accept(new MemberEvent.SnapshotWritten(written, wanted.base()));
             }
         } catch (DiskFullException e) {
             notWritten(wanted);

@@ -112,6 +112,21 @@ public sealed interface Kind {
         }
     }
 
+    /** A number or a size, or the word {@code auto}. */
+    record OrAuto(Kind number) implements Kind {
+        static final String AUTO = "auto";
+
+        @Override
+        public String allowed() {
+            return number.allowed() + ", or " + AUTO;
+        }
+
+        @Override
+        public @Nullable String wrong(String text) {
+            return text.equals(AUTO) ? null : number.wrong(text);
+        }
+    }
+
     /** A duration; the limits are in milliseconds. */
     record Span(long minMillis, long maxMillis) implements Kind {
         @Override

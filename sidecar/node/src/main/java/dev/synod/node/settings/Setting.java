@@ -86,8 +86,11 @@ public enum Setting {
     UPGRADE_AFTER(new Kind.SpanOrNever(new Kind.Span(0, 604_800_000)), "10m", """
             how long all members must run a release with newer formats before the cluster uses them; until \
             then the cluster can go back to the previous release"""),
-    SNAPSHOT_ENTRIES(new Kind.Whole(100, 10_000_000), "10000", "number of entries between two snapshots"),
-    SNAPSHOT_BYTES(new Kind.Size(64 << 10, 1 << 30), "4MiB", "size of the entries between two snapshots"),
+    SNAPSHOT_ENTRIES(new Kind.OrAuto(new Kind.Whole(100, 10_000_000)), Kind.OrAuto.AUTO, """
+            number of entries between two snapshots; auto is about 10000, and grows with the state"""),
+    SNAPSHOT_BYTES(new Kind.OrAuto(new Kind.Size(64 << 10, 1 << 30)), Kind.OrAuto.AUTO, """
+            size of the entries between two snapshots; auto is about half of the state, but at most a fifth \
+            of --state-size, and at least 4 MiB"""),
     KEEP_ENTRIES(new Kind.Whole(0, 10_000_000), "5000",
             "number of entries kept before a snapshot, for members that are a little behind; at most 4 MiB"),
     SEGMENT_BYTES(new Kind.Size(256 << 10, 256 << 20), "8MiB", "size of one file of the write-ahead log"),

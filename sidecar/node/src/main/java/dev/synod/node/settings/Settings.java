@@ -259,9 +259,15 @@ public final class Settings {
         throw new IllegalArgumentException(setting + " is not a duration that allows never");
     }
 
-    /** The value of a {@link Kind.Whole} or {@link Kind.Size}. */
+    /** The value of a {@link Kind.Whole} or {@link Kind.Size}; {@link MemberOptions#AUTO} for {@code auto}. */
     public int count(Setting setting) {
-        return switch (setting.kind()) {
+        return count(setting, setting.kind());
+    }
+
+    private int count(Setting setting, Kind kind) {
+        return switch (kind) {
+            case Kind.OrAuto(Kind number) ->
+                    text(setting).equals(Kind.OrAuto.AUTO) ? MemberOptions.AUTO : count(setting, number);
             case Kind.Whole number -> Math.toIntExact(number.parse(text(setting)));
             case Kind.Size size -> Math.toIntExact(size.parse(text(setting)));
             default -> throw new IllegalArgumentException(setting + " is not a number");
