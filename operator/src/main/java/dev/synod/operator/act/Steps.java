@@ -96,8 +96,7 @@ public final class Steps {
                     now.desired().spec().storage().size());
             case Action.PinImage() -> changeRecord(now,
                     old -> old.pinned(now.desired().image(), supportedLevel(now)));
-            case Action.RefuseImage it -> changeRecord(now, old -> old.supporting(it.image(),
-                    Confirmed.Levels.FIRST.supported()));
+            case Action.RefuseImage it -> changeRecord(now, old -> old.supporting(it.image(), it.level()));
             case Action.RaiseLevel it -> {
                 changeRecord(now,
                         old -> old.raisedTo(it.level(), now.desired().image(), supportedLevel(now),

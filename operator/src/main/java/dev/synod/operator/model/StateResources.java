@@ -48,9 +48,10 @@ final class StateResources {
             long needed = Mebibytes.of(SidecarMemory.containerBytes(bytes) + forZooKeeper(desired));
             limits.computeIfPresent(MEMORY, (memory, limit) -> atLeast(needed, limit));
             // By default, the request is half of the limit. Another value of the user is kept.
-            requests.computeIfPresent(MEMORY, (memory, request) -> isSame(request, Sidecar.Resources.MEMORY_REQUEST)
-                    ? atLeast(needed / 2, request)
-                    : request);
+            requests.computeIfPresent(MEMORY,
+                    (memory, request) -> isSame(request, Sidecar.Resources.MEMORY_REQUEST)
+                            ? atLeast(needed / 2, request)
+                            : request);
         }
         return new ResourceRequirementsBuilder().withRequests(requests).withLimits(limits).build();
     }

@@ -82,8 +82,8 @@ public sealed interface Action {
     /** Records a level of the data formats, and makes the members use it. A level is never lowered. */
     record RaiseLevel(int level) implements Action {}
 
-    /** Records that members with this image support only the first level. */
-    record RefuseImage(String image) implements Action {}
+    /** Records that members with this image support only this level, which is below the one in use. */
+    record RefuseImage(String image, int level) implements Action {}
 
     /**
      * Records the size of the state for which members need memory. A rolling restart then changes their pods.

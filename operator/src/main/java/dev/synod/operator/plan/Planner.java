@@ -91,7 +91,8 @@ public final class Planner {
             change = new Decision.Settled(Reason.AsDesired, "the cluster is as the spec describes");
         }
         // Also if the size of the state is not as desired yet, because it may be waiting for a level.
-        Decision last = change instanceof Decision.Settled ? upgrade.last(observed, confirmed.levels()) : null;
+        Decision last =
+                change instanceof Decision.Settled ? upgrade.last(observed, confirmed.levels()) : null;
         return last == null ? change : last;
     }
 

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * takes over knows how much memory the members have.
  *
  * <ol>
- *   <li>If the spec requests more, the new size is stored at once, unless a volume is too small for it,
- *   or the cluster can still go back to a release that does not accept it.
+ *   <li>If the spec requests more, the new size is stored at once, unless a volume is too small for it, or
+ *   the cluster can still go back to a release that does not accept it.
  *   <li>If the state uses more than the members have memory for, as after volumes were adopted, they get
  *   enough memory.
  *   <li>If the spec requests less, a first rolling restart gives members the new size, but they keep their

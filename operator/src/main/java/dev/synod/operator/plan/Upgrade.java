@@ -4,6 +4,7 @@ import dev.synod.operator.plan.Confirmed.Levels;
 import dev.synod.operator.plan.Observed.Pod;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>An image that does not support the level in use is not rolled out. The members keep their image, all
  *   other changes continue, and then the status names the refused image.
  *   <li>The operator knows which level an image supports when all members have run it. If the first pod of
- *   another image runs a member of the first release, the image is refused too, before a second pod gets it.
+ *   another image runs a member of a release with a lower level, the image is refused too, before a second
+ *   pod gets it.
  *   <li>When nothing else is left to do, the level is raised: to the one in the spec, or automatically when
  *   the cluster has been Ready for long enough.
  * </ol>
@@ -34,6 +36,9 @@ public record Upgrade(
         NotedLevels noted, Optional<String> newImage, Optional<String> refusedImage, OptionalInt levelMax,
         Duration after,
         Optional<Instant> readySince) {
+    /** The highest level of release 0.2.0. */
+    private static final int SECOND_RELEASE_LEVEL = 4;
+
     /** The step that must precede every change of a pod; null if there is none. */
     @Nullable
     Decision first(Desired desired, Observed observed) {
@@ -47,13 +52,27 @@ public record Upgrade(
                     "the operator records that the members use level %d of the data formats"
                             .formatted(levels.inUse()));
         }
-        if (levels.inUse() > Levels.FIRST.supported() && newImage.isPresent()
-                && levels.firstRelease().stream()
-                        .anyMatch(slot -> isNew(observed.pods().get(slot), slot, desired))) {
-            return new Decision.Act(new Action.RefuseImage(newImage.get()), Reason.ImageTooOld,
-                    tooOld(newImage.get(), Levels.FIRST.supported(), observed));
+        for (Map.Entry<Slot, ObservedMember> member : observed.members().entrySet()) {
+            Slot slot = member.getKey();
+            int supported = supportedBy(slot, member.getValue(), levels);
+            if (supported < levels.inUse() && newImage.isPresent()
+                    && isNew(observed.pods().get(slot), slot, desired)) {
+                return new Decision.Act(new Action.RefuseImage(newImage.get(), supported), Reason.ImageTooOld,
+                        tooOld(newImage.get(), supported, observed));
+            }
         }
         return null;
+    }
+
+    /**
+     * The level of a member's release, if that is an earlier one. The member cannot report it: it treats a
+     * volume of a higher level as damaged.
+     */
+    private static int supportedBy(Slot slot, ObservedMember member, Levels levels) {
+        if (levels.firstRelease().contains(slot)) {
+            return Levels.FIRST.supported();
+        }
+        return member.version().matches("0\\.[12]\\..*") ? SECOND_RELEASE_LEVEL : Integer.MAX_VALUE;
     }
 
     /** The step when nothing else is left to do; null if there is none. */

@@ -170,8 +170,9 @@ final class DesiredObjectsTest {
     @CsvSource({"256Mi, 212Mi, 424Mi, 296m", "412Mi, 206Mi, 412Mi, 284m", "1Gi, 212Mi, 1Gi, 296m"})
     void clientsOfZooKeeperGetMoreMemoryIfTheLimitAllowsIt(String asked, String request, String limit,
             String heap) {
-        String spec = "sidecar: {stateSize: 64Mi, ports: {zookeeper: 2181}, resources: {limits: {memory: %s}}}";
-        assertMemory(pod(spec.formatted(asked)).getContainers().getFirst(), request, limit, heap);
+        String spec = "sidecar: {stateSize: 64Mi, ports: {zookeeper: 2181}, resources: {limits: {memory: "
+                + asked + "}}}";
+        assertMemory(pod(spec).getContainers().getFirst(), request, limit, heap);
     }
 
     @Test

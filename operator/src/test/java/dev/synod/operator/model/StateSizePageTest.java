@@ -49,7 +49,8 @@ final class StateSizePageTest {
     void aVolumeHoldsTheSnapshotsThatAreKeptAndTheLog(long mebibytes) {
         VolumeLimits limits = VolumeLimits.DEFAULT;
         long snapshots = limits.snapshotsKept() * (mebibytes << 20);
-        long log = (mebibytes << 20) / 4 + 5L * limits.segmentBytes() + (long) limits.reserves() * limits.reserveBytes();
+        long log = (mebibytes << 20) / 4 + 5L * limits.segmentBytes()
+                + (long) limits.reserves() * limits.reserveBytes();
         assertThat(Desired.volumeBytesFor(mebibytes << 20)).isGreaterThan(snapshots + log);
         assertThat(limits.snapshotBytesMax()).as("what a newcomer may be sent")
                 .isGreaterThan((int) ((mebibytes << 20) * 9 / 8));

@@ -24,7 +24,11 @@ final class UpgradeTest {
     private static final NotedLevels UPGRADED = NotedLevels.ofFirstRelease(OLD).with(Scene.PINNED, 2);
 
     private static Observed seen(int inUse, int supported) {
-        Observed seen = Scene.of(3, 0).observed();
+        return seen(Scene.of(3, 0), inUse, supported);
+    }
+
+    private static Observed seen(Scene scene, int inUse, int supported) {
+        Observed seen = scene.observed();
         Confirmed old = Objects.requireNonNull(seen.confirmed());
         return new Observed(seen.latch(), seen.image(), seen.provisionedBytes(), seen.voters(),
                 seen.observers(), seen.pods(), seen.claims(), seen.members(),
@@ -102,12 +106,38 @@ final class UpgradeTest {
         Upgrade upgrade = new Upgrade(UPGRADED.raisedTo(2), Optional.of("old:2"), Optional.empty(),
                 OptionalInt.empty(), AFTER, Optional.empty());
         assertThat(Planner.next(SCALED, upgrade, seen(2, 1))).isInstanceOfSatisfying(Decision.Act.class,
-                act -> assertThat(act.action()).isEqualTo(new Action.RefuseImage("old:2")));
+                act -> assertThat(act.action()).isEqualTo(new Action.RefuseImage("old:2", 1)));
         assertThat(Planner.next(SCALED, upgrade, seen(2, 2))).isEqualTo(SCALES);
         assertThat(Planner.next(Scene.of(3, 0).wants(5, 0).wantsHash("newer").desired(), upgrade, seen(2, 1)))
                 .as("that pod runs an earlier image").isEqualTo(SCALES);
         assertThat(Planner.next(SCALED, by(UPGRADED.raisedTo(2), OptionalInt.empty(), ROLLED), seen(2, 1)))
                 .as("it is rolled back already").isEqualTo(SCALES);
+    }
+
+    @Test
+    void anImageOfTheSecondReleaseIsRefusedAtLevelFiveBeforeItsMemberIsReplaced() {
+        Scene scene = Scene.of(3, 0);
+        ObservedMember was = Objects.requireNonNull(scene.observed().members().get(Slot.voter(2)));
+        scene.says(Slot.voter(2),
+                new ObservedMember(ObservedMember.Phase.FAULTY, was.id(), was.cluster(), true,
+                        false, 0, was.log(), was.electorate(), false, "0.2.0", "the snapshot is damaged", 1));
+        Upgrade upgrade = new Upgrade(UPGRADED.with(Scene.PINNED, 5).raisedTo(5), Optional.of("old:2"),
+                Optional.empty(), OptionalInt.empty(), AFTER, Optional.empty());
+        assertThat(Planner.next(DESIRED, upgrade, seen(scene, 5, 5))).isInstanceOfSatisfying(
+                Decision.Act.class,
+                act -> assertThat(act.action()).isEqualTo(new Action.RefuseImage("old:2", 4)));
+    }
+
+    @Test
+    void aStateOfMoreThan256MibWaitsForLevelFive() {
+        Desired large = Scene.of(3, 0).wantsState(300 << 20).desired();
+        NotedLevels four = UPGRADED.with(Scene.PINNED, 5).raisedTo(4);
+        assertThat(Planner.next(large, by(four, OptionalInt.of(4), ROLLED), seen(4, 5)).message())
+                .contains("stays at 16Mi", "level 5", "300Mi");
+        assertRaises(Planner.next(large, by(four, OptionalInt.empty(), ROLLED), seen(4, 5)), 5);
+        assertThat(Planner.next(large, by(four.raisedTo(5), OptionalInt.empty(), ROLLED), seen(5, 5)))
+                .isInstanceOfSatisfying(Decision.Act.class,
+                        act -> assertThat(act.action()).isEqualTo(new Action.ProvideMemory(300 << 20)));
     }
 
     @Test

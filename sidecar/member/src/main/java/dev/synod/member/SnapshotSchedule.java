@@ -12,8 +12,9 @@ import dev.synod.paxos.Snapshot;
  * Decides when to take a snapshot of the state: after a number of entries or bytes, when a peer needs one,
  * and when the disk is full, because files of the log can only be deleted after a snapshot.
  *
- * <p>By default, the number grows with the state, so that snapshots cost each write the same at any size. Each
- * snapshot is due at a random point, so that the members of a quorum rarely write theirs at the same time.
+ * <p>By default, the number grows with the state, so that snapshots cost each write the same at any size.
+ * Each snapshot is due at a random point, so that the members of a quorum rarely write theirs at the same
+ * time.
  */
 final class SnapshotSchedule {
     /** Time between two attempts when there was no space for a snapshot. */

@@ -183,7 +183,8 @@ final class Leadership {
         long bytesMax = (long) SNAPSHOT_INSTEAD_WINDOWS * core.options.windowBytes();
         boolean shorter = newest != null && newest.index() > from
                 && (core.log.weightBytes(from + 1, required) > bytesMax
-                        || core.log.weightBytesFrom(from + 1) > Math.max(bytesMax, newest.ref().lengthBytes()));
+                        || core.log.weightBytesFrom(from + 1)
+                                > Math.max(bytesMax, newest.ref().lengthBytes()));
         if (from < core.log.base() || shorter) {
             if (newest == null) {
                 return;

@@ -10,8 +10,8 @@ package dev.synod.storage;
  *     restart; default 3
  * @param snapshotsKept how many complete snapshots are kept at least, the newest ones; default 2, so that a
  *     peer can finish receiving one while the next is taken
- * @param snapshotBytesMax largest snapshot that is received; default 1,280 MiB, for the largest state, what is
- *     let in beyond its size, and framing
+ * @param snapshotBytesMax largest snapshot that is received; default 1,280 MiB, for the largest state, what
+ *     is let in beyond its size, and framing
  */
 public record VolumeLimits(
         int segmentBytes, int reserveBytes, int reserves, int snapshotsKept, int snapshotBytesMax) {

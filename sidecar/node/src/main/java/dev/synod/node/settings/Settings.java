@@ -259,7 +259,9 @@ public final class Settings {
         throw new IllegalArgumentException(setting + " is not a duration that allows never");
     }
 
-    /** The value of a {@link Kind.Whole} or {@link Kind.Size}; {@link MemberOptions#AUTO} for {@code auto}. */
+    /**
+     * The value of a {@link Kind.Whole} or {@link Kind.Size}; {@link MemberOptions#AUTO} for {@code auto}.
+     */
     public int count(Setting setting) {
         return count(setting, setting.kind());
     }
