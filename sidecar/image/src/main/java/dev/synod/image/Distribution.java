@@ -17,6 +17,9 @@ public record Distribution(Path home) {
         /** As shipped. */
         record Shipped() implements Start {}
 
+        /** As shipped, with the size of the state and the heap for it. */
+        record Sized(int stateMib) implements Start {}
+
         /** Without an AOT cache. */
         record Uncached() implements Start {}
 
@@ -55,6 +58,7 @@ public record Distribution(Path home) {
         environment.keySet().removeIf(variable -> variable.startsWith("SYNOD_"));
         switch (start) {
             case Start.Shipped() -> {}
+            case Start.Sized(int stateMib) -> environment.put("SYNOD_STATE_SIZE", stateMib + "MiB");
             case Start.Uncached() -> environment.put("SYNOD_AOT_CACHE", "none");
             case Start.Training(Path cache) -> {
                 environment.put("SYNOD_AOT_CACHE", "none");

@@ -274,6 +274,22 @@ public final class MemberProcess implements AutoCloseable {
         members.forEach(MemberProcess::awaitReady);
     }
 
+    /** Adds this member, which waits with an empty volume, to the cluster of the leader as an observer. */
+    public void join(MemberProcess leader) {
+        UUID cluster = UUID.fromString(leader.status().getClusterId());
+        Patience.await("a volume to be formatted; see " + log(),
+                () -> isDone(port -> port.format(cluster, id, List.of())));
+        Patience.await("an observer to be added; see " + leader.log(),
+                () -> leader.isDone(port -> port.addObserver(id, peerAddress())));
+    }
+
+    /** Waits until it reports its status. */
+    public MemberStatus status() {
+        List<MemberStatus> reported = new ArrayList<>();
+        Patience.await("a status; see " + log(), () -> isDone(port -> reported.add(port.status())));
+        return reported.getFirst();
+    }
+
     /** Whether it reports that it leads. */
     public boolean leads() {
         checkAlive();

@@ -1,7 +1,9 @@
 package dev.synod.image.floods;
 
 import com.google.protobuf.ByteString;
+import dev.synod.coordination.v1.DeleteRangeRequest;
 import dev.synod.coordination.v1.GetValueRequest;
+import dev.synod.coordination.v1.KeyRange;
 import dev.synod.coordination.v1.PutValueRequest;
 import dev.synod.coordination.v1.PutValueResponse;
 import dev.synod.coordination.v1.ValueServiceGrpc;
@@ -64,10 +66,23 @@ final class Calls implements AutoCloseable {
         return GetValueRequest.newBuilder().setKey(key).build();
     }
 
+    private ValueServiceGrpc.ValueServiceBlockingStub blocking() {
+        return ValueServiceGrpc.newBlockingStub(channel(0)).withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
+    }
+
     /** Writes one value, and waits for the answer. */
     PutValueResponse write(String key, ByteString value) {
-        return ValueServiceGrpc.newBlockingStub(channel(0)).withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)
-                .putValue(put(key, value));
+        return blocking().putValue(put(key, value));
+    }
+
+    /** Reads one value; it is empty if there is none. */
+    ByteString read(String key) {
+        return blocking().getValue(get(key)).getValue().getValue();
+    }
+
+    void deletePrefix(String prefix) {
+        blocking().deleteRange(
+                DeleteRangeRequest.newBuilder().setRange(KeyRange.newBuilder().setPrefix(prefix)).build());
     }
 
     /**

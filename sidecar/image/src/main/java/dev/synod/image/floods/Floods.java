@@ -12,9 +12,12 @@ import java.util.stream.Stream;
 
 /** Floods three members of the folder distribution, and prints whether they withstood it. */
 public final class Floods {
-    private static final List<Flood> ALL =
-            Stream.of(ConnectionFloods.all(), WaitFloods.all(), ValueFloods.all(), ValueFloods.filling())
-                    .flatMap(List::stream).toList();
+    private static final int STATE_MIB = Integer.getInteger("floods.stateMib", 16);
+    /** By default, about 2,000 values fill a state of any size. */
+    private static final int VALUE_BYTES = Integer.getInteger("floods.valueBytes", STATE_MIB * 512);
+    private static final List<Flood> ALL = Stream.of(ConnectionFloods.all(), WaitFloods.all(),
+            ValueFloods.all(), ValueFloods.filling(), List.of(FullState.flood(VALUE_BYTES)))
+            .flatMap(List::stream).toList();
     /** How long the members are observed after a flood, because its effects may still end them. */
     private static final long AFTER_SECONDS = 2;
     /** If other processes use more of the processors, the result is doubtful. */
@@ -45,7 +48,8 @@ public final class Floods {
         Path work = Files.createDirectories(Path.of(arguments[1]).toAbsolutePath());
         if (names.contains("--agents")) {
             Certificate certificate = Certificate.make(work);
-            var members = new Members(Distribution.in(arguments[0]), work, certificate, arguments[2], false);
+            var members = new Members(Distribution.in(arguments[0]), work, certificate, arguments[2], false,
+                    STATE_MIB);
             Runtime.getRuntime().addShutdownHook(new Thread(members::close));
             boolean stood = new ManyAgents(members, Duration.ofSeconds(Integer.parseInt(names.get(2))))
                     .measure(Integer.parseInt(names.get(1)), certificate);
@@ -63,7 +67,7 @@ public final class Floods {
         }
         int failed;
         try (Members members = new Members(Distribution.in(arguments[0]), work, Certificate.make(work),
-                arguments[2], hasAgent)) {
+                arguments[2], hasAgent, STATE_MIB)) {
             Runtime.getRuntime().addShutdownHook(new Thread(members::close)); // Ctrl-C also ends the members
             Floods floods = new Floods(members);
             floods.run(wanted);

@@ -4,6 +4,7 @@ import dev.synod.image.Credentials;
 import dev.synod.image.Distribution;
 import dev.synod.image.MemberProcess;
 import dev.synod.image.Patience;
+import dev.synod.spec.SidecarMemory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,21 +24,24 @@ final class Members implements AutoCloseable {
     private final Credentials credentials;
     private final String cgroup;
     private final boolean hasAgent;
+    private final int stateMib;
     private volatile List<MemberProcess> flooded = List.of();
     private int clusters;
 
     /**
      * Does not start the members yet.
      *
-     * @param cgroup the common beginning of the paths of four cgroups, which end with 0 to 3 and limit the
+     * @param cgroup the common beginning of the paths of five cgroups, which end with 0 to 4 and limit the
      *     memory of one process each; empty if there are none
      */
-    Members(Distribution distribution, Path work, Credentials credentials, String cgroup, boolean hasAgent) {
+    Members(Distribution distribution, Path work, Credentials credentials, String cgroup, boolean hasAgent,
+            int stateMib) {
         this.distribution = distribution;
         this.work = work;
         this.credentials = credentials;
         this.cgroup = cgroup;
         this.hasAgent = hasAgent;
+        this.stateMib = stateMib;
     }
 
     /** All three members, and then the agent. */
@@ -45,7 +49,7 @@ final class Members implements AutoCloseable {
         return flooded;
     }
 
-    private List<MemberProcess> members() {
+    List<MemberProcess> members() {
         return flooded.subList(0, MEMBERS);
     }
 
@@ -64,10 +68,31 @@ final class Members implements AutoCloseable {
         return !cgroup.isEmpty();
     }
 
+    /** The memory limit of each process, as in a container. */
+    long memoryMib() {
+        return SidecarMemory.containerBytes((long) stateMib << 20) >> 20;
+    }
+
     /** Starts a process of {@link #flooded} on its volume. */
     void start(int index) throws IOException {
-        MemberProcess member = flooded.get(index);
-        member.start(new Distribution.Start.Shipped());
+        start(flooded.get(index), index);
+    }
+
+    /** A further member, which does not run yet. The caller closes it. */
+    MemberProcess newcomer() throws IOException {
+        return new MemberProcess(
+                distribution, work.resolve("cluster-" + clusters).resolve("newcomer"), credentials,
+                List.of());
+    }
+
+    /** Starts the {@link #newcomer}, and adds it to the cluster. */
+    void join(MemberProcess newcomer) throws IOException {
+        start(newcomer, MEMBERS + 1);
+        newcomer.join(leader());
+    }
+
+    private void start(MemberProcess member, int index) throws IOException {
+        member.start(new Distribution.Start.Sized(stateMib));
         if (capped()) {
             Files.writeString(Path.of(cgroup + index, "cgroup.procs"), String.valueOf(member.handle().pid()));
         }

@@ -33,7 +33,7 @@ final class Tally {
         refused.merge(reason, 1, Integer::sum);
     }
 
-    private static String reason(Throwable error) {
+    static String reason(Throwable error) {
         boolean wrapped = error instanceof CompletionException || error instanceof ExecutionException;
         Throwable cause = wrapped && error.getCause() != null ? error.getCause() : error;
         if (cause instanceof CoordinationException failed) {

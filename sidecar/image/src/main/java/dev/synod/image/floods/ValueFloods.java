@@ -3,7 +3,6 @@ package dev.synod.image.floods;
 import com.google.protobuf.ByteString;
 import dev.synod.coordination.v1.CommitRequest;
 import dev.synod.coordination.v1.CommitResponse;
-import dev.synod.coordination.v1.DeleteRangeRequest;
 import dev.synod.coordination.v1.GetValueResponse;
 import dev.synod.coordination.v1.KeyRange;
 import dev.synod.coordination.v1.Operation;
@@ -214,8 +213,7 @@ final class ValueFloods {
         }
         members.killAndStart();
         try (Calls calls = new Calls(members.target(), 1)) {
-            ValueServiceGrpc.newBlockingStub(calls.channel(0)).deleteRange(
-                    DeleteRangeRequest.newBuilder().setRange(KeyRange.newBuilder().setPrefix("")).build());
+            calls.deletePrefix("");
             int before = tally.taken();
             long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SPACE_SECONDS);
             while (tally.taken() == before && System.nanoTime() < end) {

@@ -14,9 +14,6 @@ import java.util.concurrent.locks.LockSupport;
  * liveness probes; and a lock with a short TTL through each member.
  */
 final class Watch implements AutoCloseable {
-    /** The default memory limit of the container of a sidecar. */
-    static final double MEMORY_MIB = 256;
-
     private static final Duration LIVE_WITHIN = Duration.ofSeconds(1);
     /** The exit status after SIGKILL. */
     private static final int KILLED = 137;
@@ -24,6 +21,7 @@ final class Watch implements AutoCloseable {
 
     private final List<MemberProcess> flooded;
     private final boolean capped;
+    private final long memoryMib;
     private final boolean endsMembers;
     private final List<HeldLock> locks = new ArrayList<>();
     private final List<Liveness> probed = new ArrayList<>();
@@ -41,6 +39,7 @@ final class Watch implements AutoCloseable {
         this.endsMembers = endsMembers;
         flooded = members.flooded();
         capped = members.capped();
+        memoryMib = members.memoryMib();
         for (int i = 0; !endsMembers && i < flooded.size(); i++) {
             locks.add(new HeldLock(flooded.get(i).endpoint(), "member-" + i));
         }
@@ -74,7 +73,7 @@ final class Watch implements AutoCloseable {
         try {
             double mib = member.residentMib();
             mostMib = Math.max(mostMib, mib);
-            if (mib > MEMORY_MIB && !capped) {
+            if (mib > memoryMib && !capped) {
                 member.kill();
             }
         } catch (IOException e) {
