@@ -54,9 +54,7 @@ public final class MemoryBudget {
                         "an older state while a snapshot is written, or a second one while it is installed",
                         state, "as above"),
                 new HeapPart("the log", member.logBytesMax(),
-                        """
-                                12 MiB and a quarter of `--state-size`; if `--snapshot-bytes` is set, 8 MiB and twice that \
-                                setting"""),
+                        "12 MiB and a quarter of `--state-size`, or 8 MiB and twice `--snapshot-bytes`"),
                 new HeapPart("waiting requests", member.waitingBytesMax() * 5 / 4,
                         "further requests fail with `OVERLOADED`"),
                 new HeapPart("answers and watches that clients have not read",
