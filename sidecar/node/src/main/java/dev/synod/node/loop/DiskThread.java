@@ -75,6 +75,7 @@ final class DiskThread {
     private final SnapshotThread snapshots;
     private @Nullable Listener listener;
     private volatile boolean abandoned;
+    private volatile boolean writingSnapshot;
     private boolean started;
     private boolean stopping;
     private boolean reportedFull;
@@ -116,6 +117,11 @@ final class DiskThread {
      */
     void executeOnSnapshots(Consumer<Volume> work) {
         snapshots.execute(() -> work.accept(volume));
+    }
+
+    /** Reports whether a snapshot is being written. Can be called on any thread. */
+    void writingSnapshot(boolean writing) {
+        writingSnapshot = writing;
     }
 
     /** Reports that the volume is recovered and accepts batches. Call on this thread. */
@@ -247,7 +253,10 @@ final class DiskThread {
             checkFull();
         }
         if (now >= replenishAtNanos) {
-            volume.replenishStep();
+            // On a full disk, a new attempt would take the space from the snapshot that is to free more.
+            if (!writingSnapshot || !volume.isFull() || volume.mustReplenish()) {
+                volume.replenishStep();
+            }
             checkFull();
         }
     }

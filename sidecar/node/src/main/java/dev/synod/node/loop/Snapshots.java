@@ -102,6 +102,7 @@ final class Snapshots {
     /** Encodes and writes a state. Only one is written at a time. */
     void write(WriteSnapshot wanted) {
         StateSnapshot state = wanted.state();
+        disk.writingSnapshot(true);
         disk.executeOnSnapshots(volume -> {
             try {
                 writeOn(wanted, volume.beginSnapshot(SnapshotFormat.ofLevel(wanted.level()), state.index(),
@@ -119,6 +120,7 @@ final class Snapshots {
                 disk.executeOnSnapshots(volume -> writeOn(wanted, writer));
             } else {
                 Snapshot written = writer.finish();
+                disk.writingSnapshot(false);
                 meters.snapshotWritten(written.ref().lengthBytes());
                 report.accept(new MemberEvent.SnapshotWritten(written, wanted.base()));
             }
@@ -129,6 +131,7 @@ final class Snapshots {
 
     private void notWritten(WriteSnapshot wanted) {
         wanted.state().close();
+        disk.writingSnapshot(false);
         report.accept(new MemberEvent.SnapshotNotWritten());
     }
 }
