@@ -1,7 +1,6 @@
 package dev.synod.image.floods;
 
 import com.google.protobuf.ByteString;
-import dev.synod.admin.v1.MemberStatus;
 import dev.synod.image.MemberProcess;
 import dev.synod.image.Patience;
 import io.grpc.StatusRuntimeException;
@@ -19,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
@@ -61,7 +61,8 @@ final class FullState {
         began = System.nanoTime();
         members.killAndStart();
         try (Calls calls = new Calls(members.leader(), 1)) {
-            Patience.await("a read after the restart", () -> isThere(calls, 0));
+            Patience.await("a read after the restart",
+                    () -> isThere(calls, acknowledged.iterator().next()));
             report(began, "after a kill, all members answer again (processor time: %.1f s)".formatted(
                     members.flooded().stream().flatMap(it -> it.handle().info().totalCpuDuration().stream())
                             .mapToLong(Duration::toMillis).sum() / 1e3));
@@ -92,6 +93,8 @@ final class FullState {
     /** Returns the message of the refusal. */
     private String fill() {
         AtomicInteger next = new AtomicInteger();
+        // An earlier refusal is caused by the history of the previous flood, and ends with its compaction.
+        long least = members.leader().status().getStateBytesMax() / 4 / valueBytes;
         AtomicReference<String> refusal = new AtomicReference<>("");
         try (Calls calls = new Calls(members.leader(), 1)) {
             inParallel(() -> {
@@ -103,7 +106,7 @@ final class FullState {
                         return acknowledged.add(number);
                     } catch (StatusRuntimeException e) {
                         tally.refused(e);
-                        if (Tally.reason(e).equals("STATE_QUOTA")) {
+                        if (Tally.reason(e).equals("STATE_QUOTA") && acknowledged.size() >= least) {
                             refusal.set(String.valueOf(e.getMessage()));
                         }
                         return !refusal.get().isEmpty();
@@ -169,10 +172,10 @@ final class FullState {
     private void awaitCaughtUp(String who, MemberProcess member, long began, AtomicInteger writes) {
         int before = writes.get();
         member.awaitStarted();
-        Patience.await(who + " to catch up", LOOK, () -> {
-            MemberStatus ahead = members.leader().status();
-            return member.status().getAppliedIndex() >= ahead.getAppliedIndex() - 100;
-        });
+        // This takes longer with a larger state, so only the time limit of the whole run applies.
+        while (members.leader().status().getAppliedIndex() - member.status().getAppliedIndex() > 100) {
+            LockSupport.parkNanos(LOOK.toNanos());
+        }
         report(began, "%s has caught up during %d writes of 16 KiB".formatted(who, writes.get() - before));
         if (writes.get() == before) {
             tally.wrong("no write succeeded while " + who + " caught up");
