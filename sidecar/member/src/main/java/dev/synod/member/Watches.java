@@ -58,6 +58,9 @@ final class Watches {
     /** The limit that follows from this is above the number of keys that release 0.2 could hold. */
     private static final int STATE_BYTES_PER_EVENT = 320;
 
+    /** More deletions of short keys would exceed the largest message that the Java client accepts. */
+    private static final int EVENTS_LARGEST = 500_000;
+
     /** Maximum number at a time; more are refused (I18). */
     private static final int WATCHES_MAX = 4_096;
 
@@ -191,7 +194,8 @@ final class Watches {
      * reads the current values.
      */
     private long eventsMax() {
-        return Math.max(member.state().bytesMax(), Limits.STATE_BYTES_MAX) / STATE_BYTES_PER_EVENT;
+        long stateBytes = Math.max(member.state().bytesMax(), Limits.STATE_BYTES_MAX);
+        return Math.min(stateBytes / STATE_BYTES_PER_EVENT, EVENTS_LARGEST);
     }
 
     /**
