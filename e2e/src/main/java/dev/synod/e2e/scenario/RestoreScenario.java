@@ -52,7 +52,7 @@ final class RestoreScenario extends Scenario {
     void writeAndBackUp() throws IOException {
         started = new ObjectStore(stage());
         apply(key);
-        figure("to ready without a backup", examples().awaitReady(NAME));
+        examples().awaitReady(NAME);
         if (FULL) { // an older backup, which lacks the values
             examples().backUp(NAME);
         }

@@ -57,7 +57,7 @@ final class BackupReport {
         }
         if (run == null) {
             return new Request(id, State.Running, observed.problem().isEmpty()
-                    ? "the backup starts as soon as the cluster exists, and is neither paused nor hibernated"
+                    ? "the backup starts next, unless the cluster is being created, paused or hibernated"
                     : observed.problem());
         }
         return switch (run.state()) {
