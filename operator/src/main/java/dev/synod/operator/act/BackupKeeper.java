@@ -8,6 +8,7 @@ import dev.synod.operator.model.Names;
 import dev.synod.operator.observe.JobRun;
 import dev.synod.operator.observe.ObjectReader;
 import dev.synod.operator.observe.ObservedBackups;
+import dev.synod.operator.plan.Latch;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
@@ -36,10 +37,11 @@ public final class BackupKeeper {
      *
      * @param request the value of the annotation that requests a backup; empty if there is none
      * @param reported the stored status of the backups
-     * @param mayChange whether objects may be written
+     * @param created the record of the cluster if it exists and its objects may be written, and else null
+     * @param stopped whether the members are stopped for a hibernation
      */
     public ObservedBackups keep(DesiredObjects desired, String request, @Nullable BackupStatus reported,
-            boolean mayChange) {
+            @Nullable Latch created, boolean stopped) {
         String namespace = desired.names().namespace();
         Map<String, String> selector = BackupJobs.selector(desired);
         CronJob schedule = schedule(desired.names());
@@ -52,13 +54,12 @@ public final class BackupKeeper {
         boolean isCurrent = now != null && now.getMetadata().getAnnotations() != null
                 && request.equals(now.getMetadata().getAnnotations().get(Annotations.BACKUP_NOW));
         // The status comes first, because only it shows later that there is something to remove.
-        if (mayChange && reported != null) {
+        if (created != null && reported != null) {
             BackupJobs wanted = new BackupJobs(desired);
-            applier.apply(schedule, wanted.schedule(), false);
-            if (!isCurrent && !request.isEmpty() && !reported.hasEnded(request)
-                    && !desired.spec().hibernate()) {
+            applier.apply(schedule, wanted.schedule(created, stopped), false);
+            if (!isCurrent && !request.isEmpty() && !reported.hasEnded(request) && !stopped) {
                 if (now == null) {
-                    client.resource(wanted.requested(request)).create();
+                    client.resource(wanted.requested(created, request)).create();
                 } else {
                     deletions.batchObject(now); // a new request replaces an earlier one, which may be stuck
                 }
@@ -69,7 +70,7 @@ public final class BackupKeeper {
                         ? null
                         : ObjectReader.time(schedule.getMetadata().getCreationTimestamp()).orElse(null),
                 jobs.stream().map(job -> JobRun.of(job, pods)).toList(), request,
-                now != null && isCurrent ? JobRun.of(now, pods) : null, "");
+                now != null && isCurrent ? JobRun.of(now, pods) : null, stopped, "");
     }
 
     /** Deletes the objects of a cluster that no longer has {@code spec.backup}. The backups remain. */

@@ -71,6 +71,9 @@ public final class Steps {
             case Action.CreateFirstClaim() -> createUnlessThere(new BackupJobs(now.desired()).firstClaim());
             case Action.RunRestore it -> createUnlessThere(
                     new BackupJobs(now.desired()).restore(latch(now), it.generation(), now.observed().at()));
+            case Action.FinishRestore it -> changeRecord(now,
+                    old -> old.with(old.latch().restored(it.empty()))
+                            .initialisedWith(now.desired().settings().sidecarImage()));
             case Action.AdoptLatch it -> createRecord(now,
                     new Latch(it.cluster(), votersOf(now.observed()), true));
             case Action.NoteStart it -> changeLatch(now, old -> old.starting(it.start()));

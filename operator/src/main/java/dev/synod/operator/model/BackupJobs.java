@@ -58,24 +58,28 @@ public final class BackupJobs {
                 Map.of(Labels.BACKUP, desired.names().cluster(), Labels.OWNER, desired.owner().getUid()));
     }
 
-    /** Takes the scheduled backups, also while no operator runs. */
-    public CronJob schedule() {
+    /**
+     * Takes the scheduled backups, also while no operator runs.
+     *
+     * @param stopped whether the members are stopped for a hibernation
+     */
+    public CronJob schedule(Latch latch, boolean stopped) {
         return new CronJobBuilder().withMetadata(desired.meta(names.backup())).withNewSpec()
                 .withSchedule(backup.schedule()).withTimeZone("Etc/UTC").withConcurrencyPolicy("Forbid")
-                .withSuspend(desired.spec().hibernate())
+                .withSuspend(stopped)
                 .withSuccessfulJobsHistoryLimit(1).withFailedJobsHistoryLimit(1)
                 .withNewJobTemplate().withNewMetadata().withLabels(selector(desired)).endMetadata()
-                .withSpec(oneBackup()).endJobTemplate().endSpec().build();
+                .withSpec(oneBackup(latch)).endJobTemplate().endSpec().build();
     }
 
     /** Takes the backup that an annotation with this value requests. */
-    public Job requested(String request) {
+    public Job requested(Latch latch, String request) {
         return new JobBuilder().withNewMetadataLike(desired.meta(names.backupNow()))
                 .addToLabels(selector(desired)).addToAnnotations(Annotations.BACKUP_NOW, request)
-                .endMetadata().withSpec(oneBackup()).build();
+                .endMetadata().withSpec(oneBackup(latch)).build();
     }
 
-    private JobSpec oneBackup() {
+    private JobSpec oneBackup(Latch latch) {
         ContainerBuilder container = new ContainerBuilder(SidecarContainer.tool(desired, "backup",
                 List.of("create", "--keep=" + backup.keep(),
                         "--admin=" + names.members(desired.spec().sidecar().ports().admin()))))
@@ -86,6 +90,9 @@ public final class BackupJobs {
                 // A backup is a stream, so the size of the state does not matter.
                 .editResources().addToRequests("memory", new Quantity("128Mi"))
                 .addToLimits("memory", new Quantity("256Mi")).endResources();
+        if (latch.startedEmpty()) {
+            container.addToArgs("--started-empty");
+        }
         PodTemplateSpec pod = pod("backup", selector(desired), container,
                 List.of(MemberPod.secret(SidecarContainer.TLS_VOLUME, names.memberTls())));
         // Rules that keep voters apart would leave no node for this pod.

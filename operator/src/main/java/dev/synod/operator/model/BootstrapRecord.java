@@ -38,6 +38,7 @@ public record BootstrapRecord(
     private static final String FORMATTING = "formatting";
     /** Replaces "false" during a restore. Those operators refuse it too, and create no empty cluster. */
     private static final String RESTORING = "restoring";
+    private static final String NO_BACKUP = "startedWithoutBackup";
     private static final String FIRST_LEVEL = "firstLevel";
     private static final String FIRST_REVISION = "firstRevision";
     private static final String IMAGE = "image";
@@ -111,11 +112,14 @@ public record BootstrapRecord(
         Map<String, String> data = new TreeMap<>(Map.of(
                 CLUSTER, latch.cluster().toString(),
                 INITIAL, String.join("\n", latch.initial().stream().map(UUID::toString).toList()),
-                INITIALISED, latch.restoring() ? RESTORING : String.valueOf(latch.initialised()),
+                INITIALISED, latch.restore() == Latch.Restore.RUNNING
+                        ? RESTORING
+                        : String.valueOf(latch.initialised()),
                 IMAGE, image,
                 LEVEL, String.valueOf(levels.inUse()),
                 LEVELS_OF_IMAGES, String.join("\n", levels.byImage().entrySet().stream()
                         .map(entry -> entry.getValue() + " " + entry.getKey()).toList())));
+        put(data, NO_BACKUP, latch.restore() == Latch.Restore.EMPTY ? "true" : null);
         Latch.Start start = latch.start();
         if (start != null) {
             data.put(FIRST_LEVEL, String.valueOf(start.level()));
@@ -163,9 +167,16 @@ public record BootstrapRecord(
         List<UUID> initial = Stream.of(field(stored, INITIAL).split("\n")).filter(line -> !line.isBlank())
                 .map(line -> uuid(stored, INITIAL, line)).toList();
         Latch latch = new Latch(uuid(stored, CLUSTER, field(stored, CLUSTER)), initial, start(stored),
-                initialised.equals("true"), initialised.equals(RESTORING), recovery(stored), notes(stored));
+                initialised.equals("true"), restore(stored), recovery(stored), notes(stored));
         return new BootstrapRecord(latch, field(stored, IMAGE), provisioned(stored),
                 levels(stored));
+    }
+
+    private static Latch.Restore restore(ConfigMap stored) {
+        if (field(stored, INITIALISED).equals(RESTORING)) {
+            return Latch.Restore.RUNNING;
+        }
+        return stored.getData().containsKey(NO_BACKUP) ? Latch.Restore.EMPTY : Latch.Restore.NONE;
     }
 
     private static Latch.@Nullable Start start(ConfigMap stored) {

@@ -11,13 +11,14 @@ import org.jspecify.annotations.Nullable;
  * @param runs the Jobs that still exist, scheduled or requested
  * @param request the value of the annotation that requests a backup; empty if there is none
  * @param requested the Job for that value; null if there is none
+ * @param stopped whether the members are stopped for a hibernation
  * @param problem why the objects could not be read or written; empty if they could
  */
 public record ObservedBackups(
         @Nullable Instant scheduledSince, List<JobRun> runs, String request, @Nullable JobRun requested,
-        String problem) {
+        boolean stopped, String problem) {
     /** Nothing is known, except for the problem, if there is one. */
     public static ObservedBackups unknown(String request, String problem) {
-        return new ObservedBackups(null, List.of(), request, null, problem);
+        return new ObservedBackups(null, List.of(), request, null, false, problem);
     }
 }

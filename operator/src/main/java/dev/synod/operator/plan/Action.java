@@ -21,6 +21,9 @@ public sealed interface Action {
     /** Creates the Job that writes that volume from a backup, with this generation of the spec. */
     record RunRestore(long generation) implements Action {}
 
+    /** Records that the restored cluster is initialised, and whether there was no backup. */
+    record FinishRestore(boolean empty) implements Action {}
+
     /** Records the identity of the cluster to which the existing volumes belong, as already initialised. */
     record AdoptLatch(UUID cluster) implements Action {}
 

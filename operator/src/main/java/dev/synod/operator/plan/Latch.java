@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
  * @param start the state with which the initial voters are formatted; null until it is chosen, and if they
  *     get none
  * @param initialised whether they may vote
- * @param restoring whether a Job has yet to write the volume of the only initial voter from a backup
+ * @param restore what has to be remembered about a start from a backup
  * @param recovery the recovery in progress; null if there is none
  * @param notes what has to be remembered about a requested recovery
  */
 public record Latch(
-        UUID cluster, List<UUID> initial, @Nullable Start start, boolean initialised, boolean restoring,
+        UUID cluster, List<UUID> initial, @Nullable Start start, boolean initialised, Restore restore,
         @Nullable Recovery recovery, Notes notes) {
     public Latch {
         initial = List.copyOf(initial);
@@ -29,22 +29,33 @@ public record Latch(
 
     /** Without an initial state and without a recovery. */
     public Latch(UUID cluster, List<UUID> initial, boolean initialised) {
-        this(cluster, initial, null, initialised, false, null, Notes.NONE);
+        this(cluster, initial, null, initialised, Restore.NONE, null, Notes.NONE);
     }
 
     /** The record of a cluster that starts from a backup. */
     public static Latch toRestore(UUID cluster, UUID member) {
-        return new Latch(cluster, List.of(member), null, false, true, null, Notes.NONE);
+        return new Latch(cluster, List.of(member), null, false, Restore.RUNNING, null, Notes.NONE);
+    }
+
+    /** Returns the record of the cluster whose first volume a restore has written. */
+    public Latch restored(boolean empty) {
+        return new Latch(cluster, initial, start, true, empty ? Restore.EMPTY : Restore.NONE, recovery,
+                notes);
+    }
+
+    /** Whether the cluster is known to have none of the data of an earlier one. */
+    public boolean startedEmpty() {
+        return start != null || restore == Restore.EMPTY;
     }
 
     /** Returns the same with an initial state. */
     public Latch starting(Start chosen) {
-        return new Latch(cluster, initial, chosen, initialised, restoring, recovery, notes);
+        return new Latch(cluster, initial, chosen, initialised, restore, recovery, notes);
     }
 
     /** Returns the record of the created cluster, whose initial voters may vote. */
     public Latch set() {
-        return new Latch(cluster, initial, start, true, false, recovery, notes);
+        return new Latch(cluster, initial, start, true, restore, recovery, notes);
     }
 
     /** The index that an initial voter has applied before the first election. */
@@ -54,36 +65,46 @@ public record Latch(
 
     /** Returns the same with other notes. */
     public Latch with(Notes other) {
-        return new Latch(cluster, initial, start, initialised, restoring, recovery, other);
+        return new Latch(cluster, initial, start, initialised, restore, recovery, other);
     }
 
     /** Returns the same with a recovery in progress, and without notes. */
     public Latch noting(Recovery begun) {
-        return new Latch(cluster, initial, start, initialised, restoring, begun, Notes.NONE);
+        return new Latch(cluster, initial, start, initialised, restore, begun, Notes.NONE);
     }
 
     /** Returns the same, with a recovery that may write the volume from now on. */
     public Latch writing() {
-        return new Latch(cluster, initial, start, initialised, restoring,
+        return new Latch(cluster, initial, start, initialised, restore,
                 recovery == null ? null : recovery.nowWriting(),
                 notes);
     }
 
     /** Returns the record of the cluster that the recovery has created. The recovery stays in it. */
     public Latch switched(UUID to) {
-        return new Latch(to, List.of(), null, true, false, recovery, notes);
+        return new Latch(to, List.of(), null, true, Restore.NONE, recovery, notes);
     }
 
     /** Returns the same without its recovery, whose request was cancelled. */
     public Latch calledOff() {
-        return new Latch(cluster, initial, start, initialised, restoring, null,
+        return new Latch(cluster, initial, start, initialised, restore, null,
                 new Notes(recovery == null ? null : recovery.survivor(), null, null));
     }
 
     /** Returns the same without its recovery, which is completed. */
     public Latch finished() {
-        return new Latch(cluster, initial, start, initialised, restoring, null,
+        return new Latch(cluster, initial, start, initialised, restore, null,
                 new Notes(null, recovery == null ? null : recovery.survivor(), null));
+    }
+
+    /** The state of a start from a backup. */
+    public enum Restore {
+        /** There is none, or it has restored a backup. */
+        NONE,
+        /** A Job has yet to write the volume of the only initial voter. */
+        RUNNING,
+        /** It found no backup, and the spec allowed an empty cluster. */
+        EMPTY
     }
 
     /**

@@ -253,7 +253,8 @@ public final class Planner {
                 : new Decision.Await(Reason.QuorumLost, """
                         %d of %d volumes are empty, and no member of the cluster responds, so nothing is \
                         changed. Wait for the other members to come back. If their volumes are permanently \
-                        lost, see docs/operate/recovery.md"""
+                        lost, see docs/operate/recovery.md. To restore a backup if no volume is left, delete \
+                        the cluster and its claims, and apply it again with spec.bootstrap.restore"""
                         .formatted(empty, observed.pods().size()));
     }
 }

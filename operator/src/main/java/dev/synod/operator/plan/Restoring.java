@@ -23,13 +23,16 @@ import org.jspecify.annotations.Nullable;
  * The operator observes which steps are done, so after a crash it continues with the next one.
  */
 final class Restoring {
+    /** The end of the report of synod-backup if it found no backup. */
+    private static final String STARTS_EMPTY = "starts empty";
+
     private Restoring() {}
 
     /** The next step; null if no restore is in progress and its Job is deleted. */
     static @Nullable Decision next(Desired desired, Observed observed) {
         Latch latch = observed.latch();
         RecoveryJob job = observed.recoveryJob();
-        if (latch == null || !latch.restoring()) {
+        if (latch == null || latch.restore() != Latch.Restore.RUNNING) {
             return latch != null && job != null && job.generation() > 0 && !job.terminating()
                     ? delete(job, "the restore is completed")
                     : null;
@@ -44,7 +47,8 @@ final class Restoring {
         }
         if (job != null && job.state() == JobState.SUCCEEDED) {
             return observed.attempts().isEmpty()
-                    ? act(new Action.SetLatch(), "the first volume is written: " + job.message())
+                    ? act(new Action.FinishRestore(job.message().endsWith(STARTS_EMPTY)),
+                            "the first volume is written: " + job.message())
                     : await("pods of the Job are stopping");
         }
         if (desired.restore().isEmpty()) {

@@ -23,6 +23,8 @@ import dev.synod.operator.observe.ObservedBackups;
 import dev.synod.operator.observe.ObservedObjects;
 import dev.synod.operator.plan.Action;
 import dev.synod.operator.plan.Decision;
+import dev.synod.operator.plan.Hibernation;
+import dev.synod.operator.plan.Latch;
 import dev.synod.operator.plan.Observed;
 import dev.synod.operator.plan.Planner;
 import dev.synod.operator.plan.Reason;
@@ -132,19 +134,20 @@ final class Pass {
         PassResult outcome = act(decided, read, kept, seen, begun);
         issueCertificates(kept, seen); // last, so that a member that does not respond does not delay the step
         return new Result(read.desiredObjects(), read.usable() ? read.objects() : null, seen.observed(),
-                withProblems(outcome), seen.silent(), kept.agentNamespace(), keepBackups(read));
+                withProblems(outcome), seen.silent(), kept.agentNamespace(), keepBackups(read, seen));
     }
 
     /** A failure is only reported, because a cluster must keep working without backups. */
-    private @Nullable ObservedBackups keepBackups(Reading read) {
+    private @Nullable ObservedBackups keepBackups(Reading read, Observation seen) {
         BackupStatus reported = cluster.getStatus() == null ? null : cluster.getStatus().backup();
         String request = DesiredReader.backupRequest(cluster);
-        ObservedObjects objects = read.objects();
         try {
             if (cluster.getSpec().backup() != null) {
-                return tools.objects().backups().keep(read.desiredObjects(), request, reported,
-                        read.mayChange() && objects != null
-                                && objects.record().filter(it -> it.latch().initialised()).isPresent());
+                Latch created = seen.observed().map(Observed::latch)
+                        .filter(latch -> read.mayChange() && latch.initialised()).orElse(null);
+                boolean asked = cluster.getSpec().hibernate();
+                return tools.objects().backups().keep(read.desiredObjects(), request, reported, created,
+                        seen.observed().map(it -> Hibernation.hasBegun(asked, it)).orElse(asked));
             }
             if (reported != null && !read.mayChange()) {
                 return ObservedBackups.unknown(request, "");

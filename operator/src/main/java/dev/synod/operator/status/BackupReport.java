@@ -84,7 +84,7 @@ final class BackupReport {
         if (!observed.problem().isEmpty()) {
             return new Fact(Truth.False, "NotScheduled", observed.problem());
         }
-        if (backup == null || spec.hibernate()) {
+        if (backup == null || observed.stopped()) {
             return new Fact(Truth.Unknown, "Suspended", "the spec does not ask for backups now");
         }
         BackupStatus status = status();

@@ -24,6 +24,8 @@ final class BackupJobsTest {
                 credentialsSecret: s3, caConfigMap: ca}
             """;
 
+    private static final Latch CREATED = new Latch(new UUID(1, 1), List.of(), true);
+
     private static Job restore(String spec) {
         return new BackupJobs(Clusters.desired(spec)).restore(
                 Latch.toRestore(new UUID(1, 1), new UUID(2, 2)), 7, Instant.parse("2026-11-23T12:00:00Z"));
@@ -31,7 +33,8 @@ final class BackupJobsTest {
 
     @Test
     void theObjectsAreAsReviewed() throws IOException {
-        Golden.holds("backup", List.of(new BackupJobs(Clusters.desired(BUCKET)).schedule(), restore("""
+        Object schedule = new BackupJobs(Clusters.desired(BUCKET)).schedule(CREATED, false);
+        Golden.holds("backup", List.of(schedule, restore("""
                 backup: {persistentVolumeClaim: backups}
                 bootstrap: {restore: {}}
                 storage: {encryptionKeySecret: volume-key}
@@ -47,11 +50,20 @@ final class BackupJobsTest {
     }
 
     @Test
+    void aClusterThatWasCreatedEmptyHidesNoBackupsUntilItIsRecovered() {
+        BackupJobs jobs = new BackupJobs(Clusters.desired(BUCKET));
+        Latch fresh = CREATED.starting(new Latch.Start(4, 1));
+        assertThat(jobs.requested(fresh, "now").toString()).contains("--started-empty");
+        assertThat(jobs.requested(fresh.switched(new UUID(3, 3)), "now").toString())
+                .doesNotContain("--started-empty");
+    }
+
+    @Test
     void aBackupRunsWithAnyUserAndBesideVoters() {
         OperatorSettings anyUser = new OperatorSettings("synod/sidecar:1", "synod-system", Map.of(), false);
         PodSpec pod = new BackupJobs(DesiredObjects.of(
                 Clusters.cluster(BUCKET + "scheduling: {spread: {nodes: Required}}"), Optional.empty(),
-                anyUser)).requested("now").getSpec().getTemplate().getSpec();
+                anyUser)).requested(CREATED, "now").getSpec().getTemplate().getSpec();
         assertThat(pod.getAffinity()).isNull();
         assertThat(pod.getSecurityContext().getRunAsUser()).isNull();
         assertThat(pod.getContainers().getFirst().getSecurityContext().getRunAsUser()).isNull();

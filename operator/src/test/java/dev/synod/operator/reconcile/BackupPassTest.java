@@ -143,6 +143,25 @@ final class BackupPassTest {
         assertThat(stored(RECORD).at("/data/initialised").asText()).isEqualTo("true");
         assertThat(stored(SET).at("/spec/replicas").asInt()).as("others copy the state").isOne();
         assertThat(api.stored()).containsKey(SCHEDULE).doesNotContainKey(JOB);
+        assertThat(stored(SCHEDULE).toString()).doesNotContain("--started-empty");
+    }
+
+    @Test
+    void aClusterThatFoundNoBackupDoesNotHideThoseInACorrectedStore() {
+        apply(RESTORE);
+        ends(JOB, 0, "there is no backup in /backups/orders, so the cluster starts empty", "Complete");
+        apply("backup: {s3: {bucket: backups, prefix: production}}");
+        assertThat(stored(SCHEDULE).toString()).contains("s3://backups/production", "--started-empty");
+    }
+
+    @Test
+    void backupsContinueWhileAHibernationIsDelayed() {
+        isCreated(STORE);
+        apply(STORE + "hibernate: true");
+        annotate(Annotations.BACKUP_NOW, "one");
+        assertThat(stored(SCHEDULE).at("/spec/suspend").asBoolean()).isFalse();
+        assertThat(api.stored()).containsKey(NOW);
+        assertThat(condition("BackupFresh")).startsWith("Unknown NoBackupYet");
     }
 
     /** The first writes are those of objects and Secrets, which PassTest covers. */

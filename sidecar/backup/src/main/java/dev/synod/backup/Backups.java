@@ -91,6 +91,17 @@ final class Backups implements AutoCloseable {
         return found.stream().filter(Found::isWhole).map(Found::name).toList();
     }
 
+    /** Fails if the first backup of this cluster would hide those of earlier clusters from a restore. */
+    void refuseToHideOthers(UUID cluster) throws IOException {
+        List<Found> found = oldestFirst(store.list(folder)).stream().filter(Found::isWhole).toList();
+        if (!found.isEmpty() && found.stream().noneMatch(it -> it.cluster().equals(cluster.toString()))) {
+            throw new CommandException(ExitStatus.CANNOT_CREATE, """
+                    this cluster started empty, and its backup would hide those of an earlier cluster, such \
+                    as %s in %s; restore that cluster, or use another prefix or claim"""
+                    .formatted(found.getLast().name(), store));
+        }
+    }
+
     /**
      * Stores a backup, reads it back, and returns its name. The name sorts after all others, even if the
      * clock was set back. A backup that cannot be verified is deleted, because it would be the latest one.

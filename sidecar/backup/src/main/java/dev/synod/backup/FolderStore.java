@@ -29,7 +29,11 @@ final class FolderStore implements Store {
             throw new IOException(root + " is not a folder");
         }
         if (Files.notExists(root.resolve(folder))) {
-            return List.of();
+            // synodctl backup --into writes here. The folder must not look as if it had no backups.
+            try (Stream<Path> files = Files.list(root)) {
+                return files.map(file -> root.relativize(file).toString())
+                        .filter(name -> name.endsWith(".backup")).sorted().toList();
+            }
         }
         try (Stream<Path> files = Files.walk(root.resolve(folder))) {
             return files.filter(file -> !Files.isDirectory(file))

@@ -63,13 +63,18 @@ public final class Main {
     @Command(description = "Store a backup, read it back, and then delete the oldest ones of this cluster.")
     String create(@Mixin StoreOptions store, @Mixin AdminOptions member,
             @Option(names = "--keep", paramLabel = "N", required = true,
-                    description = "How many backups remain, including this one.") int keep)
+                    description = "How many backups remain, including this one.") int keep,
+            @Option(names = "--started-empty",
+                    description = "Fail if the store has only backups of other clusters.") boolean empty)
             throws IOException {
         if (keep < 1) {
             throw new CommandException(ExitStatus.USAGE, "--keep is " + keep + "; allowed: 1 or more");
         }
         try (Backups backups = store.open(); AdminPort port = member.open()) {
             IncomingBackup backup = new IncomingBackup(port.backup());
+            if (empty) {
+                backups.refuseToHideOthers(backup.cluster());
+            }
             String name = backups.add(backup.cluster(), Instant.now(), backup::writeTo);
             Output.note(spec, "stored and verified in " + backups + ": " + backup);
             backups.prune(name, keep).forEach(old -> Output.note(spec, "deleted " + old));

@@ -55,6 +55,7 @@ final class RestoreCommand implements Callable<String> {
         if (target.isWritten(into)) {
             return "an earlier attempt has written the volume";
         }
+        target.runsUnattended();
         try (Backups backups = store.open()) {
             if (!backup.equals(LATEST)) {
                 return restore(backups, backup, "");
@@ -68,7 +69,8 @@ final class RestoreCommand implements Callable<String> {
                 throw new CommandException(ExitStatus.NO,
                         "there is no backup in %s; check the store and its prefix".formatted(backups));
             }
-            target.begin(LostCluster.ofBackup(emptyBackup()), into);
+            target.begin(LostCluster.ofBackup(emptyBackup(InitialState.LOCAL)), into);
+            // The operator recognises the end of this sentence.
             return "there is no backup in %s, so the cluster starts empty".formatted(backups);
         }
     }
@@ -88,9 +90,9 @@ final class RestoreCommand implements Callable<String> {
      * An empty cluster also gets its volume from here. So the operator never has to decide whether an empty
      * volume means that there was no backup.
      */
-    private static InputStream emptyBackup() throws IOException {
+    static InputStream emptyBackup(InitialState initial) throws IOException {
         UUID cluster = UUID.randomUUID();
-        StateSnapshot state = InitialState.LOCAL.snapshot(new StateMachine(cluster, StoreRegistry.ALL));
+        StateSnapshot state = initial.snapshot(new StateMachine(cluster, StoreRegistry.ALL));
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         BackupFile file = new BackupFile(out);
         Bytes header =

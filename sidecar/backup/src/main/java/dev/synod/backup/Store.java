@@ -12,7 +12,10 @@ interface Store extends AutoCloseable {
         void writeTo(OutputStream out) throws IOException;
     }
 
-    /** The names of all files below a folder. It is empty only if the store says that there is none. */
+    /**
+     * The names of all files below a folder. It is empty only if the store says that there is none. Without
+     * the folder, a store may name other backups that it has.
+     */
     List<String> list(String folder) throws IOException;
 
     /** Writes a file, which gets its name only when it is complete and durable. */

@@ -80,6 +80,23 @@ final class BackupsTest {
     }
 
     @Test
+    void backupsThatSynodctlWroteToTheSameClaimAreNotTreatedAsAnEmptyStore() throws IOException {
+        Files.createFile(folder.resolve("20261123T030000Z-7d4cbe29.backup"));
+        assertThatThrownBy(backups(VolumeKeys.NONE)::names).hasMessageContaining("7d4cbe29.backup");
+        String added = add(NEW, 0);
+        assertThat(backups(VolumeKeys.NONE).names()).containsExactly(added);
+    }
+
+    @Test
+    void anEmptyClusterMayNotHideTheBackupsOfAnEarlierOne() throws IOException {
+        Backups backups = backups(VolumeKeys.NONE);
+        backups.refuseToHideOthers(OLD);
+        String good = add(OLD, 0);
+        backups.refuseToHideOthers(OLD);
+        assertThatThrownBy(() -> backups.refuseToHideOthers(NEW)).hasMessageContaining(good);
+    }
+
+    @Test
     void aBackupThatBreaksOffLeavesNothing() throws IOException {
         assertThatThrownBy(() -> backups(VolumeKeys.NONE).add(NEW, NOON, out -> {
             throw new IOException("the member has ended");

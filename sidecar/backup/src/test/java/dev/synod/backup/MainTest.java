@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 import dev.synod.client.Coordination;
 import dev.synod.client.Value;
+import dev.synod.state.InitialState;
+import dev.synod.state.Level;
 import dev.synod.state.Restore;
 import dev.synod.state.StateMachine;
 import dev.synod.state.registry.StoreRegistry;
@@ -19,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
@@ -55,6 +58,7 @@ final class MainTest {
         final Map<String, String> options = new HashMap<>(Map.of("--name", "orders"));
         final Map<String, String> variables = new HashMap<>(S3Server.CREDENTIALS);
         final UUID id = UUID.randomUUID();
+        String firstRevision = "Time";
 
         Site(Path folder, String endpoint) {
             this.folder = folder;
@@ -90,7 +94,8 @@ final class MainTest {
 
         Ended restore(String backup, String... more) throws Exception {
             return run(Stream.concat(Stream.of("restore", backup, "--into=" + volume, "--cluster-id=" + id,
-                    "--address=127.0.0.1:7401", "--first-revision=Time", "--yes"), Stream.of(more))
+                    "--first-revision=" + firstRevision,
+                    "--address=127.0.0.1:7401", "--yes"), Stream.of(more))
                     .toArray(String[]::new));
         }
 
@@ -231,6 +236,26 @@ final class MainTest {
         assertThat(other.restore("Latest").report()).contains("already contains a volume");
         assertThat(site.state().clusterId()).isEqualTo(site.id);
         assertThat(site.state().revision()).isEqualTo(first);
+    }
+
+    @Test
+    void aBackupAheadOfTheClockNeedsAChosenRevisionAndIsNotHiddenByAnEmptyCluster(@TempDir Path folder)
+            throws Exception {
+        long ahead = 8_000_000_000_000_000L;
+        Site site = new Site(folder, "http://127.0.0.1:1");
+        site.options.put("--store", folder.toString());
+        try (Backups backups = new Backups(new FolderStore(folder), "orders", VolumeKeys.NONE)) {
+            backups.add(UUID.randomUUID(), Instant.now(),
+                    RestoreCommand.emptyBackup(new InitialState(Level.KNOWN, ahead))::transferTo);
+        }
+        assertThat(site.run("create", "--keep=1", "--started-empty",
+                "--admin=" + cluster.member(0).adminEndpoint()).report()).contains("would hide");
+
+        site.firstRevision = String.valueOf(ahead);
+        site.restoresNothing("ahead of the clock");
+        site.firstRevision = String.valueOf(ahead + 5_000_000_000L);
+        assertThat(site.restore("Latest").status()).isZero();
+        assertThat(site.state().revision()).isEqualTo(ahead + 5_000_000_000L);
     }
 
     @Test

@@ -56,6 +56,11 @@ final class RevisionOptions {
         return first != null ? first : System.getenv().getOrDefault("SYNOD_FIRST_REVISION", "");
     }
 
+    /** Whether the user has chosen this first revision, or the era that leads to it. */
+    boolean isChosen(long revision) {
+        return era > 1 || text().equals(String.valueOf(revision));
+    }
+
     /** The revision that the clock stands for. */
     static long clock() {
         return ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());

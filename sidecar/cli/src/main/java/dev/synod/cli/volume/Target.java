@@ -34,6 +34,8 @@ public final class Target {
     /** The folder of the new volume. */
     private Path folder = Path.of("");
 
+    private boolean unattended;
+
     @Mixin private OutputOption output = new OutputOption();
 
     @Mixin private KeyOption key = new KeyOption();
@@ -59,6 +61,11 @@ public final class Target {
             description = "Write the new volume. Without this option, only the plan is printed.")
     private boolean confirmed;
     // spotless:on
+
+    /** Makes the warning about repeated fencing tokens an error, because nobody would read it. */
+    public void runsUnattended() {
+        unattended = true;
+    }
 
     /** The keys of the old and the new volume. */
     VolumeKeys keys() {
@@ -140,6 +147,13 @@ public final class Target {
         UUID cluster = clusterId == null ? UUID.randomUUID() : clusterId;
         UUID member = memberId == null ? UUID.randomUUID() : memberId;
         NewEra newEra = NewEra.of(lost, cluster, revision);
+        if (unattended && newEra.revisionBefore() > RevisionOptions.clock()
+                && !revision.isChosen(newEra.revisionAfter())) {
+            throw new CommandException(ExitStatus.USAGE, """
+                    the revision of the backup is ahead of the clock, so fencing tokens could repeat; set \
+                    spec.bootstrap.firstRevision (--first-revision) above %s and above the tokens of all \
+                    earlier clusters, and raise it for each restore""".formatted(newEra.revisionAfter()));
+        }
         if (confirmed) {
             try (FileDisk disk = FileDisk.open(folder)) {
                 lost.begin(key.decrypted(disk), VolumeLimits.DEFAULT, cluster, member, reached,
