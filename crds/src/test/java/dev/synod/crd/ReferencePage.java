@@ -56,10 +56,12 @@ final class ReferencePage {
         without interruption ([rotate certificates](rotate-certificates.md)) |
         | `%s` | UUID of a member | after the permanent loss of a quorum, the operator creates a new \
         cluster from the volume of this member ([recovery](recovery.md)) |
+        | `%s` | any new text, such as a time | the operator takes one \
+        [backup](back-up-and-restore.md#back-up-now) |
 
         `status.members` has the UUIDs. These annotations may stay, because the new members have other UUIDs.
         """.formatted(Annotations.PAUSED, Annotations.RESTART, Annotations.REPLACE_MEMBER,
-                Annotations.RENEW_CERTIFICATES, Annotations.RECOVER_FROM);
+                Annotations.RENEW_CERTIFICATES, Annotations.RECOVER_FROM, Annotations.BACKUP_NOW);
     // spotless:on
 
     private ReferencePage() {}

@@ -353,8 +353,8 @@ final class World {
                         (slot, pod) -> assertThat(pod.hash).isEqualTo(desired.hash(slot.set())));
                 image = desired.image();
             }
-            case Action.BeginRestore _,Action.CreateFirstClaim _,Action.RunRestore _,
-                    Action.FinishRestore _ -> throw new AssertionError("no spec asks for a restore");
+            case Action.BeginRestore _,Action.CreateFirstClaim _,Action.RunRestore _,Action.FinishRestore _ ->
+                    throw new AssertionError("no spec asks for a restore");
             case Action.RaiseLevel it -> throw new AssertionError("all members have one level");
             case Action.RefuseImage it -> throw new AssertionError("all images have one level");
             case Action.PatchAppImages(Slot slot) ->
