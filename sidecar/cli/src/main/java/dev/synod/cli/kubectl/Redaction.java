@@ -14,13 +14,16 @@ final class Redaction {
     /** The values of environment variables and HTTP headers, and the settings of volume drivers. */
     private static final Set<String> SETTINGS = Set.of("value", "volumeAttributes", "options");
     private static final Set<String> COMMAND_LINE = Set.of("command", "args");
+    private static final Pattern ANNOTATIONS = Pattern.compile("""
+            synod\\.dev/(backup-now|paused|pod-hash|recover-from|recovery|renew-certificates|\
+            replace-member|restart|rotation-stage)""");
 
     /**
      * What follows these texts is secret: the operator quotes the last output of a container, a JVM prints
      * its options from the environment, and a URL may contain a password.
      */
     private static final Pattern QUOTED =
-            Pattern.compile("(last message: |Picked up \\w+: ).*|(://)[^/\\s@\"]+(?=@)");
+            Pattern.compile("(last message: |Picked up \\w+: ).*|(://)[^/\\s\"]+(?=@)");
 
     private Redaction() {}
 
@@ -66,11 +69,11 @@ final class Redaction {
                 || (COMMAND_LINE.contains(field) && !object.text("name").equals(Cluster.SIDECAR));
     }
 
-    /** Tools such as {@code kubectl apply} copy the whole object into an annotation. */
+    /** {@code kubectl apply} and the operator copy other fields into annotations. */
     private static JsonObject annotations(JsonObject annotations) {
         JsonObject kept = new JsonObject();
         annotations.asMap().forEach((name, value) -> kept.add(name,
-                name.startsWith("synod.dev/") ? of(value) : new JsonPrimitive(HIDDEN)));
+                ANNOTATIONS.matcher(name).matches() ? of(value) : new JsonPrimitive(HIDDEN)));
         return kept;
     }
 }

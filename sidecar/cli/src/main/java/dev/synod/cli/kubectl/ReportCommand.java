@@ -102,6 +102,7 @@ public final class ReportCommand implements Callable<Integer> {
                 return json(found);
             });
         }
+        addBackups(zip, cluster, objects);
         Set<String> names = new HashSet<>();
         objects.forEach(object -> names.add(object.text("kind") + "/" + object.name()));
         add(zip, "events.json", () -> json(cluster.kubectl().list("events").stream()
@@ -110,6 +111,21 @@ public final class ReportCommand implements Callable<Integer> {
                 .toList()));
         return objects.stream().filter(object -> object.text("kind").equals("Pod")
                 && !object.text("metadata", "labels", "synod.dev/set").isEmpty()).toList();
+    }
+
+    /** The Jobs of scheduled backups and their pods do not have the label of the cluster. */
+    private void addBackups(ZipOutputStream zip, Cluster cluster, List<Json> objects) throws IOException {
+        List<Json> found = new ArrayList<>();
+        add(zip, "backups.json", () -> {
+            found.addAll(cluster.kubectl().list("jobs,pods", "--selector=synod.dev/backup=" + cluster.name()));
+            return json(found);
+        });
+        objects.addAll(found);
+        for (Json object : found) {
+            if (object.text("kind").equals("Pod")) {
+                add(zip, "logs/" + object.name() + ".log", () -> log(cluster.kubectl(), object));
+            }
+        }
     }
 
     private void addMembers(ZipOutputStream zip, Cluster cluster, List<Json> pods) throws IOException {

@@ -150,7 +150,7 @@ public abstract class RequestCommand implements Callable<Integer> {
 
     /** Restarts all pods. */
     @Command(name = "restart",
-            description = "Restart the pods of the members one by one, without a loss of the quorum.",
+            description = "Restart the pods of the members one by one. Only a single voter has a pause.",
             footer = {"", "Examples:",
                 "  kubectl synod restart"})
     public static final class Restart extends RequestCommand {
@@ -208,8 +208,21 @@ public abstract class RequestCommand implements Callable<Integer> {
             String earlier = cluster.annotation(ANNOTATION);
             String pending = Json.find(cluster.members(), earlier, "id").text("name");
             if (!earlier.isEmpty() && !pending.isEmpty() && !pending.equals(pod)) {
-                throw refusal(
-                        "the member in %s is being replaced; wait until that is done".formatted(pending));
+                throw refusal("""
+                        the member in %s is being replaced; wait until that is done, or remove the \
+                        annotation %s""".formatted(pending, ANNOTATION));
+            }
+            // Such a request would stay, and delete the volume when nobody expects it.
+            Json member = Json.find(cluster.members(), pod, "name");
+            if (member.text("health").equals("Unreachable")) {
+                throw refusal("""
+                        the member in %s does not respond, so the operator cannot replace it; if its node \
+                        is lost, see docs/operate/replace-a-member.md""".formatted(pod));
+            }
+            if (isVoter(member) && cluster.members().stream().filter(Replace::isVoter).count() == 1) {
+                throw refusal("""
+                        %s is the only voter and has the only copy of the data; raise spec.voters.replicas \
+                        to 3 first""".formatted(pod));
             }
             cluster.annotate(ANNOTATION, replaced);
             return "requested the replacement of the member %s in %s of %s".formatted(replaced, pod, cluster);
@@ -222,6 +235,10 @@ public abstract class RequestCommand implements Callable<Integer> {
             return cluster.isReady() && !id.isEmpty() && !id.equals(replaced)
                     ? "%s has the new member %s, and the cluster is ready".formatted(pod, id)
                     : null;
+        }
+
+        private static boolean isVoter(Json member) {
+            return member.text("role").equals("Voter");
         }
 
         private String idIn(Cluster cluster) {

@@ -245,6 +245,10 @@ final class PluginTest {
         assertThat(run("replace", "orders-7").err()).contains("are in: orders-0, orders-1, orders-2");
         write("cluster", annotated.formatted("'synod.dev/replace-member': 'c'"));
         assertThat(run("replace", "orders-1").err()).contains("the member in orders-2 is being replaced");
+        write("cluster", CLUSTER.replace("Behind", "Unreachable"));
+        assertThat(run("replace", "orders-1").err()).contains("does not respond");
+        write("cluster", CLUSTER.replace("'Voter', health: 'Healthy'", "'Observer', health: 'Healthy'"));
+        assertThat(run("replace", "orders-1").err()).contains("is the only voter");
         write("cluster", annotated.formatted("'synod.dev/paused': 'true'"));
         assertThat(run("restart").err()).contains("is paused");
         write("cluster", CLUSTER.replace("backup: {}", "hibernate: true"));
@@ -257,7 +261,7 @@ final class PluginTest {
     void aReportHasNoSecretsAndNamesWhatIsMissing() throws IOException {
         write("cluster", CLUSTER.replace("backup: {}",
                 """
-                        backup: {s3: {endpoint: 'https://user:SECRET@store.test'}},
+                        backup: {s3: {endpoint: 'https://user:a@SECRET@store.test'}},
                         template: {spec: {containers: [
                           {name: 'app', env: [{name: 'PASSWORD', value: 'SECRET'}]}]}}""")
                 .replace("'fine'", "'app ended with status 1; last message: SECRET'"));
@@ -266,7 +270,8 @@ final class PluginTest {
                         {items: [{kind: 'Pod',
                           metadata: {name: 'orders-0', namespace: 'shop', labels: {'synod.dev/set': 'voter'},
                             managedFields: [{f: 'SECRET'}],
-                            annotations: {'synod.dev/restart': 'noon', last: 'SECRET'}},
+                            annotations: {'synod.dev/restart': 'noon', last: 'SECRET',
+                              'synod.dev/pod-metadata': 'SECRET'}},
                           spec: {volumes: [{csi: {volumeAttributes: {key: 'SECRET'}}}],
                             initContainers: [{name: 'synod', args: ['--form=member'],
                               env: [{value: 'SECRET'}]}],
@@ -282,6 +287,8 @@ final class PluginTest {
                    message: 'SECRET'}]}""");
         printing("logs-orders-0", "Picked up JAVA_TOOL_OPTIONS: -Dkey=SECRET\nmember begins");
         write("get-jobs", FORBIDDEN);
+        printing("get-jobs,pods", "{items: [{kind: 'Pod', metadata: {name: 'orders-backup-1'}}]}");
+        printing("logs-orders-backup-1", "the store is full");
         Path file = folder.resolve("report.zip");
 
         assertThat(run("report", "-f", file).status()).isZero();
@@ -294,6 +301,7 @@ final class PluginTest {
         }
         assertThat(content).doesNotContain("SECRET").contains("PASSWORD", "store.test", "--form=member",
                 "noon", "scheduled", "member begins", "logs/orders-0.previous.log", "members.json",
+                "the store is full",
                 "jobs.json: kubectl get failed: Error from server (Forbidden)");
         assertThat(calls("")).noneMatch(call -> call.matches("(?i).*(secret|configmap|container=app).*"));
         assertThat(run("report", "-f", file).err()).contains("exists; choose another --file");
