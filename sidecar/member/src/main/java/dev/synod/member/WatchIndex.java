@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the watches that the events of a command concern, without visiting the others. Single keys, locks and
- * elections are in maps, and ranges in an interval tree. Watches of the same keys, lock or election form a
+ * elections are in maps, and ranges in an interval index. Watches of the same keys, lock or election form a
  * group, whose events are collected once.
  */
 final class WatchIndex<W> {
@@ -31,18 +31,18 @@ final class WatchIndex<W> {
             new TreeMap<>(Comparator.comparing(KeyRange::from).thenComparing(KeyRange::end));
     /** The groups that have events, in the order of their first event. */
     private final List<Group<W>> concerned = new ArrayList<>();
-    /** The tree of {@link #ranges}. It is built again when a value changes after they have changed. */
+    /** The index of {@link #ranges}. It is built again when a value changes after they have changed. */
     private @Nullable Interval<W> root;
     private long eventsMax;
 
     /**
-     * A node of a balanced tree that is sorted by the first keys of the ranges.
+     * A node of a balanced index that is sorted by the first keys of the ranges.
      *
-     * @param reach from the first key to the last end of all ranges in this subtree
+     * @param reach from the first key to the last end of all ranges in and below this node
      */
     private record Interval<W>(KeyRange range, Group<W> group, KeyRange reach, @Nullable Interval<W> left,
             @Nullable Interval<W> right) {
-        /** Builds the tree of sorted ranges; null if there are none. */
+        /** Builds the index of sorted ranges; null if there are none. */
         static <W> @Nullable Interval<W> of(List<Map.Entry<KeyRange, Group<W>>> sorted) {
             if (sorted.isEmpty()) {
                 return null;
@@ -57,11 +57,11 @@ final class WatchIndex<W> {
         }
 
         /** An empty end is after all keys. */
-        private static String lastEnd(String end, @Nullable Interval<?> subtree) {
-            if (subtree == null || end.isEmpty()) {
+        private static String lastEnd(String end, @Nullable Interval<?> child) {
+            if (child == null || end.isEmpty()) {
                 return end;
             }
-            String other = subtree.reach.end();
+            String other = child.reach.end();
             return other.isEmpty() || other.compareTo(end) > 0 ? other : end;
         }
     }
