@@ -117,7 +117,8 @@ public final class ReportCommand implements Callable<Integer> {
     private void addBackups(ZipOutputStream zip, Cluster cluster, List<Json> objects) throws IOException {
         List<Json> found = new ArrayList<>();
         add(zip, "backups.json", () -> {
-            found.addAll(cluster.kubectl().list("jobs,pods", "--selector=synod.dev/backup=" + cluster.name()));
+            found.addAll(
+                    cluster.kubectl().list("jobs,pods", "--selector=synod.dev/backup=" + cluster.name()));
             return json(found);
         });
         objects.addAll(found);
