@@ -68,9 +68,12 @@ final class StateMemory implements Rule {
                 : null;
     }
 
+    /** Without a quorum the level is unknown, unless the members already have such a size. */
     private static boolean needsLevel(long stateBytes, Observed observed) {
         Confirmed confirmed = observed.confirmed();
-        return stateBytes > LARGE_BYTES && confirmed != null && confirmed.levels().inUse() < LARGE_LEVEL;
+        return stateBytes > LARGE_BYTES && (confirmed == null
+                ? observed.provisionedBytes() <= LARGE_BYTES
+                : confirmed.levels().inUse() < LARGE_LEVEL);
     }
 
     /** A volume that is too small for a state of this size; null if there is none. */
