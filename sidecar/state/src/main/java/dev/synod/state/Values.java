@@ -2,6 +2,7 @@ package dev.synod.state;
 
 import dev.synod.paxos.Bytes;
 import dev.synod.paxos.MalformedException;
+import dev.synod.state.pages.Copies;
 import dev.synod.state.pages.Cursor;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +23,10 @@ final class Values {
      */
     private static final long REPLAY_BYTES_ENOUGH = 1 << 20;
 
+    /** Readers share the copies of values from this size on. */
+    private static final int SHARED_BYTES_MIN = 1_024;
+
+    private final Copies<String, byte[]> copies = new Copies<>();
     private final Ledger ledger;
     private final Versions versions;
     private long newestChange;
@@ -36,6 +41,9 @@ final class Values {
     /** Sets a value at {@code revision}, which must not be lower than that of any other change. */
     void put(String key, Bytes value, long session, long revision) {
         Version version = versions.put(new Key(key), value, session, revision);
+        if (changedAt(revision)) {
+            copies.forget(nameOfCopy(key, revision));
+        }
         onlyPut = changedAt(revision) ? null : version.with(value);
         newestChange = revision;
     }
@@ -141,7 +149,18 @@ final class Values {
 
     private @Nullable KeyValue get(Key key, long revision) {
         Cursor cursor = versions.find(key, revision);
-        return cursor == null ? null : Version.at(cursor).withValueAt(cursor);
+        return cursor == null ? null : withValue(Version.at(cursor), cursor);
+    }
+
+    private KeyValue withValue(Version version, Cursor cursor) {
+        return version.with(Bytes.of(version.valueBytes() < SHARED_BYTES_MIN
+                ? version.valueAt(cursor)
+                : copies.share(nameOfCopy(version.key().text(), version.modRevision()),
+                        () -> version.valueAt(cursor))));
+    }
+
+    private static String nameOfCopy(String key, long revision) {
+        return revision + " " + key;
     }
 
     /** The keys in a range at {@code revision}, up to the limit of the request and {@code bytesMax}. */
@@ -160,7 +179,7 @@ final class Values {
                 bytes += wanted.keysOnly() ? 0 : version.valueBytes();
                 full = wanted.limit() != 0 && found.size() == wanted.limit() || bytes > bytesMax;
                 if (!full) {
-                    found.add(wanted.keysOnly() ? version.with(Bytes.EMPTY) : version.withValueAt(cursor));
+                    found.add(wanted.keysOnly() ? version.with(Bytes.EMPTY) : withValue(version, cursor));
                 }
             }
             cursor.next();

@@ -150,9 +150,9 @@ record Version(Key key, long modRevision, long endRevision, boolean deleted, lon
                 valueBytes);
     }
 
-    /** The key with the value at the cursor. */
-    KeyValue withValueAt(Cursor cursor) {
-        return with(Bytes.of(cursor.copy(cursor.length() - valueBytes, valueBytes)));
+    /** A copy of the value at the cursor. */
+    byte[] valueAt(Cursor cursor) {
+        return cursor.copy(cursor.length() - valueBytes, valueBytes);
     }
 
     KeyValue with(Bytes value) {

@@ -25,6 +25,15 @@ final class ValuesTest {
     }
 
     @Test
+    void readersOfALargeValueShareOneCopyOfEachVersion() {
+        machine.put("k", "1".repeat(2_000));
+        KeyValue first = get("k");
+        assertThat(get("k").value().array()).isSameAs(first.value().array());
+        machine.put("k", "2".repeat(2_000));
+        assertThat(get("k").value()).isEqualTo(text("2".repeat(2_000)));
+    }
+
+    @Test
     void theRevisionAdvancesOnceForACommitThatChangesSomething() {
         machine.commit(new Operation.Put("a", text("1")), new Operation.Put("b", text("1")));
         assertThat(machine.state.revision()).isEqualTo(2);

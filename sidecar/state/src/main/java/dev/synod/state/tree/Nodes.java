@@ -4,6 +4,7 @@ import dev.synod.paxos.ByteReader;
 import dev.synod.paxos.ByteWriter;
 import dev.synod.paxos.Bytes;
 import dev.synod.state.SnapshotParts;
+import dev.synod.state.pages.Copies;
 import dev.synod.state.pages.Cursor;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,8 +20,8 @@ final class Nodes {
     /** Smaller data takes no more memory than the rest of its answer, so each reader gets its own copy. */
     private static final int SHARED_BYTES_MIN = 128;
 
-    private final Copies<Bytes> data = new Copies<>();
-    private final Copies<List<Acl>> acls = new Copies<>();
+    private final Copies<Key, Bytes> data = new Copies<>();
+    private final Copies<Key, List<Acl>> acls = new Copies<>();
     private final ByteWriter scratch = new ByteWriter(0);
 
     /** By the path of the parent, and then by name. So the children of a node follow each other. */

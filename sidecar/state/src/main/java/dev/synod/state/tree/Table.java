@@ -2,6 +2,7 @@ package dev.synod.state.tree;
 
 import dev.synod.paxos.ByteWriter;
 import dev.synod.paxos.Bytes;
+import dev.synod.state.pages.Copies;
 import dev.synod.state.pages.Cursor;
 import dev.synod.state.pages.SortedPages;
 import java.util.ArrayList;
@@ -31,7 +32,7 @@ final class Table {
     private final Consumer<Key> changed;
     /** Empty for a row that did not exist. */
     private final TreeMap<Key, Bytes> before = new TreeMap<>();
-    private final Copies<Listing> listings = new Copies<>();
+    private final Copies<Key, Listing> listings = new Copies<>();
     /** The last search since the last change. A row is usually read just before it is changed. */
     private @Nullable Search last;
 

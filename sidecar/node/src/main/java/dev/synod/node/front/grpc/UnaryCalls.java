@@ -17,9 +17,11 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
@@ -61,8 +63,11 @@ public final class UnaryCalls {
     <T> void answer(StreamObserver<T> out, Function<RequestFields, CompletableFuture<T>> question) {
         var call = (ServerCallStreamObserver<T>) out;
         CompletableFuture<T> answer = ask(question);
-        call.setOnCancelHandler(() -> answer.cancel(false));
+        // The handler lives as long as the call, and must not keep a response that was discarded.
+        var awaited = new AtomicReference<@Nullable CompletableFuture<T>>(answer);
+        call.setOnCancelHandler(() -> Optional.ofNullable(awaited.get()).ifPresent(it -> it.cancel(false)));
         Uncaught.whenDone(answer, (response, error) -> {
+            awaited.set(null);
             if (call.isCancelled()) {
                 return;
             }

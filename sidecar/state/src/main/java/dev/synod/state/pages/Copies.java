@@ -1,4 +1,4 @@
-package dev.synod.state.tree;
+package dev.synod.state.pages;
 
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
@@ -8,38 +8,39 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the objects that were copied from pages and are still in use. An answer waits until its client reads
- * it, and a thousand clients may ask for one large node. They must share one copy.
+ * it, and a thousand clients may ask for one large value. They must share one copy.
  *
  * <p>It keeps no copy alive. The garbage collector decides whether a copy is found, but that changes no
  * result, because the caller then makes an equal one.
  */
-final class Copies<T> {
-    private static final class Copy<T> extends WeakReference<T> {
-        final Key key;
+public final class Copies<K extends Comparable<K>, T> {
+    private static final class Copy<K, T> extends WeakReference<T> {
+        final K key;
 
-        Copy(Key key, T value, ReferenceQueue<T> collected) {
+        Copy(K key, T value, ReferenceQueue<T> collected) {
             super(value, collected);
             this.key = key;
         }
     }
 
-    private final TreeMap<Key, Copy<T>> byKey = new TreeMap<>();
+    private final TreeMap<K, Copy<K, T>> byKey = new TreeMap<>();
     private final ReferenceQueue<T> collected = new ReferenceQueue<>();
 
-    @Nullable
-    T find(Key key) {
-        Copy<T> copy = byKey.get(key);
+    /** The copy that is in use; null if there is none. */
+    public @Nullable T find(K key) {
+        Copy<K, T> copy = byKey.get(key);
         return copy == null ? null : copy.get();
     }
 
     /** The copy that is in use, or else a new one. */
-    T share(Key key, Supplier<T> copier) {
+    public T share(K key, Supplier<T> copier) {
         T found = find(key);
         return found == null ? put(key, copier.get()) : found;
     }
 
-    T put(Key key, T value) {
-        while (collected.poll() instanceof Copy<?> gone) {
+    /** Notes a new copy, and returns it. */
+    public T put(K key, T value) {
+        while (collected.poll() instanceof Copy<?, ?> gone) {
             byKey.remove(gone.key, gone);
         }
         byKey.put(key, new Copy<>(key, value, collected));
@@ -47,11 +48,11 @@ final class Copies<T> {
     }
 
     /** Must be called when the original changes. */
-    void forget(Key key) {
+    public void forget(K key) {
         byKey.remove(key);
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return byKey.isEmpty();
     }
 }
