@@ -14,8 +14,8 @@ import java.util.concurrent.CompletableFuture;
  * applications take turns. Call it on the event loop.
  */
 final class CallWindow {
-    /** Enough for 100,000 calls a second that take 5 ms each. */
-    static final int CALLS_MAX = 512;
+    /** Enough for 25,000 calls a second that take 5 ms each. */
+    static final int CALLS_MAX = 128;
 
     private record Call(CompletableFuture<?> ended, Runnable start) {}
 
