@@ -114,6 +114,7 @@ final class OperatorLivesTest {
     }
 
     @Test
+    @Tag("long")
     void whicheverWriteKillsTheOperatorAClusterWakesWithItsDataAlthoughItsCertificatesHaveExpired()
             throws IOException {
         create("voters: {replicas: 1}, observers: {replicas: 1}");
@@ -169,6 +170,7 @@ final class OperatorLivesTest {
 
     /** Before each of its writes, another operator that knows nothing about it makes two passes. */
     @Test
+    @Tag("long")
     void anOperatorWhoseWritesAllComeTooLateDoesNothingTwice() {
         create("");
         OperatorLife first = operator(write -> false, write -> {});
@@ -217,6 +219,7 @@ final class OperatorLivesTest {
     }
 
     @Test
+    @Tag("long")
     void podsRestartOnceIfVolumesGrowOnlyWhenMounted() {
         create("storage: {size: 1Gi, storageClassName: " + PodsInJvm.GROWS_WHEN_MOUNTED + "}");
         try (OperatorLife operator = operator(write -> false, write -> {})) {
