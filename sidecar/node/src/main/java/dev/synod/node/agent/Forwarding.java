@@ -10,6 +10,7 @@ import dev.synod.node.rpc.Feed;
 import dev.synod.node.rpc.Uncaught;
 import dev.synod.node.rpc.Viewer;
 import io.grpc.Context;
+import io.grpc.KnownLength;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.Marshaller;
@@ -43,7 +44,10 @@ final class Forwarding {
         @Override
         public byte[] parse(InputStream stream) {
             try {
-                return stream.readAllBytes();
+                // Without a length, the JDK would allocate 16 KiB for each message.
+                return stream instanceof KnownLength
+                        ? stream.readNBytes(stream.available())
+                        : stream.readAllBytes();
             } catch (IOException e) {
                 throw new UncheckedIOException("a message could not be read", e);
             }

@@ -32,7 +32,7 @@ public final class FairReads extends DefaultMaxMessagesRecvByteBufAllocator {
     @Override
     public MaxMessageHandle newHandle() {
         return new MaxMessageHandle() {
-            private int bytes = GROWTH * BYTES_MIN;
+            private int bytes = BYTES_MIN;
             private long beganNanos;
 
             @Override
