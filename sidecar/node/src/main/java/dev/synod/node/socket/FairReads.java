@@ -6,12 +6,15 @@ import java.util.function.LongSupplier;
 
 /**
  * Reads a connection once in each turn of the event loop, and only as much as the loop handles in about 2 ms.
- * A limit in bytes is not enough: one frame of HTTP/2 holds fifty small requests, and with a flood of those
+ * A limit in bytes is not enough: one frame of HTTP/2 holds hundreds of new calls, and with a flood of those
  * on many connections a turn would take a second. A renewal needs several turns.
  */
 public final class FairReads extends DefaultMaxMessagesRecvByteBufAllocator {
     static final long SLICE_NANOS = 2_000_000;
-    static final int BYTES_MIN = 512;
+    /** With compressed headers, this is enough to begin three calls. */
+    static final int BYTES_MIN = 64;
+    /** A connection with few requests can read a usual one at once. */
+    static final int QUIET_BYTES = 512;
 
     private static final int GROWTH = 4;
 
@@ -49,7 +52,7 @@ public final class FairReads extends DefaultMaxMessagesRecvByteBufAllocator {
             @Override
             public void readComplete() {
                 long tookNanos = clock.getAsLong() - beganNanos;
-                if (tookNanos > SLICE_NANOS || totalBytesRead() < bytes / GROWTH) {
+                if (tookNanos > SLICE_NANOS || (totalBytesRead() < bytes / GROWTH && bytes > QUIET_BYTES)) {
                     bytes = Math.max(bytes / 2, BYTES_MIN);
                 } else if (totalBytesRead() >= bytes) {
                     bytes = Math.min(bytes * (tookNanos * GROWTH < SLICE_NANOS ? GROWTH : 2), bytesMax);

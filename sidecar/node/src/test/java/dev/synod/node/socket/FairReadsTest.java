@@ -53,6 +53,6 @@ final class FairReadsTest {
     void aQuietConnectionGetsASmallBuffer() {
         turns(Integer.MAX_VALUE, 10);
         turns(30, 10);
-        assertThat(reads.guess()).isEqualTo(FairReads.BYTES_MIN);
+        assertThat(reads.guess()).isEqualTo(FairReads.QUIET_BYTES);
     }
 }
