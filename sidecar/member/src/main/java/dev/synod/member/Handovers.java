@@ -3,7 +3,6 @@ package dev.synod.member;
 import dev.synod.state.Applied;
 import dev.synod.state.Cause;
 import dev.synod.state.Claimant;
-import dev.synod.state.CommandHead;
 import dev.synod.state.Domain;
 import dev.synod.state.Label;
 import dev.synod.state.Session;
@@ -157,24 +156,4 @@ public final class Handovers implements Part {
         clients.clear();
         host.state().sessions().forEach(this::attached);
     }
-
-    @Override
-    public long nextDeadlineNanos() {
-        return Long.MAX_VALUE;
-    }
-
-    @Override
-    public void take(MemberEvent.OfPart event) {}
-
-    @Override
-    public void submitted(CommandHead head) {}
-
-    @Override
-    public void beforeProposing() {}
-
-    @Override
-    public void sessionNotActive(long session) {}
-
-    @Override
-    public void failAll() {}
 }

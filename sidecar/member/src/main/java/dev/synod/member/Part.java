@@ -18,19 +18,21 @@ public interface Part {
     interface Output {}
 
     /** Handles an event, or ignores it if it belongs to another part. */
-    void take(MemberEvent.OfPart event);
+    default void take(MemberEvent.OfPart event) {}
 
     /** Called once in each step, after all events. */
     void tick();
 
     /** When the next step is due; {@link Long#MAX_VALUE} for never. */
-    long nextDeadlineNanos();
+    default long nextDeadlineNanos() {
+        return Long.MAX_VALUE;
+    }
 
     /** A command was submitted here, also on behalf of another member. It has not been proposed yet. */
-    void submitted(CommandHead head);
+    default void submitted(CommandHead head) {}
 
     /** This member leads, and is about to propose the commands that wait. */
-    void beforeProposing();
+    default void beforeProposing() {}
 
     /** A command was applied. Its submitter has not received the outcome yet. */
     void applied(Applied applied);
@@ -39,8 +41,8 @@ public interface Part {
     void restored();
 
     /** A session of this member is suspended, in jeopardy, attached elsewhere, or has ended. */
-    void sessionNotActive(long session);
+    default void sessionNotActive(long session) {}
 
     /** The member is FAULTY, and serves nobody from now on. */
-    void failAll();
+    default void failAll() {}
 }

@@ -26,6 +26,7 @@ final class Values {
     /** Readers share the copies of values from this size on. */
     private static final int SHARED_BYTES_MIN = 1_024;
 
+    /** By revision and key. A key is put at most once in a revision, so a copy is never outdated. */
     private final Copies<String, byte[]> copies = new Copies<>();
     private final Ledger ledger;
     private final Versions versions;
@@ -41,9 +42,6 @@ final class Values {
     /** Sets a value at {@code revision}, which must not be lower than that of any other change. */
     void put(String key, Bytes value, long session, long revision) {
         Version version = versions.put(new Key(key), value, session, revision);
-        if (changedAt(revision)) {
-            copies.forget(nameOfCopy(key, revision));
-        }
         onlyPut = changedAt(revision) ? null : version.with(value);
         newestChange = revision;
     }
@@ -155,12 +153,8 @@ final class Values {
     private KeyValue withValue(Version version, Cursor cursor) {
         return version.with(Bytes.of(version.valueBytes() < SHARED_BYTES_MIN
                 ? version.valueAt(cursor)
-                : copies.share(nameOfCopy(version.key().text(), version.modRevision()),
+                : copies.share(version.modRevision() + " " + version.key().text(),
                         () -> version.valueAt(cursor))));
-    }
-
-    private static String nameOfCopy(String key, long revision) {
-        return revision + " " + key;
     }
 
     /** The keys in a range at {@code revision}, up to the limit of the request and {@code bytesMax}. */

@@ -15,7 +15,7 @@ final class Redaction {
     private static final Set<String> SETTINGS = Set.of("value", "volumeAttributes", "options");
     private static final Set<String> COMMAND_LINE = Set.of("command", "args");
     private static final Pattern ANNOTATIONS = Pattern.compile("""
-            synod\\.dev/(backup-now|paused|pod-hash|recover-from|recovery|renew-certificates|\
+            synod\\.dev/(backup-now|paused|pod-hash|recover-from|renew-certificates|\
             replace-member|restart|rotation-stage)""");
 
     /**

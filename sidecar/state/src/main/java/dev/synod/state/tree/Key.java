@@ -2,6 +2,7 @@ package dev.synod.state.tree;
 
 import dev.synod.paxos.ByteReader;
 import dev.synod.paxos.ByteWriter;
+import dev.synod.paxos.LittleEndian;
 import dev.synod.state.pages.Cursor;
 import dev.synod.state.pages.Probe;
 import java.util.Arrays;
@@ -81,10 +82,11 @@ final class Key implements Probe, Comparable<Key> {
 
     /** Whether the group of a row begins with the group of this key. */
     boolean isPrefixOf(Cursor row) {
-        int length = lengthAt(start.array(), GROUP_AT);
+        int length = LittleEndian.getShort(start.array(), GROUP_AT);
         int text = GROUP_AT + Short.BYTES;
-        return lengthAt(row.array(), row.from() + GROUP_AT) >= length && Arrays.equals(start.array(), text,
-                text + length, row.array(), row.from() + text, row.from() + text + length);
+        return LittleEndian.getShort(row.array(), row.from() + GROUP_AT) >= length
+                && Arrays.equals(start.array(), text, text + length,
+                        row.array(), row.from() + text, row.from() + text + length);
     }
 
     static int compareGroups(Cursor a, Cursor b) {
@@ -105,8 +107,8 @@ final class Key implements Probe, Comparable<Key> {
     }
 
     private static int compareTexts(byte[] a, int aAt, byte[] b, int bAt) {
-        int aLength = lengthAt(a, aAt);
-        int bLength = lengthAt(b, bAt);
+        int aLength = LittleEndian.getShort(a, aAt);
+        int bLength = LittleEndian.getShort(b, bAt);
         int end = Short.BYTES + Math.min(aLength, bLength);
         for (int i = Short.BYTES; i < end; i++) { // for short texts, this is faster than Arrays.compare
             if (a[aAt + i] != b[bAt + i]) {
@@ -114,9 +116,5 @@ final class Key implements Probe, Comparable<Key> {
             }
         }
         return aLength - bLength;
-    }
-
-    private static int lengthAt(byte[] array, int at) {
-        return (array[at] & 0xFF) | (array[at + 1] & 0xFF) << Byte.SIZE;
     }
 }
