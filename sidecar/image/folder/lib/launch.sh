@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Starts one of the programs in this folder. This file is sourced by bin/synod and bin/synodctl, which set:
+# Starts one of the programs in this folder. This file is sourced by the scripts in bin, which set:
 #   home   the folder          program   name of the options and of the cache in lib
 #   main   main class          jar       start of the name of its jar; the jar names the others
 #   own    another option for java, or empty

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param observers their StatefulSet; null if there is none
  * @param pods the pods with the cluster's label
  * @param claims the claims with the cluster's label
- * @param recoveryJob the Job of a recovery; null if there is none
+ * @param recoveryJob the Job of a recovery or a restore; null if there is none
  * @param recoveryPods pods of such a Job, also of a deleted one
  * @param events the events of the object that {@link #unexplained} names
  * @param at when the objects were read

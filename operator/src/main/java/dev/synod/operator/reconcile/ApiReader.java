@@ -43,7 +43,7 @@ final class ApiReader {
                 pods(names),
                 claims(names),
                 client.batch().v1().jobs().inNamespace(namespace).withName(names.recovery()).get(),
-                // One more list, but only during a recovery.
+                // One more list, but only during a recovery or a restore.
                 bootstrap == null || !BootstrapRecord.notesRecovery(bootstrap)
                         ? List.of()
                         : client.pods().inNamespace(namespace).withLabel(RecoveryPod.LABEL, names.cluster())
