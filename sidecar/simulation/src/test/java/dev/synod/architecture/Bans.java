@@ -45,7 +45,7 @@ final class Bans {
     private static final String MUTANT_COMPILER = "dev\\.synod\\.simulation\\.mutants\\.MutantCompiler.*";
 
     /** Finds a copy that is in use. If it was collected, the caller makes an equal one. */
-    private static final String COPIES = "dev\\.synod\\.state\\.\\w+\\.Copies.*";
+    private static final String COPIES = "dev\\.synod\\.state\\.Copies.*";
 
     /** Names a ByteOrder, which is a value. */
     private static final String LITTLE_ENDIAN = "dev\\.synod\\.paxos\\.LittleEndian";

@@ -2,7 +2,6 @@ package dev.synod.state;
 
 import dev.synod.paxos.Bytes;
 import dev.synod.paxos.MalformedException;
-import dev.synod.state.pages.Copies;
 import dev.synod.state.pages.Cursor;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package dev.synod.state.pages;
+package dev.synod.state;
 
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
