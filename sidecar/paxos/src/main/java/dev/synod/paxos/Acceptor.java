@@ -113,27 +113,34 @@ final class Acceptor {
 
     private void answer(UUID to, Message.Prepare prepare) {
         boolean better = Peers.isBelow(prepare.accepted(), prepare.last(), core.accepted, core.log.last());
+        long lacking = core.accepted.equals(prepare.accepted()) ? prepare.last() + 1 : prepare.decided() + 1;
+        long base = core.transfer.baseFor(core.decided);
+        if (!better || lacking > base) {
+            base = core.log.base();
+        } else if (core.transfer.reaching(base) == null) {
+            return; // the candidate repeats its Prepare
+        }
         long from = prepare.suffixFrom();
         if (from == 0 && better) {
-            from = core.accepted.equals(prepare.accepted()) ? prepare.last() + 1 : prepare.decided() + 1;
+            from = lacking;
         }
         List<Entry> suffix = List.of();
         if (from > 0) {
-            from = Math.max(from, core.log.base() + 1);
+            from = Math.max(from, base + 1);
             suffix = from <= core.log.last()
                     ? core.log.slice(from, core.log.last(), core.options.frameBytesMax())
                     : List.of();
         }
-        sendPromise(to, suffix);
+        sendPromise(to, base, suffix);
     }
 
-    private void sendPromise(UUID to, List<Entry> suffix) {
+    private void sendPromise(UUID to, long base, List<Entry> suffix) {
         Message.Promise promise = new Message.Promise(
                 core.promised,
                 core.accepted,
                 core.log.last(),
                 core.decided,
-                core.log.base(),
+                base,
                 core.snapshot == null ? null : core.snapshot.ref(),
                 stream,
                 suffix.isEmpty() ? 0 : suffix.getFirst().index(),
@@ -430,7 +437,7 @@ final class Acceptor {
             return;
         }
         askedNanos = core.nowNanos;
-        sendPromise(leader, List.of());
+        sendPromise(leader, core.log.base(), List.of());
     }
 
     /**

@@ -256,7 +256,7 @@ final class LeaderElection {
         }
         boolean steppedDown = from.equals(core.leader);
         boolean grant = !core.hearsLeader() || steppedDown;
-        core.send(from, new Message.ProbeReply(probe.id(), grant, core.log.base()));
+        core.send(from, new Message.ProbeReply(probe.id(), grant, core.transfer.baseFor(core.decided)));
         if (!grant && core.role == Role.LEADER) {
             core.leadership.greet(from);
         }

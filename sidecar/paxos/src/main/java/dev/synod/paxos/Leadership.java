@@ -13,12 +13,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class Leadership {
     private static final int RETRY_DOUBLINGS_MAX = 4;
-    /**
-     * A Sync is sent, staged and written as a whole, so it should have at most this many windows of bytes. A
-     * follower that lacks more is sent a snapshot instead, unless it can get the entries by Accepts and they
-     * are smaller than the snapshot.
-     */
-    private static final int SNAPSHOT_INSTEAD_WINDOWS = 2;
 
     private final Core core;
     private Ballot ballot = Ballot.BOTTOM;
@@ -180,7 +174,7 @@ final class Leadership {
         // I7: a voter accepts this ballot only together with the whole log that this leader began with.
         boolean accepted = peer.match > 0 || promise.accepted().equals(ballot);
         long required = accepted ? 0 : Math.max(adoptedLast, startIndex);
-        long bytesMax = (long) SNAPSHOT_INSTEAD_WINDOWS * core.options.windowBytes();
+        long bytesMax = core.options.stagedBytesMax();
         boolean shorter = newest != null && newest.index() > from
                 && (core.log.weightBytes(from + 1, required) > bytesMax
                         || core.log.weightBytesFrom(from + 1)

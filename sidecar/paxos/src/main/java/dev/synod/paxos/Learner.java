@@ -295,8 +295,12 @@ final class Learner {
         if (core.blank()) {
             return;
         }
-        if (fetch.blank() || fetch.from() <= core.log.base()) {
-            core.transfer.offer(from);
+        long base = core.transfer.baseFor(core.seal.index());
+        if (fetch.blank() || fetch.from() <= base) {
+            Snapshot own = core.transfer.reaching(base);
+            if (own != null) {
+                core.send(from, new Message.SnapshotOffer(own.ref()));
+            }
         } else if (core.role == Role.LEADER && core.configuration.isObserver(from)) {
             core.leadership.onObserverFetch(from, fetch.from());
         } else if (fetch.from() <= core.decided) {

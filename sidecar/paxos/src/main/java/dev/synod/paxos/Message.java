@@ -28,7 +28,7 @@ public sealed interface Message {
      * Answer to {@link Probe}.
      *
      * @param granted the sender hears no leader and may vote
-     * @param base where the sender's log begins
+     * @param base a candidate that lacks the entry at this index must fetch a snapshot from the sender
      */
     record ProbeReply(long id, boolean granted, long base) implements Message {}
 
@@ -57,7 +57,7 @@ public sealed interface Message {
      * @param accepted ballot of the sender's log
      * @param last end of the sender's log
      * @param decided known decided at the sender
-     * @param base where the sender's log begins
+     * @param base where the sender's log begins, or a later index if the candidate lacks too much of it
      * @param snapshot the sender's newest snapshot, or null
      * @param stream newest stream of this ballot's leader that the sender has seen; 0 for none
      * @param suffixFrom index of the first entry in {@code suffix}

@@ -84,6 +84,14 @@ public record Options(
     }
 
     /**
+     * The most bytes of entries that a member should collect in memory to write them in one batch: from a
+     * Sync, as a candidate, or to enter an epoch. A member that lacks more gets a snapshot.
+     */
+    long stagedBytesMax() {
+        return 2L * windowBytes;
+    }
+
+    /**
      * Whether time has no effect: no timers, no stickiness, and no minimum time between repeated requests.
      */
     public boolean timersOff() {

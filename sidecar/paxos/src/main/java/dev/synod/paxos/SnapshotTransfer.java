@@ -185,15 +185,24 @@ final class SnapshotTransfer {
     }
 
     /**
-     * Offers the own snapshot to a peer that asked for entries that are gone, or asks for one to be taken.
+     * The index up to which a peer gets a snapshot instead of entries, if it keeps all entries up to
+     * {@code through} in memory before it writes them. A full disk has no space for a new snapshot.
      */
-    void offer(UUID to) {
+    long baseFor(long through) {
+        return core.space.diskFull()
+                ? core.log.base()
+                : core.log.baseKeeping(through, Integer.MAX_VALUE, core.options.stagedBytesMax());
+    }
+
+    /** Returns the own snapshot if it reaches {@code index}; otherwise asks for one to be taken. */
+    @Nullable
+    Snapshot reaching(long index) {
         Snapshot own = core.snapshot;
-        if (own == null) {
-            core.out.act(new SnapshotAction.Take());
-        } else {
-            core.send(to, new Message.SnapshotOffer(own.ref()));
+        if (own != null && own.index() >= index) {
+            return own;
         }
+        core.out.act(new SnapshotAction.Take());
+        return null;
     }
 
     long fingerprint(long hash) {
