@@ -13,6 +13,7 @@ import dev.synod.storage.SnapshotFormat;
 import dev.synod.storage.SnapshotReader;
 import dev.synod.storage.SnapshotWriter;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Carries out the snapshot operations of the member on the {@link SnapshotThread}. A state is written or
@@ -24,6 +25,8 @@ final class Snapshots {
     private final Consumer<MemberEvent> report;
     private final Consumer<String> damaged;
     private final Consumer<String> outdated;
+    /** The member waits only for this one. The heap has no space for the state of an earlier one too. */
+    private volatile @Nullable Snapshot restoring;
 
     /**
      * @param report receives events on any thread
@@ -65,6 +68,7 @@ final class Snapshots {
     }
 
     private void restore(Snapshot snapshot) {
+        restoring = snapshot;
         disk.executeOnSnapshots(volume -> {
             try {
                 readOn(snapshot, volume.openSnapshot(snapshot), new StateDecoder());
@@ -75,6 +79,10 @@ final class Snapshots {
     }
 
     private void readOn(Snapshot snapshot, SnapshotReader reader, StateDecoder decoder) {
+        if (!snapshot.equals(restoring)) {
+            reader.close();
+            return;
+        }
         try {
             Bytes piece = reader.next();
             if (piece.length() > 0) {
