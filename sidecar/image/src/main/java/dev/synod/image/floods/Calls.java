@@ -12,6 +12,10 @@ import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioSocketChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -26,6 +30,10 @@ final class Calls implements AutoCloseable {
     private static final int WINDOW_BYTES = 1 << 20;
     private static final long CALL_SECONDS = 10;
 
+    /** On the default threads of gRPC, a flood would delay the heartbeats of {@link HeldLock} itself. */
+    private static final EventLoopGroup LOOP = new MultiThreadIoEventLoopGroup(1,
+            Thread.ofPlatform().name("flood").daemon().factory(), NioIoHandler.newFactory());
+
     private final List<ManagedChannel> channels = new ArrayList<>();
 
     /** Opens {@code count} connections to a member. */
@@ -38,6 +46,7 @@ final class Calls implements AutoCloseable {
         for (int i = 0; i < connections; i++) {
             channels.add(NettyChannelBuilder
                     .forTarget(member.endpoint(), InsecureChannelCredentials.create())
+                    .eventLoopGroup(LOOP).channelType(NioSocketChannel.class).directExecutor()
                     .flowControlWindow(windowBytes).maxInboundMessageSize(MESSAGE_BYTES_MAX).build());
         }
     }

@@ -22,7 +22,7 @@ final class Members implements AutoCloseable {
     private final Distribution distribution;
     private final Path work;
     private final Credentials credentials;
-    private final String cgroup;
+    private final String cgroups;
     private final boolean hasAgent;
     private final int stateMib;
     private volatile List<MemberProcess> flooded = List.of();
@@ -31,15 +31,15 @@ final class Members implements AutoCloseable {
     /**
      * Does not start the members yet.
      *
-     * @param cgroup the common beginning of the paths of five cgroups, which end with 0 to 4 and limit the
-     *     memory of one process each; empty if there are none
+     * @param cgroups for each hierarchy, the beginning of the paths of five cgroups, which end with 0 to 4
+     *     and are for one process each; separated by spaces, and empty if there are none
      */
-    Members(Distribution distribution, Path work, Credentials credentials, String cgroup, boolean hasAgent,
+    Members(Distribution distribution, Path work, Credentials credentials, String cgroups, boolean hasAgent,
             int stateMib) {
         this.distribution = distribution;
         this.work = work;
         this.credentials = credentials;
-        this.cgroup = cgroup;
+        this.cgroups = cgroups;
         this.hasAgent = hasAgent;
         this.stateMib = stateMib;
     }
@@ -65,7 +65,7 @@ final class Members implements AutoCloseable {
 
     /** Whether the kernel limits the memory of the members. */
     boolean capped() {
-        return !cgroup.isEmpty();
+        return !cgroups.isEmpty();
     }
 
     /** The memory limit of each process, as in a container. */
@@ -93,7 +93,7 @@ final class Members implements AutoCloseable {
 
     private void start(MemberProcess member, int index) throws IOException {
         member.start(new Distribution.Start.Sized(stateMib));
-        if (capped()) {
+        for (String cgroup : capped() ? cgroups.split(" ", -1) : new String[0]) {
             Files.writeString(Path.of(cgroup + index, "cgroup.procs"), String.valueOf(member.handle().pid()));
         }
     }
