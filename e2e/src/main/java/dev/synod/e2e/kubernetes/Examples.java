@@ -1,9 +1,5 @@
 package dev.synod.e2e.kubernetes;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import dev.synod.crd.Annotations;
-import dev.synod.crd.BackupStatus;
 import dev.synod.crd.CoordinationCluster;
 import dev.synod.crd.CoordinationClusterStatus;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -14,8 +10,6 @@ import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.ExecWatch;
 import io.fabric8.kubernetes.client.dsl.Resource;
-import io.fabric8.kubernetes.client.dsl.base.PatchContext;
-import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -28,11 +22,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -128,18 +120,6 @@ public final class Examples {
                 () -> status(cluster).conditions().stream().anyMatch(each -> each.isTrue("Ready")),
                 () -> status(cluster).voters() + " voters: " + status(cluster).conditions().stream()
                         .map(each -> each.type() + "=" + each.status() + " " + each.message()).toList());
-    }
-
-    /** Requests a backup, waits for its success, and returns its name. */
-    public String backUp(String cluster) {
-        String id = UUID.randomUUID().toString();
-        cluster(cluster).patch(PatchContext.of(PatchType.JSON_MERGE),
-                "{\"metadata\":{\"annotations\":{\"%s\":\"%s\"}}}".formatted(Annotations.BACKUP_NOW, id));
-        Supplier<BackupStatus> seen = () -> Objects.requireNonNull(status(cluster).backup(), "no backups");
-        Waiting.until("a backup", PATIENCE, () -> seen.get().hasEnded(id), () -> seen.get().toString());
-        BackupStatus.Request ended = Objects.requireNonNull(seen.get().request());
-        assertThat(ended.state()).as(ended.message()).isEqualTo(BackupStatus.State.Succeeded);
-        return ended.message();
     }
 
     /** Waits until a Job is complete. */

@@ -6,6 +6,7 @@ import dev.synod.crd.Labels;
 import dev.synod.e2e.kubernetes.Examples;
 import dev.synod.e2e.kubernetes.ObjectStore;
 import dev.synod.e2e.kubernetes.Scenario;
+import dev.synod.e2e.kubernetes.Terminal;
 import dev.synod.e2e.kubernetes.Waiting;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import java.io.IOException;
@@ -54,10 +55,10 @@ final class RestoreScenario extends Scenario {
         apply(key);
         examples().awaitReady(NAME);
         if (FULL) { // an older backup, which lacks the values
-            examples().backUp(NAME);
+            backUp();
         }
         VALUES.forEach((name, value) -> examples().synodctl(NAME + "-0", "kv", "put", name, value));
-        backup = examples().backUp(NAME);
+        backup = backUp();
         assertThat(examples().status(NAME).conditions()).anyMatch(it -> it.isTrue("BackupFresh"));
         lastToken = token();
     }
@@ -100,6 +101,13 @@ final class RestoreScenario extends Scenario {
         tryAgainNow();
         figure("to ready after the repair", examples().awaitReady(NAME));
         assertRestored();
+    }
+
+    /** Returns the name of the backup. */
+    private String backUp() {
+        try (Terminal terminal = new Terminal(stage().namespace())) {
+            return terminal.type("kubectl synod backup --timeout 3m").lines().toList().getLast();
+        }
     }
 
     private void apply(String backupKey) {
