@@ -27,6 +27,7 @@ import dev.synod.state.Level;
 import dev.synod.state.Restore;
 import dev.synod.state.StateMachine;
 import dev.synod.state.registry.StoreRegistry;
+import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -41,6 +42,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
@@ -262,6 +264,32 @@ final class AdminTest {
                     .confirmStatus(ConfirmStatusRequest.getDefaultInstance()),
                     Status.Code.UNAVAILABLE, "NO_QUORUM");
             assertThat(status(admin).getMemberId()).isEqualTo(cluster.uuids.get(leader).toString());
+        }
+    }
+
+    @Test
+    void aThirdBackupIsRefusedUntilAnotherHasEndedOrItsClientHasLeft() throws Exception {
+        try (var cluster = new Cluster(folder, 1); var client = Context.current().withCancellation()) {
+            cluster.awaitLeader();
+            for (int i = 0; i < 12; i++) { // more than the connection buffers
+                cluster.put(0, "key-" + i, "x".repeat(1_000_000)).get(30, TimeUnit.SECONDS);
+            }
+            var admin = admin(cluster.nodes.getFirst());
+            Supplier<Iterator<StreamBackupResponse>> backup = () -> {
+                var stream = admin.streamBackup(StreamBackupRequest.getDefaultInstance());
+                stream.next();
+                return stream;
+            };
+            client.call(backup::get);
+            Iterator<StreamBackupResponse> second = backup.get();
+            assertRefused(backup::get, Status.Code.UNAVAILABLE, "BUSY");
+
+            second.forEachRemaining(part -> {});
+            await().ignoreExceptions().until(() -> backup.get().hasNext());
+            assertRefused(backup::get, Status.Code.UNAVAILABLE, "BUSY");
+
+            client.cancel(null);
+            await().ignoreExceptions().until(() -> backup.get().hasNext());
         }
     }
 

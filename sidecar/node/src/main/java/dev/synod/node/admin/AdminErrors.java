@@ -66,6 +66,10 @@ public final class AdminErrors {
         return of(Code.PERMISSION_DENIED, ErrorReason.ERROR_REASON_ROLE_MISSING, text);
     }
 
+    static StatusException busy(String text) {
+        return of(Code.UNAVAILABLE, ErrorReason.ERROR_REASON_BUSY, text);
+    }
+
     /** No member runs. */
     static StatusException noMember(NodeStatus status) {
         return switch (status.phase()) {
@@ -107,8 +111,7 @@ public final class AdminErrors {
             case UNAVAILABLE -> noMember(status);
             case DISK_FULL -> of(Code.RESOURCE_EXHAUSTED, ErrorReason.ERROR_REASON_DISK_FULL,
                     "the disk of the leader is full; enlarge its volume");
-            case BUSY -> of(Code.UNAVAILABLE, ErrorReason.ERROR_REASON_BUSY,
-                    "another change is in progress, or too many requests are waiting; try again");
+            case BUSY -> busy("another change is in progress, or too many requests are waiting; try again");
             case NO_LEADER -> status.role() == Role.LEADER || status.leader() == null || failed.maybeApplied()
                     ? noQuorum(failed.maybeApplied())
                     : notLeader(status);

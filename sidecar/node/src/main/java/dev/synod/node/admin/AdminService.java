@@ -73,6 +73,8 @@ import org.jspecify.annotations.Nullable;
 public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final int BACKUP_FORMAT = 1;
+    /** Each backup keeps the data in memory that is changed or deleted while it runs. */
+    private static final int BACKUPS_MAX = 2;
 
     private final MemberHost host;
     private final Predicate<UUID> connected;
@@ -81,6 +83,7 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
     private final AdminIdentity identity;
     private final PeerSecurity security;
     private final StatusMessages statuses;
+    private int backups;
 
     /**
      * Creates the service of one member.
@@ -446,9 +449,20 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
     @Override
     public void streamBackup(StreamBackupRequest request, StreamObserver<StreamBackupResponse> responses) {
         var stream = (ServerCallStreamObserver<StreamBackupResponse>) responses;
+        if (backups == BACKUPS_MAX) {
+            stream.onError(AdminErrors.busy("""
+                    this member is already sending %s backups; try again later, or ask another member"""
+                    .formatted(backups)));
+            return;
+        }
+        backups++;
         CompletableFuture<BackupStream> begun = new CompletableFuture<>();
         stream.setOnReadyHandler(() -> begun.thenAccept(BackupStream::pump));
-        stream.setOnCancelHandler(() -> begun.thenAccept(BackupStream::pump));
+        stream.setOnCloseHandler(() -> backups--);
+        stream.setOnCancelHandler(() -> {
+            backups--;
+            begun.thenAccept(BackupStream::pump);
+        });
         host.coordinator().read(Consistency.linearizable(), timeout(), state -> {
             NodeStatus status = status();
             StateSnapshot snapshot = state.capture();
