@@ -44,7 +44,7 @@ final class SnapshotSchedule {
         percent = random.between(75, 100);
     }
 
-    /** A peer needs a snapshot and there is none. */
+    /** A peer needs a newer snapshot. */
     void want() {
         wanted = true;
     }
@@ -79,6 +79,7 @@ final class SnapshotSchedule {
         underWay = false;
         wanted = true;
         againAtNanos = member.nowNanos() + AGAIN_AFTER_NANOS;
+        member.paxos(new Event.SnapshotNotTaken());
     }
 
     void restored(long index) {

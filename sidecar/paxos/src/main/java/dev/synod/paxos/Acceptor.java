@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * Accept     Nack     ask for a Sync            append if it follows, or ask   ask to be prepared
  * Heartbeat  Nack     acknowledge               acknowledge, advance decided   ask to be prepared
  * </pre>
+ *
+ * <p>A voter does not answer a Prepare while it takes a snapshot that the candidate needs.
  */
 final class Acceptor {
     private final Core core;
@@ -115,9 +117,7 @@ final class Acceptor {
         boolean better = Peers.isBelow(prepare.accepted(), prepare.last(), core.accepted, core.log.last());
         long lacking = core.accepted.equals(prepare.accepted()) ? prepare.last() + 1 : prepare.decided() + 1;
         long base = core.transfer.baseFor(core.decided);
-        if (!better || lacking > base) {
-            base = core.log.base();
-        } else if (core.transfer.reaching(base) == null) {
+        if (better && lacking <= base && core.transfer.reaching(base) == null) {
             return; // the candidate repeats its Prepare
         }
         long from = prepare.suffixFrom();
@@ -126,21 +126,27 @@ final class Acceptor {
         }
         List<Entry> suffix = List.of();
         if (from > 0) {
-            from = Math.max(from, base + 1);
+            from = Math.max(from, promisedBase() + 1);
             suffix = from <= core.log.last()
                     ? core.log.slice(from, core.log.last(), core.options.frameBytesMax())
                     : List.of();
         }
-        sendPromise(to, base, suffix);
+        sendPromise(to, suffix);
     }
 
-    private void sendPromise(UUID to, long base, List<Entry> suffix) {
+    /** The same in every Promise: a candidate that sees an earlier base starts to fetch again. */
+    private long promisedBase() {
+        long base = core.transfer.baseFor(core.decided);
+        return core.snapshot != null && core.snapshot.index() >= base ? base : core.log.base();
+    }
+
+    private void sendPromise(UUID to, List<Entry> suffix) {
         Message.Promise promise = new Message.Promise(
                 core.promised,
                 core.accepted,
                 core.log.last(),
                 core.decided,
-                base,
+                promisedBase(),
                 core.snapshot == null ? null : core.snapshot.ref(),
                 stream,
                 suffix.isEmpty() ? 0 : suffix.getFirst().index(),
@@ -437,7 +443,7 @@ final class Acceptor {
             return;
         }
         askedNanos = core.nowNanos;
-        sendPromise(leader, core.log.base(), List.of());
+        sendPromise(leader, List.of());
     }
 
     /**

@@ -67,6 +67,9 @@ public sealed interface Event {
      */
     record SnapshotTaken(Snapshot snapshot, long base) implements Event {}
 
+    /** There was no space for a snapshot of the state machine. */
+    record SnapshotNotTaken() implements Event {}
+
     /** The snapshot whose chunks were stored is complete, verified and durable. */
     record SnapshotStaged(Snapshot snapshot) implements Event {}
 

@@ -270,6 +270,11 @@ final class LeaderElection {
         grantedBy(from);
     }
 
+    /** A snapshot could not be stored, so a voter that needs none must get another chance to lead. */
+    void giveWayAgain() {
+        waitedForSnapshot = false;
+    }
+
     private void grantedBy(UUID voter) {
         if (granted.contains(voter)) {
             return;

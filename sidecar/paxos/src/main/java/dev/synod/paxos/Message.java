@@ -57,7 +57,7 @@ public sealed interface Message {
      * @param accepted ballot of the sender's log
      * @param last end of the sender's log
      * @param decided known decided at the sender
-     * @param base where the sender's log begins, or a later index if the candidate lacks too much of it
+     * @param base where the sender's log begins, or a later index if the log is long
      * @param snapshot the sender's newest snapshot, or null
      * @param stream newest stream of this ballot's leader that the sender has seen; 0 for none
      * @param suffixFrom index of the first entry in {@code suffix}

@@ -68,6 +68,7 @@ public final class Replica {
             case Event.Campaign campaign -> core.election.campaign(null);
             case Event.Activate activate -> activate();
             case Event.SnapshotTaken taken -> snapshotTaken(taken);
+            case Event.SnapshotNotTaken failed -> core.transfer.takingFailed(true);
             case Event.SnapshotStaged staged -> snapshotStaged(staged.snapshot());
             case Event.StagingFailed failed -> core.transfer.onFailed(failed.snapshot());
             case Event.ChunkRead read -> core.transfer.onChunkRead(read);
@@ -148,6 +149,7 @@ public final class Replica {
         }
         long base = Math.max(core.log.base(), Math.min(taken.base(), snapshot.index()));
         core.snapshot = snapshot;
+        core.transfer.takingFailed(false);
         core.write(new WalRecord.SnapshotTaken(snapshot, base));
         core.log.dropUpTo(base);
     }

@@ -24,7 +24,8 @@ public sealed interface SnapshotAction {
             implements SnapshotAction {}
 
     /**
-     * A peer needs a snapshot and there is none: take one now, and answer with {@link Event.SnapshotTaken}.
+     * A peer needs a newer snapshot: take one now, and answer with {@link Event.SnapshotTaken} or
+     * {@link Event.SnapshotNotTaken}.
      */
     record Take() implements SnapshotAction {}
 

@@ -20,6 +20,8 @@ final class SnapshotTransfer {
     private int attempts;
     private @Nullable Snapshot complete;
     private Recovered.@Nullable Staged resumable;
+    /** Whether the last attempt to take an own snapshot failed. */
+    private boolean takingFailed;
 
     SnapshotTransfer(Core core, Recovered.@Nullable Staged resumable) {
         this.core = core;
@@ -35,6 +37,7 @@ final class SnapshotTransfer {
         copy.askedNanos = askedNanos;
         copy.attempts = attempts;
         copy.complete = complete;
+        copy.takingFailed = takingFailed;
         return copy;
     }
 
@@ -120,6 +123,7 @@ final class SnapshotTransfer {
         if (ref.equals(wanted)) {
             abandon();
             resumable = null; // the store deleted it
+            core.election.giveWayAgain();
         }
     }
 
@@ -185,13 +189,18 @@ final class SnapshotTransfer {
     }
 
     /**
-     * The index up to which a peer gets a snapshot instead of entries, if it keeps all entries up to
-     * {@code through} in memory before it writes them. A full disk has no space for a new snapshot.
+     * The base that this member reports to a peer that keeps all entries up to {@code through} in memory
+     * before it writes them. The peer gets a snapshot instead of the entries up to that base. Without space
+     * for a new snapshot, this member sends all entries that it has.
      */
     long baseFor(long through) {
-        return core.space.diskFull()
+        return takingFailed || core.space.diskFull()
                 ? core.log.base()
                 : core.log.baseKeeping(through, Integer.MAX_VALUE, core.options.stagedBytesMax());
+    }
+
+    void takingFailed(boolean failed) {
+        takingFailed = failed;
     }
 
     /** Returns the own snapshot if it reaches {@code index}; otherwise asks for one to be taken. */
@@ -209,6 +218,7 @@ final class SnapshotTransfer {
         long h = Fingerprint.add(Fingerprint.add(hash, wanted), source);
         h = Fingerprint.add(Fingerprint.add(h, receivedBytes), attempts + (finishing ? ATTEMPTS_MAX + 1 : 0));
         h = Fingerprint.add(h, complete == null ? null : complete.ref());
+        h = takingFailed ? Fingerprint.add(h, 1) : h;
         Recovered.Staged part = resumable;
         return part == null ? h : Fingerprint.add(Fingerprint.add(h, part.ref()), part.receivedBytes());
     }

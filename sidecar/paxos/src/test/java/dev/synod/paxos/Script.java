@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * cluster 3 | cluster 3 inactive | newcomer 4 | activate 1
  * campaign 1 | propose 1 a b | read 2 7 | transfer 1 2 | add-observer 1 4 | remove-observer 1 4
  * reconfigure 1 voters 1,2,4 | reconfigure 1 epoch 0 voters 1,2,4
- * snapshot 1 keep 2 | disk-full 1 on
+ * snapshot 1 keep 2 | snapshot-failed 1 | disk-full 1 on
  * damage 3                   the next bytes of a snapshot that 3 stores are wrong
  * durable 1                  what 1 wrote so far is on disk
  * hold-disk 1 | release-disk 1
@@ -155,6 +155,7 @@ final class Script {
             case "reconfigure" -> reconfigure(member, rest);
             case "snapshot" -> member.taken(Long.parseLong(rest.getLast()));
             case "disk-full" -> new Event.DiskFull(rest.getFirst().equals("on"));
+            case "snapshot-failed" -> new Event.SnapshotNotTaken();
             case "close" -> new Event.LinkClosed(ScriptedGroup.uuid(rest.getFirst()));
             default -> throw new IllegalArgumentException("no command is called " + word);
         };
