@@ -73,7 +73,7 @@ import org.jspecify.annotations.Nullable;
 public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final int BACKUP_FORMAT = 1;
-    /** Each backup keeps the data in memory that is changed or deleted while it runs. */
+    /** Data that is changed or deleted during a backup stays in memory until that backup ends. */
     private static final int BACKUPS_MAX = 2;
 
     private final MemberHost host;

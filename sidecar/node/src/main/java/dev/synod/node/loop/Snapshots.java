@@ -25,7 +25,7 @@ final class Snapshots {
     private final Consumer<MemberEvent> report;
     private final Consumer<String> damaged;
     private final Consumer<String> outdated;
-    /** The member waits only for this one. The heap has no space for the state of an earlier one too. */
+    /** The newest snapshot to restore. Reading an earlier one stops, because both would not fit the heap. */
     private volatile @Nullable Snapshot restoring;
 
     /**
