@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Three members and an agent run as separate processes with real disks and sockets, under load from the Java
  * client. They are killed, paused, disconnected and restarted. The checkers of the simulation then verify the
- * answers that the applications received.
+ * answers that the applications received. In CI, {@code e2e/faults} covers the faults of the long tests.
  */
 @Tag("whole")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -99,6 +99,7 @@ final class RealProcessesTest {
     }
 
     @Test
+    @Tag("long")
     void theLeaderIsKilledUnderLoadAndStartedAgain() throws InterruptedException {
         LocalMember leader = cluster.leader();
         through("kill", new Fault() {
@@ -115,6 +116,7 @@ final class RealProcessesTest {
     }
 
     @Test
+    @Tag("long")
     void theLeaderIsPausedUnderLoad() throws InterruptedException {
         LocalMember leader = cluster.leader();
         through("pause", new Fault() {
@@ -131,6 +133,7 @@ final class RealProcessesTest {
     }
 
     @Test
+    @Tag("long")
     void theLeaderIsCutOffFromItsPeersUnderLoad() throws InterruptedException {
         LocalMember leader = cluster.leader();
         through("cut", new Fault() {
@@ -147,6 +150,7 @@ final class RealProcessesTest {
     }
 
     @Test
+    @Tag("long")
     void allMembersAreKilledAtOnceAndNothingAcknowledgedIsMissing() throws InterruptedException {
         AppLoad load = new AppLoad("all", cluster.endpoints());
         try {
@@ -164,6 +168,7 @@ final class RealProcessesTest {
     }
 
     @Test
+    @Tag("long")
     void anApplicationBesideAnAgentKeepsItsLockWhileItsMemberIsKilled() throws InterruptedException {
         try (Coordination app = Coordination.builder().endpoint(cluster.agentEndpoint())
                 .ttl(Duration.ofSeconds(10)).connect()) {
