@@ -740,7 +740,8 @@
         </profile>
         <profile>
             <!-- Maven on a JDK 25 compiles in its own process, which takes half the time: Error Prone is slow until the JVM
-                 has compiled it. .mvn/jvm.config has the options for that. -->
+                 has compiled it. .mvn/jvm.config has the options for that. It also turns off the JVM's second compiler,
+                 because that costs a build more processor time than it saves. -->
             <id>same-process</id>
             <activation>
                 <jdk>[25,)</jdk>
