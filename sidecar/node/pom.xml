@@ -13,6 +13,11 @@
     <name>Synod node</name>
     <description>The process: event loop, write-ahead log thread, transport, services, probes, main; voter, observer and agent.</description>
 
+    <properties>
+        <!-- The tests mostly wait, so two JVMs share the classes. No test may use a fixed port. -->
+        <forkCount>2</forkCount>
+    </properties>
+
     <dependencies>
         <!-- What decides. -->
         <dependency>

@@ -47,7 +47,10 @@ public final class Certificates {
     private void keytool(String kind, String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
-                "-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC")); // it ends soon
+                "-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC", // it ends soon
+                // The password is public, so 10,000 rounds would only cost time.
+                "-J-Dkeystore.pkcs12.keyPbeIterationCount=1", "-J-Dkeystore.pkcs12.certPbeIterationCount=1",
+                "-J-Dkeystore.pkcs12.macIterationCount=1"));
         command.addAll(List.of(arguments));
         command.addAll(
                 List.of("-keystore", store.toString(), "-storetype", "PKCS12", "-storepass", PASSWORD));
