@@ -28,7 +28,7 @@ public final class Definition {
         this.client = client;
     }
 
-    /** Replaces it by the definition in this tree. */
+    /** Replaces it by the definition in this tree, and waits until the API server serves it. */
     public void apply() {
         try (InputStream definition = CoordinationCluster.class
                 .getResourceAsStream("/META-INF/fabric8/coordinationclusters.synod.dev-v1.yml")) {
@@ -38,6 +38,9 @@ public final class Definition {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+        Waiting.until("the definition to be served", Duration.ofMinutes(1),
+                () -> client.resources(CoordinationCluster.class).inAnyNamespace().list() != null,
+                () -> "it is not served yet");
     }
 
     /** The UID, which changes when it is recreated. */

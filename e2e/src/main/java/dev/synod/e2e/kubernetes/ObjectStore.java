@@ -44,7 +44,8 @@ public final class ObjectStore implements AutoCloseable {
     public void start() throws IOException {
         process = new ProcessBuilder(PROGRAM, "serve", "s3", folder.resolve("data").toString(),
                 "--addr=" + address.getHostAddress() + ":" + port, "--auth-key=synod," + secret, "--config=",
-                "--dir-cache-time=0s", "--cache-dir=" + folder.resolve("cache")).redirectErrorStream(true)
+                "--dir-cache-time=100ms", // with 0s, rclone keeps a processor busy
+                "--cache-dir=" + folder.resolve("cache")).redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(folder.resolve("log").toFile())).start();
         Waiting.until("the S3 server", Duration.ofMinutes(1), () -> {
             new Socket(address, port).close();

@@ -1,5 +1,6 @@
 package dev.synod.e2e.kubernetes;
 
+import dev.synod.crd.CoordinationCluster;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
@@ -115,11 +116,9 @@ public final class Stage implements AutoCloseable {
 
     @Override
     public void close() {
-        try {
-            // Stop the operator last, because it is needed to delete the clusters.
-            namespace.close();
-        } finally {
-            operator.close();
-        }
+        operator.close(); // first, because its account and its Lease are in the namespace
+        // ManyTeams refuses to start while there is a cluster. The rest can end during the next class.
+        client.resources(CoordinationCluster.class).inNamespace(namespace.name()).delete();
+        namespace.leave();
     }
 }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Upgrades clusters from earlier releases under load. */
-@Order(6)
+@Order(3)
 final class UpgradeScenario extends Scenario {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     /** The level of release 0.2.0. */
