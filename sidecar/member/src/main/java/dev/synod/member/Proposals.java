@@ -379,18 +379,23 @@ final class Proposals {
 
     private void reply(Proposal proposal, long index, long revision, Reply reply) {
         finish(proposal);
-        if (proposal.mayLive && reply instanceof Reply.Refused refused && saysNothingOfEarlier(refused)) {
-            proposal.outcome.failed(Failure.SESSION_OVER, true);
+        Failure unknown = proposal.mayLive ? unknownOutcome(reply) : null;
+        if (unknown != null) {
+            proposal.outcome.failed(unknown, true);
         } else {
             proposal.outcome.replied(index, revision, reply);
         }
     }
 
-    /** Whether the outcome of an earlier attempt is still unknown when its repetition is refused. */
-    private static boolean saysNothingOfEarlier(Reply.Refused refused) {
+    /** The failure to report if the reply to a repetition says nothing about the earlier attempt, or null. */
+    private static @Nullable Failure unknownOutcome(Reply reply) {
+        if (!(reply instanceof Reply.Refused refused)) {
+            return null;
+        }
         return switch (refused.reason()) {
-            case SESSION_ENDED, SESSION_NOT_FOUND, REQUEST_ACKNOWLEDGED -> true;
-            default -> false;
+            case SESSION_ENDED, SESSION_NOT_FOUND -> Failure.SESSION_OVER;
+            case REQUEST_ACKNOWLEDGED -> Failure.NO_LEADER; // the session still exists
+            default -> null;
         };
     }
 

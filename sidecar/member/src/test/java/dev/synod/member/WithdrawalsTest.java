@@ -71,6 +71,21 @@ final class WithdrawalsTest {
         assertThat(leader.member.state().lock("l").queue()).hasSize(1);
     }
 
+    /** The withdrawal of another claim of the session acknowledges all earlier requests. */
+    @Test
+    void aRepeatedClaimThatWasAcknowledgedMeanwhileDoesNotReportTheEndOfItsSession() {
+        Cluster.Node leader = cluster.leader();
+        Cluster.Node follower = cluster.follower();
+        long session = follower.open(10_000);
+        follower.reply(new Command.CancelLock(new Request(session, 2, 2), "l", "other"));
+
+        long waiting = follower.acquire(lock(session, "waiter"), Long.MAX_VALUE);
+        cluster.cut(leader);
+        follower.step(new MemberEvent.LinkClosed(leader.uuid));
+
+        assertThat(follower.failureOf(waiting)).isEqualTo(new Answer.Failed(Failure.NO_LEADER, true));
+    }
+
     @Test
     void aGrantThatTwoCallsReceivedIsReleasedOnlyWhenBothAreGone() {
         Cluster.Node node = cluster.follower();
