@@ -38,7 +38,9 @@ final class Attempts<Q, R> {
         /** Changes something with a request id, so it is repeated. */
         REMEMBERED,
         /** As REMEMBERED, but waits for other clients, for any length of time. */
-        WAITING
+        WAITING,
+        /** As REMEMBERED, but no earlier request can take effect after it; see {@link RequestWindow}. */
+        WITHDRAWAL
     }
 
     private Attempts(
@@ -68,7 +70,7 @@ final class Attempts<Q, R> {
     /**
      * Sends a command with a request id of {@code window}.
      *
-     * @param kind REMEMBERED or WAITING
+     * @param kind REMEMBERED, WAITING or WITHDRAWAL
      * @param budgetNanos the time for all attempts together; {@link Long#MAX_VALUE} for no limit
      * @param maker makes the request of each attempt; the call fails with the exception that it throws
      */
@@ -99,7 +101,7 @@ final class Attempts<Q, R> {
         } else {
             // Another thread may start the request, and must not pass on its own context and deadline.
             Context asked = Context.current();
-            window.begin(kind == Kind.WAITING, requestId -> asked.run(() -> attempt(requestId)));
+            window.begin(kind, requestId -> asked.run(() -> attempt(requestId)));
         }
     }
 

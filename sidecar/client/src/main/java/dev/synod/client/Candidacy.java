@@ -170,8 +170,7 @@ public final class Candidacy implements AutoCloseable {
         private boolean entered;
         private boolean resigning;
         /**
-         * Whether the cluster may have this candidate: the campaign was answered, or broke with an unknown
-         * result.
+         * Whether the cluster may have this candidate: the campaign was answered, or its result is unknown.
          */
         private boolean mayStand;
         /** The reason why the candidacy ends, if it was not closed. */
@@ -179,7 +178,6 @@ public final class Candidacy implements AutoCloseable {
         private final Backoff resignBackoff = new Backoff();
         private long requestId;
         private boolean asked;
-        private @Nullable Runnable whenAnswered;
 
         /** Waits for a closed candidate of the same name, whose withdrawal lasts as long as an outage. */
         private void enter() {
@@ -213,7 +211,7 @@ public final class Candidacy implements AutoCloseable {
                 open.accept(request());
                 return;
             }
-            session.window().begin(true, id -> client.loop().execute(() -> {
+            session.window().begin(Attempts.Kind.WAITING, id -> client.loop().execute(() -> {
                 requestId = id;
                 open.accept(request());
             }));
@@ -248,11 +246,6 @@ public final class Candidacy implements AutoCloseable {
             if (asked) {
                 asked = false;
                 session.window().end(requestId);
-            }
-            if (whenAnswered != null) {
-                Runnable waiting = whenAnswered;
-                whenAnswered = null;
-                waiting.run();
             }
         }
 
@@ -314,9 +307,6 @@ public final class Candidacy implements AutoCloseable {
         public void broken(CoordinationException failure) {
             mayStand = true;
             confirmed = false;
-            if (whenAnswered != null) {
-                answered();
-            }
         }
 
         @Override
@@ -427,13 +417,8 @@ public final class Candidacy implements AutoCloseable {
             }
             resigning = true;
             depose(new Loss(Loss.Kind.RESIGNED, "the candidate resigned"));
-            if (!asked) {
-                leave();
-                return;
-            }
-            // A late campaign could arrive after the resignation, and the candidate would lead unnoticed.
-            whenAnswered = this::leave;
-            client.loop().later(this::answered, client.callNanos());
+            mayStand |= asked;
+            leave();
         }
 
         private void leave() {
@@ -442,7 +427,7 @@ public final class Candidacy implements AutoCloseable {
         }
 
         private void sendResign() {
-            Futures.whenDone(session.command(ElectionServiceGrpc.getResignMethod(),
+            Futures.whenDone(session.withdrawal(ElectionServiceGrpc.getResignMethod(),
                     request -> ResignRequest.newBuilder()
                             .setNamespace(client.namespace()).setSessionId(session.id()).setRequest(request)
                             .setName(key.name()).setCandidateId(key.owner()).build()),

@@ -41,8 +41,8 @@ final class LockClaim implements Owned {
      */
     private int settlements;
     /**
-     * Whether the result of an acquire is unknown. While the lock is held, such a call can only have received
-     * the same grant, unless the lock was broken in between.
+     * Whether the result of an acquire is unknown. While the lock is held, such a call can only receive the
+     * same grant. So it is withdrawn when the lock has been released or broken.
      */
     private boolean mayHoldMore;
     private final Backoff shutOut = new Backoff();
@@ -193,9 +193,6 @@ final class LockClaim implements Owned {
         if (held != null && held.token == token) {
             lose(held, loss);
             grant = null;
-            if (asking == null) {
-                withdrawUnknown();
-            }
             next();
         } else if (asking != null) {
             lostEarly.add(token);
@@ -207,6 +204,10 @@ final class LockClaim implements Owned {
     }
 
     private void next() {
+        if (mayHoldMore && grant == null && !isBusy() && session.state() != SessionState.EXPIRED) {
+            mayHoldMore = false;
+            settle(withdraw());
+        }
         while (!isBusy()) {
             Wanted wanted = waiting.poll();
             if (wanted == null) {
@@ -314,15 +315,7 @@ final class LockClaim implements Owned {
                 && !(failure instanceof LockTimeoutException late
                         && (late.getCause() == null || late.isUnconfirmed()));
         mayHoldMore |= !certain;
-        withdrawUnknown();
         wanted.result.completeExceptionally(failure);
-    }
-
-    private void withdrawUnknown() {
-        if (mayHoldMore && grant == null && session.state() != SessionState.EXPIRED) {
-            mayHoldMore = false;
-            settle(withdraw());
-        }
     }
 
     private void cancelled(Wanted wanted) {
@@ -344,7 +337,7 @@ final class LockClaim implements Owned {
 
     /** Leaves the queue, and releases the lock if it was granted before that. */
     private CompletableFuture<?> withdraw() {
-        return session.command(LockServiceGrpc.getCancelAcquireMethod(),
+        return session.withdrawal(LockServiceGrpc.getCancelAcquireMethod(),
                 request -> CancelAcquireRequest.newBuilder()
                         .setNamespace(client.namespace()).setSessionId(session.id()).setRequest(request)
                         .setName(key.name()).setOwnerId(key.owner()).build())

@@ -15,6 +15,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A request that waits for a lock would stop all others for as long as it waits. If others need space, it
  * is <em>waived</em>: the client gives up its response, and repeats it with another id. This is safe, because
  * a claim that is requested twice is granted once, and the session refuses a late copy of a waived request.
+ *
+ * <p>A <em>withdrawal</em> takes back a claim. If the request for that claim got no answer, a paused member
+ * may still have it, and it could be granted after the withdrawal. So a withdrawal starts only when all
+ * earlier requests have ended or are waived. It then acknowledges them, and the session refuses late copies.
  */
 final class RequestWindow {
     /** Below the 1,024 that a session remembers. */
@@ -25,11 +29,13 @@ final class RequestWindow {
     private final ReentrantLock lock = new ReentrantLock();
     private final TreeMap<Long, Boolean> waitsById = new TreeMap<>();
     private final ArrayDeque<Starter> held = new ArrayDeque<>();
+    private final ArrayDeque<Starter> withdrawals = new ArrayDeque<>();
     private long nextId = 1;
     /** Threads that are starting requests. One that ends at once must not start the next from within. */
     private final Set<Thread> starting = new HashSet<>();
 
-    private record Starter(boolean waits, LongConsumer start) {}
+    /** A request without an id yet. It must acknowledge at least the ids below {@code acksBelow}. */
+    private record Starter(boolean waits, long acksBelow, LongConsumer start) {}
 
     private record Begun(long id, LongConsumer start) {}
 
@@ -37,11 +43,15 @@ final class RequestWindow {
      * Calls {@code start} with an id: on this thread at once if there is space, and otherwise later, on a
      * thread that ends or begins another request.
      */
-    void begin(boolean waits, LongConsumer start) {
+    void begin(Attempts.Kind kind, LongConsumer start) {
         Begun first;
         lock.lock();
         try {
-            held.add(new Starter(waits, start));
+            if (kind == Attempts.Kind.WITHDRAWAL) {
+                withdrawals.add(new Starter(false, nextId, start));
+            } else {
+                held.add(new Starter(kind == Attempts.Kind.WAITING, 0, start));
+            }
             first = first();
         } finally {
             lock.unlock();
@@ -76,10 +86,14 @@ final class RequestWindow {
     long ackedBelow(long id) {
         lock.lock();
         try {
-            return Math.min(id, waitsById.isEmpty() ? nextId : waitsById.firstKey());
+            return Math.min(id, oldestOpen());
         } finally {
             lock.unlock();
         }
+    }
+
+    private long oldestOpen() {
+        return waitsById.isEmpty() ? nextId : waitsById.firstKey();
     }
 
     /**
@@ -119,15 +133,19 @@ final class RequestWindow {
     private @Nullable Begun next() {
         lock.lock();
         try {
-            while (!waitsById.isEmpty() && nextId - waitsById.firstKey() >= WAIVE_BEYOND
-                    && waitsById.firstEntry().getValue()) {
+            Starter withdrawal = withdrawals.peek();
+            long waiveBelow =
+                    Math.max(nextId - WAIVE_BEYOND + 1, withdrawal == null ? 0 : withdrawal.acksBelow);
+            while (oldestOpen() < waiveBelow && waitsById.firstEntry().getValue()) {
                 waitsById.pollFirstEntry();
             }
-            if (held.isEmpty() || !waitsById.isEmpty() && nextId - waitsById.firstKey() >= SPAN_MAX) {
+            ArrayDeque<Starter> due =
+                    withdrawal != null && oldestOpen() >= withdrawal.acksBelow ? withdrawals : held;
+            if (due.isEmpty() || nextId - oldestOpen() >= SPAN_MAX) {
                 stopStarting();
                 return null;
             }
-            Starter starter = held.remove();
+            Starter starter = due.remove();
             long id = nextId++;
             waitsById.put(id, starter.waits);
             return new Begun(id, starter.start);

@@ -2,6 +2,7 @@ package dev.synod.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.client.Attempts.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -13,7 +14,7 @@ class RequestWindowTest {
 
     @Test
     void acknowledgesOnlyRequestsBelowTheOldestOneThatHasNotEnded() {
-        begin(3, false);
+        begin(3, Kind.REMEMBERED);
 
         window.end(2);
 
@@ -24,14 +25,14 @@ class RequestWindowTest {
 
     @Test
     void aRequestDoesNotAcknowledgeItself() {
-        begin(1, false);
+        begin(1, Kind.REMEMBERED);
 
         assertThat(window.ackedBelow(1)).isEqualTo(1);
     }
 
     @Test
     void delaysRequestsThatTheSessionWouldRefuse() {
-        begin(RequestWindow.SPAN_MAX + 5, false);
+        begin(RequestWindow.SPAN_MAX + 5, Kind.REMEMBERED);
 
         assertThat(begun).hasSize(RequestWindow.SPAN_MAX);
         window.end(1);
@@ -44,10 +45,10 @@ class RequestWindowTest {
 
     @Test
     void givesUpTheResponseOfAWaitingRequestWhenOthersNeedSpace() {
-        begin(1, true);
+        begin(1, Kind.WAITING);
 
         for (long id = 2; id < 3 * RequestWindow.SPAN_MAX; id++) {
-            begin(1, false);
+            begin(1, Kind.REMEMBERED);
             window.end(id);
         }
 
@@ -56,11 +57,30 @@ class RequestWindowTest {
     }
 
     @Test
+    void aWithdrawalStartsWhenItCanAcknowledgeAllEarlierRequests() {
+        begin(1, Kind.WAITING);
+        begin(1, Kind.REMEMBERED);
+        begin(1, Kind.WAITING);
+        List<Long> acknowledged = new ArrayList<>();
+
+        window.begin(Kind.WITHDRAWAL, id -> acknowledged.add(window.ackedBelow(id)));
+
+        begin(1, Kind.WAITING);
+        assertThat(begun).as("later requests do not wait").containsExactly(1L, 2L, 3L, 4L);
+        assertThat(acknowledged).isEmpty();
+        assertThat(window.isOpen(3)).as("no request could acknowledge it yet").isTrue();
+        window.end(2);
+        assertThat(acknowledged).containsExactly(4L);
+        assertThat(window.isOpen(3)).isFalse();
+        assertThat(window.isOpen(4)).isTrue();
+    }
+
+    @Test
     void requestsThatEndAsSoonAsTheyStartDoNotFillTheStack() {
-        begin(RequestWindow.SPAN_MAX, false);
+        begin(RequestWindow.SPAN_MAX, Kind.REMEMBERED);
         int held = 100_000;
         for (int i = 0; i < held; i++) {
-            window.begin(false, id -> {
+            window.begin(Kind.REMEMBERED, id -> {
                 begun.add(id);
                 window.end(id);
             });
@@ -77,14 +97,14 @@ class RequestWindowTest {
     void aRequestStartsWhileAnotherThreadIsStillStartingOne() throws Exception {
         CountDownLatch starting = new CountDownLatch(1);
         CountDownLatch goOn = new CountDownLatch(1);
-        Thread slow = new Thread(() -> window.begin(false, id -> {
+        Thread slow = new Thread(() -> window.begin(Kind.REMEMBERED, id -> {
             starting.countDown();
             awaitUninterrupted(goOn);
         }));
         slow.start();
         starting.await();
 
-        begin(1, false);
+        begin(1, Kind.REMEMBERED);
 
         assertThat(begun).containsExactly(2L);
         goOn.countDown();
@@ -99,9 +119,9 @@ class RequestWindowTest {
         }
     }
 
-    private void begin(int count, boolean waits) {
+    private void begin(int count, Kind kind) {
         for (int i = 0; i < count; i++) {
-            window.begin(waits, begun::add);
+            window.begin(kind, begun::add);
         }
     }
 }
