@@ -383,8 +383,9 @@ type Request struct {
 	// An id from 1, chosen by the client and unique within the session, in any order; 0 if the reply need not
 	// be remembered. An id that was used for another command is refused (REQUEST_ID_REUSED).
 	RequestId int64 `protobuf:"varint,1,opt,name=request_id,json=requestId,proto3" json:"request_id,omitempty"`
-	// The client has received the replies to all requests below this id and will not repeat them, so the
-	// replies are deleted. At most request_id. A session may have 1,024 unacknowledged replies.
+	// The client has received or given up the replies to all requests below this id. The replies are deleted,
+	// and those requests are refused from then on. At most request_id. A session may have 1,024 unacknowledged
+	// replies.
 	AckedBelow    int64 `protobuf:"varint,2,opt,name=acked_below,json=ackedBelow,proto3" json:"acked_below,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -379,7 +379,8 @@ type ResignRequest struct {
 	Namespace string `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
 	// The session that makes the request.
 	SessionId int64 `protobuf:"varint,2,opt,name=session_id,json=sessionId,proto3" json:"session_id,omitempty"`
-	// Identifies the request within its session, so that it can be repeated safely.
+	// Identifies the request within its session, so that it can be repeated safely. If Campaign got no answer,
+	// acknowledge it with acked_below; otherwise it can still arrive later, and the candidate can be elected.
 	Request *Request `protobuf:"bytes,3,opt,name=request,proto3" json:"request,omitempty"`
 	// The name of the election.
 	Name string `protobuf:"bytes,4,opt,name=name,proto3" json:"name,omitempty"`

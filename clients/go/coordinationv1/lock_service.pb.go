@@ -339,8 +339,8 @@ type CancelAcquireRequest struct {
 	Namespace string `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
 	// The session that makes the request.
 	SessionId int64 `protobuf:"varint,2,opt,name=session_id,json=sessionId,proto3" json:"session_id,omitempty"`
-	// Identifies this request within its session. It needs an id of its own, not that of AcquireLock. Set
-	// acked_below above the id of AcquireLock; otherwise that call can still arrive later, and be granted.
+	// Identifies this request within its session. Use a higher id than that of AcquireLock, and acknowledge
+	// that call with acked_below; otherwise it can still arrive later, and be granted.
 	Request *Request `protobuf:"bytes,3,opt,name=request,proto3" json:"request,omitempty"`
 	// The name of the lock.
 	Name string `protobuf:"bytes,4,opt,name=name,proto3" json:"name,omitempty"`

@@ -19,9 +19,10 @@ final class Attempts<Q, R> {
     private final Function<Request, Q> maker;
     private final Kind kind;
     private final @Nullable RequestWindow window;
-    private final long deadlineNanos;
+    private final long budgetNanos;
     private final Backoff backoff = new Backoff();
     private final CompletableFuture<R> result = new CompletableFuture<>();
+    private volatile long deadlineNanos;
     private volatile long id;
     private volatile @Nullable CompletableFuture<R> call;
     private volatile boolean maybeApplied;
@@ -51,6 +52,11 @@ final class Attempts<Q, R> {
         this.kind = kind;
         this.window = window;
         this.maker = maker;
+        this.budgetNanos = budgetNanos;
+        startClock();
+    }
+
+    private void startClock() {
         deadlineNanos = budgetNanos == Long.MAX_VALUE ? Long.MAX_VALUE : client.time().nanos() + budgetNanos;
     }
 
@@ -101,7 +107,12 @@ final class Attempts<Q, R> {
         } else {
             // Another thread may start the request, and must not pass on its own context and deadline.
             Context asked = Context.current();
-            window.begin(kind, requestId -> asked.run(() -> attempt(requestId)));
+            window.begin(kind, requestId -> {
+                if (kind == Kind.WITHDRAWAL) {
+                    startClock(); // it may have waited for requests that used all of their time
+                }
+                asked.run(() -> attempt(requestId));
+            });
         }
     }
 
@@ -159,9 +170,8 @@ final class Attempts<Q, R> {
         long delayNanos = Math.max(failure.retryAfterNanos(), backoff.nanos());
         boolean hasTime = deadlineNanos == Long.MAX_VALUE
                 || deadlineNanos - client.time().nanos() - delayNanos > 0;
-        boolean waived = window != null && !window.isOpen(id);
         boolean worthIt = failure.isPassing()
-                || waived && failure.reason() == ErrorReason.ERROR_REASON_REQUEST_ACKNOWLEDGED;
+                || isWaived() && failure.reason() == ErrorReason.ERROR_REASON_REQUEST_ACKNOWLEDGED;
         // A sidecar that is stopping, or that refuses the token, has not looked at the request, so even a
         // command without an id can be sent again.
         boolean repeatable =
@@ -172,12 +182,16 @@ final class Attempts<Q, R> {
             return;
         }
         client.loop().later(() -> {
-            if (waived) {
+            if (isWaived()) {
                 begin();
             } else {
                 attempt(id);
             }
         }, delayNanos);
+    }
+
+    private boolean isWaived() {
+        return window != null && !window.isOpen(id);
     }
 
     /**

@@ -177,6 +177,7 @@ public final class Candidacy implements AutoCloseable {
         private @Nullable CoordinationException refusal;
         private final Backoff resignBackoff = new Backoff();
         private long requestId;
+        /** Whether a campaign was sent and got no message yet. */
         private boolean asked;
 
         /** Waits for a closed candidate of the same name, whose withdrawal lasts as long as an outage. */
@@ -321,14 +322,12 @@ public final class Candidacy implements AutoCloseable {
         @Override
         public void refused(CoordinationException failure) {
             depose(new Loss(Loss.Kind.OTHER, String.valueOf(failure.getMessage())));
-            if (session.state() == SessionState.EXPIRED || failure instanceof SessionExpiredException) {
+            if (session.state() == SessionState.EXPIRED) {
                 over(failure);
                 return;
             }
-            boolean leaves = resigning;
-            resigning = true;
-            answered();
-            if (!leaves) {
+            if (!resigning) {
+                resigning = true;
                 refusal = failure;
                 leave();
             }
@@ -423,11 +422,12 @@ public final class Candidacy implements AutoCloseable {
 
         private void leave() {
             stream.close();
-            queue.add(() -> client.loop().execute(this::sendResign)); // after onDeposed has returned
+            Attempts.Kind kind = asked ? Attempts.Kind.WITHDRAWAL : Attempts.Kind.REMEMBERED;
+            queue.add(() -> client.loop().execute(() -> sendResign(kind))); // after onDeposed has returned
         }
 
-        private void sendResign() {
-            Futures.whenDone(session.withdrawal(ElectionServiceGrpc.getResignMethod(),
+        private void sendResign(Attempts.Kind kind) {
+            Futures.whenDone(session.command(ElectionServiceGrpc.getResignMethod(), kind, client.callNanos(),
                     request -> ResignRequest.newBuilder()
                             .setNamespace(client.namespace()).setSessionId(session.id()).setRequest(request)
                             .setName(key.name()).setCandidateId(key.owner()).build()),
@@ -436,11 +436,12 @@ public final class Candidacy implements AutoCloseable {
 
         private void resigned(@Nullable Throwable failure) {
             boolean stands = failure != null && Client.bare(failure) instanceof CoordinationException known
-                    && (known.maybeApplied() || known.isPassing() || outlasts(known)
+                    && (known.maybeApplied() || known.isPassing() || outlasts(known) || known.needsRepair()
                             || known.reason() == ErrorReason.ERROR_REASON_NO_LEADER);
             if (stands && !ended.isDone() && session.state() != SessionState.EXPIRED) {
-                // Otherwise, the candidate could lead unnoticed.
-                client.loop().later(this::sendResign, resignBackoff.nanos());
+                // Otherwise, the candidate could lead unnoticed. As a withdrawal, this call also keeps a late
+                // copy of the failed one from removing the next candidate of this name.
+                client.loop().later(() -> sendResign(Attempts.Kind.WITHDRAWAL), resignBackoff.nanos());
             } else {
                 over(refusal);
             }

@@ -81,4 +81,10 @@ public class CoordinationException extends RuntimeException {
         return reason == ErrorReason.ERROR_REASON_CONNECTION_LIMIT
                 || reason == ErrorReason.ERROR_REASON_UNAUTHENTICATED;
     }
+
+    /** Returns whether the cluster refuses commands until it is repaired. Sessions keep their claims. */
+    final boolean needsRepair() {
+        return reason == ErrorReason.ERROR_REASON_DISK_FULL
+                || reason == ErrorReason.ERROR_REASON_STATE_DIVERGED;
+    }
 }

@@ -45,7 +45,7 @@ final class LockClaim implements Owned {
      * same grant. So it is withdrawn when the lock has been released or broken.
      */
     private boolean mayHoldMore;
-    private final Backoff shutOut = new Backoff();
+    private final Backoff refusals = new Backoff();
     private @Nullable Grant grant;
 
     /** One request to acquire the lock. */
@@ -337,7 +337,8 @@ final class LockClaim implements Owned {
 
     /** Leaves the queue, and releases the lock if it was granted before that. */
     private CompletableFuture<?> withdraw() {
-        return session.withdrawal(LockServiceGrpc.getCancelAcquireMethod(),
+        return session.command(LockServiceGrpc.getCancelAcquireMethod(), Attempts.Kind.WITHDRAWAL,
+                client.callNanos(),
                 request -> CancelAcquireRequest.newBuilder()
                         .setNamespace(client.namespace()).setSessionId(session.id()).setRequest(request)
                         .setName(key.name()).setOwnerId(key.owner()).build())
@@ -369,11 +370,12 @@ final class LockClaim implements Owned {
         Futures.whenDone(call, (answer, failure) -> client.loop().executeHere(() -> {
             Throwable why = failure == null ? null : Client.bare(failure);
             if (session.state() != SessionState.EXPIRED) {
-                if (why instanceof CoordinationException known && known.isShutOut()) {
-                    client.loop().later(() -> settleBy(withdraw(), settled), shutOut.nanos());
+                if (why instanceof CoordinationException known
+                        && (known.isShutOut() || known.needsRepair())) {
+                    client.loop().later(() -> settleBy(withdraw(), settled), refusals.nanos());
                     return;
                 }
-                shutOut.reset();
+                refusals.reset();
                 if (why != null && isUnknown(why)) {
                     settleBy(withdraw(), settled);
                     return;

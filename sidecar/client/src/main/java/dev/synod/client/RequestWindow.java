@@ -16,9 +16,10 @@ import org.jspecify.annotations.Nullable;
  * is <em>waived</em>: the client gives up its response, and repeats it with another id. This is safe, because
  * a claim that is requested twice is granted once, and the session refuses a late copy of a waived request.
  *
- * <p>A <em>withdrawal</em> takes back a claim. If the request for that claim got no answer, a paused member
- * may still have it, and it could be granted after the withdrawal. So a withdrawal starts only when all
- * earlier requests have ended or are waived. It then acknowledges them, and the session refuses late copies.
+ * <p>A <em>withdrawal</em> removes a claim. If the request for that claim got no answer, a paused member may
+ * still have it, and it could be granted after the withdrawal. So a withdrawal waives the earlier requests
+ * that wait, and starts only when the others have ended. It then acknowledges them, and the session refuses
+ * late copies.
  */
 final class RequestWindow {
     /** Below the 1,024 that a session remembers. */
@@ -40,8 +41,8 @@ final class RequestWindow {
     private record Begun(long id, LongConsumer start) {}
 
     /**
-     * Calls {@code start} with an id: on this thread at once if there is space, and otherwise later, on a
-     * thread that ends or begins another request.
+     * Calls {@code start} with an id: on this thread at once if the request may start, and otherwise later,
+     * on a thread that ends or begins another request.
      */
     void begin(Attempts.Kind kind, LongConsumer start) {
         Begun first;
@@ -97,9 +98,8 @@ final class RequestWindow {
     }
 
     /**
-     * Returns the request that this thread starts first; null if there is none or no space. Call with the
-     * lock held: then a thread never starts new requests of other threads, which could keep it busy without
-     * end.
+     * Returns the request that this thread starts first; null if none may start. Call with the lock held:
+     * then a thread never starts new requests of other threads, which could keep it busy without end.
      */
     private @Nullable Begun first() {
         // A thread that is already starting requests looks for the next one when it has started the last.
@@ -127,8 +127,7 @@ final class RequestWindow {
     }
 
     /**
-     * Returns the next request that there is space for. If there is none, this thread has stopped starting
-     * requests.
+     * Returns the next request that may start. If there is none, this thread has stopped starting requests.
      */
     private @Nullable Begun next() {
         lock.lock();

@@ -183,11 +183,6 @@ public final class Session {
         return command(method, Attempts.Kind.REMEMBERED, client.callNanos(), maker);
     }
 
-    /** Sends a command that takes back a claim, also one whose request is still on its way. */
-    <Q, R> CompletableFuture<R> withdrawal(MethodDescriptor<Q, R> method, Function<Request, Q> maker) {
-        return command(method, Attempts.Kind.WITHDRAWAL, client.callNanos(), maker);
-    }
-
     /** A command that may be sent again; see {@link Attempts#under}. */
     <Q, R> CompletableFuture<R> command(
             MethodDescriptor<Q, R> method, Attempts.Kind kind, long budgetNanos, Function<Request, Q> maker) {

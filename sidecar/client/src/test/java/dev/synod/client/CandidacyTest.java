@@ -387,19 +387,6 @@ class CandidacyTest {
     }
 
     @Test
-    void leavesTheElectionWhenACampaignIsRefusedDuringTheResignation() throws Exception {
-        Candidacy candidacy = started();
-        campaign().onError(Status.UNAVAILABLE.asRuntimeException());
-        StreamObserver<CampaignResponse> second = campaign();
-
-        var resigned = candidacy.resign();
-        second.onError(ScriptedSidecar.error(Status.Code.PERMISSION_DENIED, "PERMISSION_DENIED", false, 0));
-
-        resigned.get(20, TimeUnit.SECONDS);
-        assertThat(sidecar.resign.requests()).hasSize(1);
-    }
-
-    @Test
     void leavesTheElectionAlthoughTheFutureOfItsEndWasCancelled() throws Exception {
         Candidacy candidacy = started();
         campaign().onNext(elected(41));

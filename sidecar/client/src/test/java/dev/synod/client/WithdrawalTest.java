@@ -1,9 +1,12 @@
 package dev.synod.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.synod.coordination.v1.AcquireLockResponse;
+import dev.synod.coordination.v1.CampaignResponse;
+import dev.synod.coordination.v1.CancelAcquireResponse;
 import dev.synod.coordination.v1.PutValueResponse;
 import dev.synod.coordination.v1.Request;
 import io.grpc.Status;
@@ -14,8 +17,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** A claim that got no answer must not be granted after the client has withdrawn it. */
+/** A claim that the client gives up must not remain in the cluster, and must not be granted later. */
 class WithdrawalTest {
     private final ScriptedSidecar sidecar = new ScriptedSidecar();
     private final Coordination coordination = sidecar.client().connect();
@@ -62,10 +67,12 @@ class WithdrawalTest {
         wait.onError(
                 ScriptedSidecar.error(Status.Code.FAILED_PRECONDITION, "REQUEST_ACKNOWLEDGED", false, 0));
         assertThat(older.get().isHeld()).isTrue();
+        assertThat(sidecar.acquire.requests().get(2).getRequest().getRequestId())
+                .isGreaterThan(onlyCancel().getRequestId());
     }
 
     @Test
-    void followsTheReleaseIfAnotherAcquireOfTheOwnerGotNoAnswer() throws Exception {
+    void comesAfterTheReleaseIfAnotherAcquireOfTheOwnerGotNoAnswer() throws Exception {
         NamedLock lock = coordination.lock("a").owner("me");
         LockHandle handle = lock.acquire();
         abandonAnAcquire(lock);
@@ -73,6 +80,24 @@ class WithdrawalTest {
         handle.close();
 
         assertCancelAcknowledges(1);
+        assertThat(onlyCancel().getRequestId())
+                .isGreaterThan(sidecar.release.requests().get(0).getRequest().getRequestId());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"RESOURCE_EXHAUSTED, DISK_FULL", "FAILED_PRECONDITION, STATE_DIVERGED"})
+    void isRepeatedUntilTheClusterIsRepaired(Status.Code code, String reason) throws Exception {
+        RuntimeException refusal = ScriptedSidecar.error(code, reason, false, 0);
+        sidecar.release.nextFailure(refusal);
+        sidecar.cancel.nextFailure(refusal)
+                .nextAnswer(CancelAcquireResponse.newBuilder().setFencingToken(101).build());
+        sidecar.resign.nextFailure(refusal);
+
+        coordination.lock("a").acquire().close();
+        stand().resign().get();
+
+        await().until(() -> sidecar.release.requests().size() == 2);
+        assertThat(sidecar.resign.requests()).hasSize(2);
     }
 
     @Test
@@ -80,6 +105,39 @@ class WithdrawalTest {
         sidecar.acquire.nextSilence();
         coordination.lock("b").acquireAsync();
         await().until(() -> sidecar.acquire.requests().size() == 1);
+
+        stand().resign().get();
+
+        assertThat(sidecar.resign.requests().get(0).getRequest().getAckedBelow())
+                .isGreaterThan(sidecar.campaign.requests().get(0).getRequest().getRequestId());
+    }
+
+    @Test
+    void ofALeaderDoesNotWaitForOlderWrites() throws Exception {
+        sidecar.put.nextSilence();
+        sidecar.campaign.next((request, out) -> out.onNext(CampaignResponse.newBuilder()
+                .setElected(CampaignResponse.Elected.newBuilder().setFencingToken(41)).build()));
+        CompletableFuture<Long> write = coordination.values().putAsync("k", Value.of("v"));
+        Candidacy candidacy = stand();
+        assertThat(candidacy.await(Duration.ofMinutes(1))).isPresent();
+
+        candidacy.resign().get();
+
+        assertThat(write).isNotDone();
+    }
+
+    /** Sidecars of 0.2.0 give this error for a repeated campaign that was acknowledged meanwhile. */
+    @Test
+    void followsACampaignThatReportsTheEndOfASessionThatStillExists() {
+        sidecar.campaign.nextFailure(
+                ScriptedSidecar.error(Status.Code.FAILED_PRECONDITION, "SESSION_EXPIRED", true, 0));
+
+        assertThatThrownBy(stand().ended()::get).hasCauseInstanceOf(SessionExpiredException.class);
+
+        assertThat(sidecar.resign.requests()).hasSize(1);
+    }
+
+    private Candidacy stand() {
         Candidacy candidacy = coordination.election("e").candidate("me").start(new LeadershipListener() {
             @Override
             public void onElected(Leadership leadership) {}
@@ -88,11 +146,7 @@ class WithdrawalTest {
             public void onDeposed(Leadership leadership, Loss why) {}
         });
         await().until(() -> sidecar.campaign.requests().size() == 1);
-
-        candidacy.resign().get();
-
-        assertThat(sidecar.resign.requests().get(0).getRequest().getAckedBelow())
-                .isGreaterThan(sidecar.campaign.requests().get(0).getRequest().getRequestId());
+        return candidacy;
     }
 
     private void abandonAnAcquire(NamedLock lock) {
@@ -107,7 +161,11 @@ class WithdrawalTest {
     private void assertCancelAcknowledges(int indexOfAcquire) {
         await().until(() -> sidecar.cancel.requests().size() == 1);
         Request acquire = sidecar.acquire.requests().get(indexOfAcquire).getRequest();
-        assertThat(sidecar.cancel.requests().get(0).getRequest().getAckedBelow())
-                .isGreaterThan(acquire.getRequestId());
+        assertThat(onlyCancel().getAckedBelow()).isGreaterThan(acquire.getRequestId());
+    }
+
+    private Request onlyCancel() {
+        assertThat(sidecar.cancel.requests()).hasSize(1);
+        return sidecar.cancel.requests().get(0).getRequest();
     }
 }
