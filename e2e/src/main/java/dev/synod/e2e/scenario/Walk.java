@@ -47,7 +47,7 @@ final class Walk {
             Map.entry("{\"storage\":{\"size\":\"512Mi\"}}", "spec.storage.size"),
             Map.entry("{\"storage\":{\"size\":\"plenty\"}}", "spec.storage.size"),
             Map.entry("{\"storage\":{\"storageClassName\":\"other\"}}", "spec.storage.storageClassName"),
-            Map.entry("{\"storage\":{\"existing\":\"Adopt\"}}", "spec.storage.existing"),
+            Map.entry("{\"storage\":{\"existing\":\"Keep\"}}", "spec.storage.existing"),
             Map.entry("{\"sidecar\":{\"ports\":{\"api\":7500}}}", "spec.sidecar.ports"),
             Map.entry("{\"tls\":{\"provider\":\"Secret\"}}", "spec.tls.provider"),
             Map.entry("{\"tuning\":{\"electionTimeout\":\"200ms\"}}", "spec.tuning.electionTimeout"),
