@@ -36,7 +36,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: app
-          image: synod/sidecar:0.3.0-SNAPSHOT
+          image: synod/sidecar:0.4.0-SNAPSHOT
           # Increments the number common/stock under the lock of that name.
           command: [synodctl, demo, common/stock, --every=1s]
           resources:
