@@ -116,6 +116,10 @@ final class Attachments {
 
     // ---- views --------------------------------------------------------------------------------------------
 
+    boolean hasSessions() {
+        return !attachments.isEmpty() || !departed.isEmpty();
+    }
+
     int size() {
         return attachments.size();
     }
@@ -150,8 +154,7 @@ final class Attachments {
     }
 
     long nextDeadlineNanos() {
-        boolean some = !attachments.isEmpty() || !departed.isEmpty();
-        return some ? Math.min(renewAtNanos, lookAtNanos) : Long.MAX_VALUE;
+        return hasSessions() ? Math.min(renewAtNanos, lookAtNanos) : Long.MAX_VALUE;
     }
 
     // ---- coming and going ---------------------------------------------------------------------------------
@@ -361,8 +364,7 @@ final class Attachments {
         if (member.nowNanos() >= lookAtNanos) {
             look();
         }
-        boolean some = !attachments.isEmpty() || !departed.isEmpty();
-        if (some && member.nowNanos() >= renewAtNanos) {
+        if (hasSessions() && member.nowNanos() >= renewAtNanos) {
             renewAtNanos = member.nowNanos() + intervalNanos;
             renew();
             departed.values().removeIf(departure -> departure.forgottenAtNanos <= member.nowNanos());

@@ -424,9 +424,7 @@ public final class Member {
 
     // ---- views --------------------------------------------------------------------------------------------
 
-    /**
-     * When {@link MemberEvent.Tick} is due, in the clock of {@code step}; {@link Long#MAX_VALUE} for never.
-     */
+    /** When {@link MemberEvent.Tick} is due, by the time of a step; {@link Long#MAX_VALUE} for never. */
     public long nextDeadlineNanos() {
         if (!stepped) {
             return nowNanos;
@@ -502,6 +500,11 @@ public final class Member {
     /** Reads that wait for a confirmation, or until the state has reached their index. */
     public int readsWaiting() {
         return reads.waiting();
+    }
+
+    /** Whether it renews a session, or waits for the end of one whose application has gone. */
+    public boolean hasSessions() {
+        return attachments.hasSessions();
     }
 
     /** Sessions attached here. */

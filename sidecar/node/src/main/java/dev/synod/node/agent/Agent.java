@@ -82,7 +82,7 @@ public final class Agent implements ServedApi, AutoCloseable {
 
     private StreamObserver<AttachSessionRequest> attach(StreamObserver<AttachSessionResponse> out) {
         return new AppStream((ServerCallStreamObserver<AttachSessionResponse>) out, backlog, driver,
-                common.viewer());
+                common.viewer(), common.linger());
     }
 
     private void linkChanged() {
@@ -156,7 +156,7 @@ public final class Agent implements ServedApi, AutoCloseable {
     @Override
     public CompletableFuture<Void> drain(Duration stopsWithin) {
         boolean first = !common.isDraining();
-        CompletableFuture<Void> empty = common.drain();
+        CompletableFuture<Void> empty = common.drain(driver::isBusy);
         if (first) {
             driver.drain(stopsWithin);
         }

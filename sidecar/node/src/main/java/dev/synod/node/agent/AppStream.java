@@ -9,6 +9,7 @@ import dev.synod.coordination.v1.AttachSessionResponse;
 import dev.synod.node.rpc.Backlog;
 import dev.synod.node.rpc.Errors;
 import dev.synod.node.rpc.Feed;
+import dev.synod.node.rpc.Linger;
 import dev.synod.node.rpc.Presence;
 import dev.synod.node.rpc.Viewer;
 import dev.synod.paxos.Bytes;
@@ -26,19 +27,22 @@ final class AppStream implements StreamObserver<AttachSessionRequest> {
     private final CoreDriver driver;
     private final Viewer application;
     private final Presence presence;
+    private final Linger linger;
     private final ServerCallStreamObserver<AttachSessionResponse> out;
     private final Feed<AttachSessionResponse> feed;
     /** 0 before the first message. */
     private long number;
     private long revision;
+    private Duration grace = Duration.ZERO;
     private boolean attached;
     private boolean gone;
 
     AppStream(ServerCallStreamObserver<AttachSessionResponse> out, Backlog backlog, CoreDriver driver,
-            Viewer application) {
+            Viewer application, Linger linger) {
         this.out = out;
         this.driver = driver;
         this.application = application;
+        this.linger = linger;
         this.presence = new Presence(application);
         this.feed = new Feed<>(out, backlog, this::leave);
         out.disableAutoRequest();
@@ -66,7 +70,7 @@ final class AppStream implements StreamObserver<AttachSessionRequest> {
             fail(Errors.malformed("the stream has a second attach; open a separate stream for each session"));
             return;
         }
-        Duration grace = attach.hasOnDisconnectGrace()
+        grace = attach.hasOnDisconnectGrace()
                 ? Duration.ofSeconds(
                         Math.clamp(attach.getOnDisconnectGrace().getSeconds(), 0, GRACE_SECONDS_MAX),
                         Math.max(0, attach.getOnDisconnectGrace().getNanos()))
@@ -102,6 +106,9 @@ final class AppStream implements StreamObserver<AttachSessionRequest> {
     private void leave() {
         if (!gone) {
             gone = true;
+            if (presence.hasLeft()) {
+                linger.outlast(grace);
+            }
             driver.left(number, presence.hasLeft());
         }
     }

@@ -57,6 +57,11 @@ final class CoreDriver implements LocalSessions {
         return core.sessionCount();
     }
 
+    /** Whether there is a session, or a member has yet to answer a request, such as the end of a session. */
+    boolean isBusy() {
+        return core.sessionCount() > 0 || !requests.isEmpty();
+    }
+
     /** The error for a call or a stream that found no member. */
     StatusRuntimeException noMember() {
         return upstream.unreachable();

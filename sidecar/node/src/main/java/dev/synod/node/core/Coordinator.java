@@ -55,7 +55,7 @@ public interface Coordinator {
      */
     <T> CompletableFuture<T> read(Consistency consistency, Duration timeout, Function<StateMachine, T> query);
 
-    /** The member, to be read only within the query of {@link #read}; null if none runs. */
+    /** The member, to be read only on the event loop; null if none runs. */
     @Nullable
     Member member();
 

@@ -71,7 +71,7 @@ final class HoldSession implements LocalStream.Receiver<AttachSessionResponse> {
         attachment.send(request.build());
     }
 
-    /** The key of the session, which the client never sees. */
+    /** The key of the session. */
     long id() {
         return id;
     }
@@ -140,7 +140,8 @@ final class HoldSession implements LocalStream.Receiver<AttachSessionResponse> {
         }
         isOpen = true;
         HoldResponse.Builder response = HoldResponse.newBuilder();
-        response.getOpenedBuilder().setSessionNumber(attached.getSessionNumber()).setTtl(attached.getTtl());
+        response.getOpenedBuilder().setSessionNumber(attached.getSessionNumber()).setTtl(attached.getTtl())
+                .setSessionId(id);
         stream.send(response);
         stream.readOn();
     }

@@ -18,6 +18,8 @@ public enum CallKind {
     CREATE_SESSION,
     /** A unary read whose answer depends on the name and the rights of the client. */
     IDENTITY,
+    /** Gives up a claim or a session. A stopping process still accepts it. */
+    RELEASE,
     /** All other calls of the coordination services. */
     COMMAND,
     /** A call of the health or the reflection service. */
@@ -35,7 +37,7 @@ public enum CallKind {
 
     /** Whether it is a unary call that changes the state. */
     boolean isCommand() {
-        return this == COMMAND || this == CREATE_SESSION;
+        return this == COMMAND || this == RELEASE || this == CREATE_SESSION;
     }
 
     /** Whether it may last as long as the client wants. */

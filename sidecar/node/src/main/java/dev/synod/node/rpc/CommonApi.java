@@ -156,9 +156,18 @@ public final class CommonApi {
         health.ready(isReady());
     }
 
-    /** See {@link ServedApi#drain}. Does not notify sessions. */
-    public CompletableFuture<Void> drain() {
-        CompletableFuture<Void> empty = gate.drain();
+    /** How long {@link #drain} waits for sessions. */
+    public Linger linger() {
+        return gate.linger();
+    }
+
+    /**
+     * See {@link ServedApi#drain}. Does not notify sessions.
+     *
+     * @param hasSessions whether this process renews a session, or is ending one
+     */
+    public CompletableFuture<Void> drain(BooleanSupplier hasSessions) {
+        CompletableFuture<Void> empty = gate.drain(hasSessions);
         readinessChanged();
         return empty;
     }

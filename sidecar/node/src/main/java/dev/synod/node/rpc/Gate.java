@@ -11,6 +11,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.StatusRuntimeException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -19,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,8 +31,8 @@ import org.slf4j.LoggerFactory;
  * handlers.
  */
 final class Gate {
-    /** How long a stopping process waits for long calls: sessions, and calls that wait for locks. */
-    private static final int LASTING_SECONDS_MAX = 1;
+    /** How often a stopping process checks whether it may exit. */
+    private static final int DRAIN_CHECK_MILLIS = 10;
 
     private static final Logger LOG = LoggerFactory.getLogger(Gate.class);
 
@@ -45,14 +47,14 @@ final class Gate {
     /** The kind and check of each method, so that they are not looked up by name for each call. */
     private final IdentityHashMap<MethodDescriptor<?, ?>, Entry> methods = new IdentityHashMap<>();
     private final Set<OpenCall<?, ?>> open = new HashSet<>();
-    private final CompletableFuture<Void> empty = new CompletableFuture<>();
+    private final CompletableFuture<Void> drained = new CompletableFuture<>();
+    private final Linger linger = new Linger();
     /** Connections with an open call. Agents count separately, so that they cannot shut out this pod. */
     private int applications;
     private int agents;
     /** The client of the call that is being handled. */
     private @Nullable Viewer viewer;
     private boolean draining;
-    private boolean waitedForLasting;
     private boolean looking;
 
     /** The kind of a method, and the check of its calls. */
@@ -146,7 +148,7 @@ final class Gate {
 
     /** The reason why a call is refused; null if it is accepted. */
     private @Nullable StatusRuntimeException wrong(CallKind kind, Connection connection) {
-        if (draining) {
+        if (draining && kind != CallKind.RELEASE) {
             return Errors.draining();
         }
         // Calls that free something or keep a session alive are still accepted when others are refused.
@@ -254,35 +256,34 @@ final class Gate {
         List.copyOf(open).forEach(OpenCall::breakOff);
     }
 
-    /**
-     * Refuses new calls, and ends watches, which clients can resume at another member.
-     *
-     * @return completed when the open calls have ended. Sessions and calls that wait for locks have a short
-     *     time to move to another member. They survive the end of this process; other calls of their clients
-     *     are refused in the meantime
-     */
-    CompletableFuture<Void> drain() {
-        if (!draining) {
-            draining = true;
-            eventLoop.schedule(() -> {
-                waitedForLasting = true;
-                checkEmpty();
-            }, LASTING_SECONDS_MAX, TimeUnit.SECONDS);
-        }
-        List<OpenCall<?, ?>> present = new ArrayList<>(open);
-        for (OpenCall<?, ?> call : present) {
-            if (call.kind().isWatch()) {
-                call.giveUp(Errors.draining());
-            }
-        }
-        checkEmpty();
-        return empty;
+    Linger linger() {
+        return linger;
     }
 
-    private void checkEmpty() {
-        if (draining && (open.isEmpty()
-                || waitedForLasting && open.stream().allMatch(call -> call.kind().mayLast()))) {
-            empty.complete(null);
+    /** See {@link CommonApi#drain}. */
+    CompletableFuture<Void> drain(BooleanSupplier hasSessions) {
+        if (!draining) {
+            draining = true;
+            linger.outlast(Duration.ZERO);
+            List<OpenCall<?, ?>> present = List.copyOf(open);
+            for (OpenCall<?, ?> call : present) {
+                if (call.kind().isWatch()) {
+                    call.giveUp(Errors.draining());
+                }
+            }
+            checkDrained(present.stream().filter(call -> !call.kind().mayLast()).toList(), hasSessions);
+        }
+        return drained;
+    }
+
+    /** Later calls do not extend the wait: without a quorum, their clients would repeat them without end. */
+    private void checkDrained(List<? extends OpenCall<?, ?>> underWay, BooleanSupplier hasSessions) {
+        if (open.isEmpty() && !hasSessions.getAsBoolean()
+                || linger.isOver() && underWay.stream().noneMatch(open::contains)) {
+            drained.complete(null);
+        } else {
+            eventLoop.schedule(() -> checkDrained(underWay, hasSessions), DRAIN_CHECK_MILLIS,
+                    TimeUnit.MILLISECONDS);
         }
     }
 
@@ -291,6 +292,5 @@ final class Gate {
         call.connection().ends(call.kind());
         leave(call.connection());
         open.remove(call);
-        checkEmpty();
     }
 }

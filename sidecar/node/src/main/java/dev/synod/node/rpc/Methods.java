@@ -11,6 +11,7 @@ import static dev.synod.node.rpc.CallKind.CAMPAIGN;
 import static dev.synod.node.rpc.CallKind.COMMAND;
 import static dev.synod.node.rpc.CallKind.CREATE_SESSION;
 import static dev.synod.node.rpc.CallKind.IDENTITY;
+import static dev.synod.node.rpc.CallKind.RELEASE;
 import static dev.synod.node.rpc.CallKind.SESSION;
 import static dev.synod.node.rpc.CallKind.WATCH;
 import static dev.synod.node.rpc.Method.Repetition.BY_REQUEST_ID;
@@ -112,7 +113,7 @@ public final class Methods {
                     CallKind.READ, READS,
                     "`administer` for all names", (request, needs) -> needs.all(ADMINISTER)),
             method(SessionServiceGrpc.getCloseSessionMethod(), CloseSessionRequest.class,
-                    COMMAND, NEVER,
+                    RELEASE, NEVER,
                     "a known name; with `force`: `break` for all names", (request, needs) -> {
                         if (request.getForce()) {
                             needs.session(BREAK, request.getSessionId());
@@ -125,11 +126,11 @@ public final class Methods {
                     "`hold` for the lock",
                     (request, needs) -> needs.name(HOLD, request.getNamespace(), request.getName())),
             method(LockServiceGrpc.getCancelAcquireMethod(), CancelAcquireRequest.class,
-                    COMMAND, BY_REQUEST_ID,
+                    RELEASE, BY_REQUEST_ID,
                     "`hold` for the lock",
                     (request, needs) -> needs.name(HOLD, request.getNamespace(), request.getName())),
             method(LockServiceGrpc.getReleaseLockMethod(), ReleaseLockRequest.class,
-                    COMMAND, BY_REQUEST_ID,
+                    RELEASE, BY_REQUEST_ID,
                     "`hold` for the lock",
                     (request, needs) -> needs.name(HOLD, request.getNamespace(), request.getName())),
             method(LockServiceGrpc.getGetLockMethod(), GetLockRequest.class,
@@ -163,7 +164,7 @@ public final class Methods {
                     "`hold` for the election",
                     (request, needs) -> needs.name(HOLD, request.getNamespace(), request.getName())),
             method(ElectionServiceGrpc.getResignMethod(), ResignRequest.class,
-                    COMMAND, BY_REQUEST_ID,
+                    RELEASE, BY_REQUEST_ID,
                     "`hold` for the election; with `force`: `break` instead",
                     (request, needs) -> needs.name(request.getForce() ? BREAK : HOLD, request.getNamespace(),
                             request.getName())),

@@ -92,11 +92,13 @@ public interface ServedApi {
     /**
      * Refuses new calls with the status UNAVAILABLE and the reason DRAINING, ends watches and campaigns with
      * the same status, reports {@code ready} as NOT_SERVING, and notifies every attached session. Unary calls
-     * and session streams continue. Call it on the event loop; a second call changes nothing.
+     * and session streams continue, and calls that give up a claim or a session are still accepted. Call it
+     * on the event loop; a second call changes nothing.
      *
      * @param stopsWithin the remaining time that is reported to sessions
-     * @return completed on the event loop when no call is open; limit the time to wait for it, because an
-     *     application can keep its calls open forever
+     * @return completed on the event loop when no call and no session is left, or when the short calls have
+     *     ended and the {@link Linger} is over; limit the time to wait for it, because an application can
+     *     keep its calls open forever
      */
     CompletableFuture<Void> drain(Duration stopsWithin);
 

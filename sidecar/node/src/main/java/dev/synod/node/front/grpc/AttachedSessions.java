@@ -1,9 +1,11 @@
 package dev.synod.node.front.grpc;
 
 import dev.synod.member.Answer;
+import dev.synod.member.Member;
 import dev.synod.member.SessionStatus;
 import dev.synod.node.core.Coordinator;
 import dev.synod.node.rpc.Errors;
+import dev.synod.node.rpc.Linger;
 import dev.synod.node.rpc.LocalSessions;
 import dev.synod.node.rpc.Presence;
 import dev.synod.node.rpc.Viewer;
@@ -30,15 +32,18 @@ import java.util.concurrent.TimeUnit;
 final class AttachedSessions implements LocalSessions {
     private final Coordinator coordinator;
     private final UnaryCalls calls;
+    private final Linger linger;
     private final ScheduledExecutorService eventLoop;
     private final Map<Long, Attachment> bySession = new HashMap<>();
     /** The same sessions by {@link Attachment#id}. */
     private final Map<Long, Attachment> byId = new HashMap<>();
     private boolean ending;
 
-    AttachedSessions(Coordinator coordinator, UnaryCalls calls, ScheduledExecutorService eventLoop) {
+    AttachedSessions(Coordinator coordinator, UnaryCalls calls, Linger linger,
+            ScheduledExecutorService eventLoop) {
         this.coordinator = coordinator;
         this.calls = calls;
+        this.linger = linger;
         this.eventLoop = eventLoop;
     }
 
@@ -58,6 +63,12 @@ final class AttachedSessions implements LocalSessions {
 
     int count() {
         return bySession.size();
+    }
+
+    /** Whether the member has a session, which includes a detached one that has not ended yet. */
+    boolean remain() {
+        Member member = coordinator.member();
+        return member != null && member.hasSessions();
     }
 
     /** Opens a session. Its client must open the stream within the TTL. */
@@ -163,7 +174,11 @@ final class AttachedSessions implements LocalSessions {
 
     /** Handles a client that has left. An agent reports that only after it has waited for the grace time. */
     void left(Attachment attachment) {
-        detach(attachment, Viewer.isBehindAgent(attachment.application) ? Duration.ZERO : attachment.grace);
+        Duration grace = Viewer.isBehindAgent(attachment.application) ? Duration.ZERO : attachment.grace;
+        if (!attachment.over) {
+            linger.outlast(grace);
+        }
+        detach(attachment, grace);
     }
 
     /** Handles the end of a stream or connection whose client may live, and may rely on its guarantee. */

@@ -40,8 +40,8 @@ public final class NativeApi implements ServedApi {
             Predicate<UUID> connected, ScheduledExecutorService eventLoop) {
         this.settings = settings;
         this.calls = new UnaryCalls(coordinator, settings.unaryTimeout(), this::attached, this::viewer);
-        this.attachments = new AttachedSessions(coordinator, calls, eventLoop);
         this.common = new CommonApi(settings, ready, eventLoop);
+        this.attachments = new AttachedSessions(coordinator, calls, common.linger(), eventLoop);
         Backlog backlog = common.backlog();
         List<ServerServiceDefinition> all = new ArrayList<>(common.services());
         all.add(new SessionService(coordinator, calls, attachments, backlog).bindService());
@@ -101,7 +101,7 @@ public final class NativeApi implements ServedApi {
     @Override
     public CompletableFuture<Void> drain(Duration stopsWithin) {
         boolean first = !common.isDraining();
-        CompletableFuture<Void> empty = common.drain();
+        CompletableFuture<Void> empty = common.drain(attachments::remain);
         if (first) {
             attachments.drain(stopsWithin);
         }

@@ -196,7 +196,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         }
         Route route = Route.of(asked);
         if (asked.method().equals("GET") && waiting.isEmpty() && large == null) {
-            if (route == Route.WATCH) {
+            if (route == Route.WATCH || route == Route.OBSERVE) {
                 return handOver(context, new WatchConnection(streams, context.channel(), asked, share));
             }
             if (route == Route.HOLD

@@ -1,9 +1,13 @@
 package dev.synod.node.front.http;
 
 import com.google.protobuf.Message;
+import dev.synod.coordination.v1.Election;
+import dev.synod.coordination.v1.ElectionServiceGrpc;
 import dev.synod.coordination.v1.KeyRange;
 import dev.synod.coordination.v1.ListValuesRequest;
 import dev.synod.coordination.v1.ListValuesResponse;
+import dev.synod.coordination.v1.ObserveElectionRequest;
+import dev.synod.coordination.v1.ObserveElectionResponse;
 import dev.synod.coordination.v1.ValueServiceGrpc;
 import dev.synod.coordination.v1.WatchValuesRequest;
 import dev.synod.coordination.v1.WatchValuesResponse;
@@ -21,14 +25,16 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code GET /v1/watch/{prefix}}: the pages of {@code ListValues}, and then the messages of
- * {@code WatchValues} from that revision, as lines of JSON. A line can have many MiB, so it is created in
- * pieces, each when the client has read the previous one.
+ * A stream of changes as lines of JSON. {@code GET /v1/watch/{prefix}} has the pages of {@code ListValues},
+ * and then the messages of {@code WatchValues} from that revision. {@code GET /v1/observe/{election}} has the
+ * messages of {@code ObserveElection}. A line can have many MiB, so it is created in pieces, each when the
+ * client has read the previous one.
  */
 final class WatchConnection extends StreamConnection {
     /** A piece has further items while it is smaller than this. */
@@ -37,7 +43,9 @@ final class WatchConnection extends StreamConnection {
     private static final int ITEM_BYTES = 200;
 
     private final String namespace;
-    private final KeyRange range;
+    /** The prefix or the election. */
+    private final String name;
+    private final boolean isElection;
     private final BodyMemory memory;
     private @Nullable LocalStream<?, ?> call;
     /** Runs when the current line has been sent. */
@@ -45,23 +53,69 @@ final class WatchConnection extends StreamConnection {
     private boolean isSending;
     private boolean hasHead;
 
-    /** A line with a list of items between two texts. */
-    private record Line(String start, List<? extends Message> items, String end) {}
+    /** A line with a list of items between two texts. Commas separate the items after the second one. */
+    private record Line(String start, List<? extends Message> items, String beforeSecond, String end) {
+        Line(String start, List<? extends Message> items, String end) {
+            this(start, items, ",", end);
+        }
+
+        String before(int item) {
+            return switch (item) {
+                case 0 -> "";
+                case 1 -> beforeSecond;
+                default -> ",";
+            };
+        }
+    }
 
     WatchConnection(Api api, Channel channel, HttpCall request, BodyMemory memory) {
         super(api, channel, request.authorization());
         this.namespace = request.parameter("namespace");
-        this.range = KeyRange.newBuilder().setPrefix(request.name(2, request.path().size())).build();
+        this.name = request.name(2, request.path().size());
+        this.isElection = Route.of(request) == Route.OBSERVE;
         this.memory = memory;
     }
 
     @Override
     void begin() {
-        list("");
+        if (isElection) {
+            observe();
+        } else {
+            list("");
+        }
+    }
+
+    private void observe() {
+        var request = ObserveElectionRequest.newBuilder().setNamespace(namespace).setName(name).build();
+        call(ElectionServiceGrpc.getObserveElectionMethod(), request, message -> {
+            send(observation(message));
+            return () -> finish(new DefaultLastHttpContent());
+        });
+    }
+
+    private static Line observation(ObserveElectionResponse message) {
+        String start = "{\"revision\":\"%s\",".formatted(message.getRevision());
+        if (!message.hasState()) {
+            return new Line(start + "\"events\":[", message.getEventsList(), "]}\n");
+        }
+        Election state = message.getState();
+        if (!state.hasLeader()) {
+            return new Line(Json.of(message), List.of(), "\n");
+        }
+        List<Message> items = new ArrayList<>(state.getCandidatesList());
+        items.addFirst(state.getLeader());
+        String candidates = ",\"candidates\":[";
+        // A valid name has no character that JSON must escape.
+        return new Line(start + "\"state\":{\"name\":\"%s\",\"leader\":".formatted(state.getName()), items,
+                candidates, (items.size() == 1 ? candidates : "") + "]},\"events\":[]}\n");
+    }
+
+    private KeyRange range() {
+        return KeyRange.newBuilder().setPrefix(name).build();
     }
 
     private void list(String pageToken) {
-        var request = ListValuesRequest.newBuilder().setNamespace(namespace).setRange(range)
+        var request = ListValuesRequest.newBuilder().setNamespace(namespace).setRange(range())
                 .setPageToken(pageToken).build();
         call(ValueServiceGrpc.getListValuesMethod(), request, page -> {
             String next = page.getNextPageToken();
@@ -78,7 +132,7 @@ final class WatchConnection extends StreamConnection {
     }
 
     private void watch(long from) {
-        var request = WatchValuesRequest.newBuilder().setNamespace(namespace).setRange(range)
+        var request = WatchValuesRequest.newBuilder().setNamespace(namespace).setRange(range())
                 .setStartRevision(from).build();
         call(ValueServiceGrpc.getWatchValuesMethod(), request, message -> {
             if (!message.hasCreated()) {
@@ -173,7 +227,7 @@ final class WatchConnection extends StreamConnection {
     private static String text(Line line, int first, int end) {
         var text = new StringBuilder(first == 0 ? line.start() : "");
         for (int i = first; i < end; i++) {
-            text.append(i == 0 ? "" : ",").append(Json.of(line.items().get(i)));
+            text.append(line.before(i)).append(Json.of(line.items().get(i)));
         }
         return text.append(end == line.items().size() ? line.end() : "").toString();
     }
