@@ -57,17 +57,34 @@ public final class Coordination implements AutoCloseable {
     }
 
     /**
-     * Returns the current session.
+     * Returns the current session. After {@link Builder#connectLazily}, the first call opens it.
      *
      * @throws IllegalStateException if the client was built without a session
      */
     public Session session() {
         Session now = session;
-        if (now == null) {
+        return now != null ? now : firstSession();
+    }
+
+    private Session firstSession() {
+        if (settings == null) {
             throw new IllegalStateException(
                     "this call needs a session, but the client was built withoutSession()");
         }
-        return now;
+        renewing.lock();
+        try {
+            Session now = session;
+            if (now == null) {
+                if (closed) {
+                    throw new IllegalStateException("this call needs a session, but the client is closed");
+                }
+                now = opened(settings);
+                session = now;
+            }
+            return now;
+        } finally {
+            renewing.unlock();
+        }
     }
 
     /**
@@ -154,7 +171,7 @@ public final class Coordination implements AutoCloseable {
     /** Sends a command: with a request id of the session, or without one if the client has no session. */
     <Q, R> CompletableFuture<R> changing(
             MethodDescriptor<Q, R> method, BiFunction<Long, Request, Q> maker) {
-        Session now = session;
+        Session now = settings == null ? null : session();
         return now == null
                 ? Attempts.once(client, method, maker.apply(0L, Request.getDefaultInstance()))
                 : now.command(method, request -> maker.apply(now.id(), request));
@@ -293,6 +310,28 @@ public final class Coordination implements AutoCloseable {
 
         /** Connects, and waits until the sidecar is ready and the session is guaranteed. */
         public Coordination connect() {
+            Coordination made = connectLazily();
+            if (withSession) {
+                try {
+                    made.firstSession();
+                } catch (RuntimeException | Error failed) {
+                    boolean absent = channel == null && !made.client.link().isConnected();
+                    made.close();
+                    if (absent && failed instanceof CoordinationException late
+                            && late.status() == Status.Code.DEADLINE_EXCEEDED) {
+                        throw Failures.noSidecar(late, endpoint);
+                    }
+                    throw failed;
+                }
+            }
+            return made;
+        }
+
+        /**
+         * Returns a client at once, for a process that may never use it. The first call that needs the
+         * session opens it, and blocks for at most the connect timeout, even if the call is asynchronous.
+         */
+        public Coordination connectLazily() {
             if (namespace.isEmpty() || namespace.indexOf('/') >= 0) {
                 throw new IllegalArgumentException(
                         "the namespace (SYNOD_NAMESPACE) is \"%s\"; it must be one name without a /"
@@ -306,21 +345,7 @@ public final class Coordination implements AutoCloseable {
                     new Callbacks(), time, namespace, Times.nanos(callTimeout), new OwnSessions());
             Session.Settings settings =
                     withSession ? new Session.Settings(ttl, grace, identity, Map.copyOf(labels)) : null;
-            Coordination made = new Coordination(client, settings, connectTimeout);
-            if (settings != null) {
-                try {
-                    made.session = made.opened(settings);
-                } catch (RuntimeException | Error failed) {
-                    boolean absent = channel == null && !client.link().isConnected();
-                    made.close();
-                    if (absent && failed instanceof CoordinationException late
-                            && late.status() == Status.Code.DEADLINE_EXCEEDED) {
-                        throw Failures.noSidecar(late, endpoint);
-                    }
-                    throw failed;
-                }
-            }
-            return made;
+            return new Coordination(client, settings, connectTimeout);
         }
 
         /** Returns a supplier for each endpoint, which the client calls when it changes to that endpoint. */

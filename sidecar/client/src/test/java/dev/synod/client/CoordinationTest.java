@@ -41,6 +41,15 @@ class CoordinationTest {
     }
 
     @Test
+    void aLazyClientOpensItsSessionAtTheFirstUse() {
+        try (Coordination coordination = sidecar.client().connectLazily()) {
+            assertThat(sidecar.created).isEmpty();
+
+            assertThat(coordination.session()).isSameAs(coordination.session());
+        }
+    }
+
+    @Test
     void connectFailsWhenTheSidecarDoesNotStart() {
         sidecar.stop();
 
