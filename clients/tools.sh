@@ -4,15 +4,19 @@
 clients=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 export npm_config_fund=false npm_config_audit=false npm_config_update_notifier=false
 
+# python_environment FOLDER REQUIREMENTS
+python_environment() {
+    if ! cmp -s "$2" "$1/installed"; then
+        python3 -m venv --clear "$1"
+        "$1/bin/pip" install -q -r "$2"
+        cp "$2" "$1/installed"
+    fi
+}
+
 # Sets tools to the virtual environment.
 python_tools() {
-    local wanted=$clients/python/requirements-dev.txt
     tools=$clients/target/python-tools
-    if ! cmp -s "$wanted" "$tools/installed"; then
-        python3 -m venv --clear "$tools"
-        "$tools/bin/pip" install -q -r "$wanted"
-        cp "$wanted" "$tools/installed"
-    fi
+    python_environment "$tools" "$clients/python/requirements-dev.txt"
 }
 
 node_tools() {

@@ -10,10 +10,11 @@ import subprocess
 import time
 import urllib.request
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import astuple, dataclass
 from pathlib import Path
 
 PATIENCE_SECONDS = 60
+LISTENERS = ("native", "peers", "admin", "probes", "http")
 CLUSTER = """
 apiVersion: synod.dev/v1alpha1
 kind: CoordinationCluster
@@ -55,25 +56,22 @@ def start(command, log, **options):
 
 @dataclass(frozen=True)
 class Sidecar:
+    """A name, and an address for each of LISTENERS."""
+
     name: str
-    port: int  # the first of its five ports
-
-    @property
-    def grpc(self):
-        return f"127.0.0.1:{self.port}"
-
-    @property
-    def http(self):
-        return f"127.0.0.1:{self.port + 4}"
+    grpc: str
+    peers: str
+    admin: str
+    probes: str
+    http: str
 
 
 class Cluster:
-    """`synodctl dev` runs the members and restarts them. The network namespace is new, so its usual ports are free."""
+    """`synodctl dev` runs the members and restarts them. The network namespace is new, so all ports are free."""
 
-    members = tuple(Sidecar(f"member-{i}", 7400 + 10 * i) for i in range(3))
-    agent = Sidecar("agent", 7500)
-
-    def __init__(self, programs, work, logs):
+    def __init__(self, programs, work, logs, agent_port=7500):
+        self.members = []
+        self.agent = Sidecar("agent", *(f"127.0.0.1:{agent_port + i}" for i in range(len(LISTENERS))))
         self._programs, self._logs, self._data = programs, logs, work / "cluster"
         self.token_file = self._data / "access/application"
         (work / "cluster.yaml").write_text(CLUSTER)
@@ -83,15 +81,20 @@ class Cluster:
         self._stopped = []
         self.leader = self.home = self.away = None
 
+    @property
+    def places(self) -> dict[str, Sidecar]:
+        return {"a member": self.home, "an agent": self.agent}
+
     async def heal(self):
         """Waits until all sidecars serve. `home` and `away` are then the members that do not lead."""
         self.resume()
         await until("the token of the cluster", lambda: asyncio.to_thread(self.token_file.exists))
+        self.members = self.members or await until("the members to start", self._find_members)
         if not self._agent:
-            peers = ",".join(f"127.0.0.1:{member.port + 1}" for member in self.members)
+            peers = ",".join(member.peers for member in self.members)
             command = [self._programs / "synod", "--form=agent", "--insecure-peers", f"--members={peers}"]
-            for offset, name in enumerate(("native", "peers", "admin", "probes", "http")):
-                command.append(f"--listen-{name}=127.0.0.1:{self.agent.port + offset}")
+            for name, address in zip(LISTENERS, astuple(self.agent)[1:], strict=True):
+                command.append(f"--listen-{name}={address}")
             self._agent = start([*command, f"--token-file={self.token_file}"], self._logs / "agent.log")
         for sidecar in (*self.members, self.agent):
             await until(f"{sidecar.name} to serve", lambda sidecar=sidecar: self._serves(sidecar))
@@ -132,12 +135,17 @@ class Cluster:
 
     async def call(self, method, sidecar=None, **request):
         """Calls the native API as an administrator."""
-        port = (sidecar or self.away).port + 4
-        return json.loads(await asyncio.to_thread(self._fetch, port, f"v1/{method}", json.dumps(request).encode()))
+        address = (sidecar or self.away).http
+        return json.loads(await asyncio.to_thread(self._fetch, address, f"v1/{method}", json.dumps(request).encode()))
 
-    def _fetch(self, port, path, body=None):
+    async def is_free(self, namespace: str) -> bool:
+        locks = await self.call("LockService/ListLocks", namespace=namespace)
+        elections = await self.call("ElectionService/ListElections", namespace=namespace)
+        return not locks["locks"] and not elections["elections"]
+
+    def _fetch(self, address, path, body=None):
         headers = {"Authorization": f"Bearer {self.token_file.read_text().strip()}"}
-        request = urllib.request.Request(f"http://127.0.0.1:{port}/{path}", body, headers)
+        request = urllib.request.Request(f"http://{address}/{path}", body, headers)
         direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
         with direct.open(request, timeout=PATIENCE_SECONDS) as response:
             return response.read().decode()
@@ -150,18 +158,27 @@ class Cluster:
     async def _find_leader(self):
         for member in self.members:
             with suppress(OSError):
-                metrics = await asyncio.to_thread(self._fetch, member.port + 3, "metrics")
+                metrics = await asyncio.to_thread(self._fetch, member.probes, "metrics")
                 if 'synod_member_role{role="leader"} 1' in metrics:
                     return member
 
+    async def _find_members(self) -> list[Sidecar] | None:
+        def find(name: str) -> Sidecar:
+            _, words = self._process(name)
+            return Sidecar(name, *(words[words.index(f"--listen-{each}") + 1] for each in LISTENERS))
+
+        with suppress(Failure):
+            return [find(f"member-{i}") for i in range(3)]
+
     def _pid(self, sidecar):
-        if sidecar == self.agent:
-            return self._agent.pid
+        return self._agent.pid if sidecar == self.agent else self._process(sidecar.name)[0]
+
+    def _process(self, member: str) -> tuple[int, list[str]]:
         for process in Path("/proc").glob("[0-9]*"):
             with suppress(OSError):
-                if f"--volume\0{self._data / sidecar.name}\0" in (process / "cmdline").read_text():
-                    return int(process.name)
-        raise Failure(f"{sidecar.name} does not run")
+                if f"--volume\0{self._data / member}\0" in (command := (process / "cmdline").read_text()):
+                    return int(process.name), command.split("\0")
+        raise Failure(f"{member} does not run")
 
 
 class Proxy:
@@ -171,7 +188,7 @@ class Proxy:
         self.requests, self.answers = asyncio.Event(), asyncio.Event()
         self._servers, self._writers = [], []
         # A second socket keeps each port reserved while the proxy refuses connections.
-        self._reserved = {port: socket.socket() for port in (sidecar.port, sidecar.port + 4)}
+        self._reserved = {address: socket.socket() for address in (sidecar.grpc, sidecar.http)}
         for each in self._reserved.values():
             each.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEPORT, 1)
             each.bind(("127.0.0.1", 0))
@@ -188,7 +205,7 @@ class Proxy:
             async def forward(reader, writer, target=target):
                 self._writers.append(writer)
                 with suppress(OSError):
-                    from_sidecar, to_sidecar = await asyncio.open_connection("127.0.0.1", target)
+                    from_sidecar, to_sidecar = await asyncio.open_connection(*target.split(":"))
                     self._writers.append(to_sidecar)
                     await asyncio.gather(
                         _copy(reader, to_sidecar, self.requests), _copy(from_sidecar, writer, self.answers)

@@ -111,7 +111,7 @@ class Contest:
             finally:
                 await self._round.leave(self)
             await asyncio.gather(*map(self.release, self._holds))
-            await until("all locks and elections to be free", self._is_free)
+            await until("all locks and elections to be free", lambda: self.cluster.is_free(self.namespace))
             for (namespace, _), holds in self._round.holds.items():
                 if namespace == self.namespace:
                     check(holds)
@@ -119,10 +119,6 @@ class Contest:
             self.proxy.flow()
             await asyncio.gather(*(each.driver.finish(each, "close", "done") for each in self._clients))
             self.proxy.cut()
-
-    async def _is_free(self):
-        locks, elections = await self.call("LockService/ListLocks"), await self.call("ElectionService/ListElections")
-        return not locks["locks"] and not elections["elections"]
 
     async def _connect(self, driver, target, ttl, token_file):
         token_file = token_file or self.cluster.token_file

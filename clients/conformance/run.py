@@ -4,12 +4,13 @@ import argparse
 import asyncio
 import os
 import shutil
-import statistics
 import time
 from pathlib import Path
 
+import bench
 import example
 import jobs
+import restarts
 import scenarios
 from cluster import Cluster, Failure, require, start
 from contest import Contest, Round
@@ -17,7 +18,6 @@ from driver import Driver
 
 TEST_SECONDS_MAX = 600
 LONG_TESTS = {"java-boot3"}  # one instance of the job of Spring also uses this version
-BENCH_ROUNDS, BENCH_WARM_ROUNDS, BENCH_CYCLES, BENCH_RATIO_MAX = 9, 5, 200, 1.5
 
 
 class Run:
@@ -42,16 +42,9 @@ class Run:
     async def tests(self):
         turns = asyncio.Semaphore(os.cpu_count())
 
-        async def run(program):
-            log = self.logs / f"{program.name}.log"
-            environment = self.cluster.environment(self.cluster.home, program.name)
-            process = start([program], log, env={**environment, "SYNODCTL": str(self.options.programs / "synodctl")})
-            status = await asyncio.to_thread(process.wait, TEST_SECONDS_MAX)
-            require(status == 0, f"exit status {status}; the end of {log}:\n{log.read_text()[-3000:]}")
-
         async def in_turn(program):
             async with turns:
-                await self.report(program.name, run(program))
+                await self.report(program.name, self._test(program))
 
         tests = [in_turn(each) for each in self._programs("tests") if self.options.full or each.name not in LONG_TESTS]
         if {"python", "node", "go"} <= {driver.language for driver in self.holders}:
@@ -83,20 +76,44 @@ class Run:
             round_.join(program)
         await asyncio.gather(*(self.report(f"{p.name} runs its job once a tick", run(p)) for p in round_.running))
 
-    async def bench(self):
-        """The clients take turns, so that all meet the same noise. The first rounds warm up the compilers."""
-        require("java" in [driver.language for driver in self.holders], "the benchmark needs the language java")
-        await asyncio.gather(*(driver.start() for driver in self.holders))
-        for place, sidecar in (("a member", self.cluster.home), ("an agent", self.cluster.agent)):
-            settings = sidecar.grpc, sidecar.http, "bench", 10_000, self.cluster.token_file
-            times = {driver.send("connect", *settings): [] for driver in self.holders}
-            for _ in range(BENCH_WARM_ROUNDS + BENCH_ROUNDS):
-                for client, taken in times.items():
-                    done = await client.driver.send("cycles", client.id, "a", BENCH_CYCLES).wait("done")
-                    taken.append(done["took"] / BENCH_CYCLES)
-            medians = {c.driver.language: statistics.median(taken[BENCH_WARM_ROUNDS:]) for c, taken in times.items()}
-            for language, median in medians.items():
-                await self.report(f"a lock cycle of {language} at {place}", _compare(median, medians["java"]))
+    async def restarts(self) -> None:
+        turns = asyncio.Semaphore(os.cpu_count())
+
+        async def in_turn(program: Path) -> None:
+            async with turns:
+                if program.suffix == ".test":
+                    await self.report(program.name, self._test(program))
+                else:
+                    name = f"the work of {program.name} never overlaps"
+                    await self.report(name, restarts.run(self.cluster, program, self.logs))
+
+        await asyncio.gather(*map(in_turn, self._programs("restarts")))
+
+    async def bench(self) -> None:
+        java = next((driver for driver in self.holders if driver.language == "java"), None)
+        require(java or self.options.against, "the benchmark needs the language java, or --against")
+        clusters = dict.fromkeys(self.holders, self.cluster)
+        comparisons = [(driver, java, "Java", bench.JAVA_RATIO_MAX) for driver in self.holders if java]
+        if self.options.against:
+            work, logs = self.work / "against", self.logs / "against"
+            cluster = Cluster(self.options.against, work, logs, agent_port=7510)
+            await cluster.heal()
+            for driver in self.holders:
+                other = Driver(driver.language, work / "drivers" / driver.language, logs / f"{driver.language}.log")
+                clusters[other] = cluster
+                comparisons.append((driver, other, "in the other checkout", bench.AGAINST_RATIO_MAX))
+        for place in self.cluster.places:
+            times = await bench.measure(clusters, place, bench.ROUNDS_AGAINST if self.options.against else bench.ROUNDS)
+            for driver, other, name, ratio_max in comparisons:
+                comparison = bench.compare(times[driver], times[other], name, ratio_max)
+                await self.report(f"a lock cycle of {driver.language} at {place}", comparison)
+
+    async def _test(self, program: Path) -> None:
+        log = self.logs / f"{program.name}.log"
+        environment = self.cluster.environment(self.cluster.home, program.name)
+        process = start([program], log, env={**environment, "SYNODCTL": str(self.options.programs / "synodctl")})
+        status = await asyncio.to_thread(process.wait, TEST_SECONDS_MAX)
+        require(status == 0, f"exit status {status}; the end of {log}:\n{log.read_text()[-3000:]}")
 
     async def _scenario(self, scenario):
         round_, tests = Round(), []
@@ -104,7 +121,7 @@ class Run:
             if holder.language not in scenarios.ONLY.get(scenario, [holder.language]):
                 continue
             rival = self.rivals[(index + 1) % len(self.rivals)]
-            for place, sidecar in (("a member", self.cluster.home), ("an agent", self.cluster.agent)):
+            for place, sidecar in self.cluster.places.items():
                 contest = Contest(self.cluster, round_, holder, rival, sidecar)
                 tests.append(self.report(f"{holder.language} at {place}: {scenario.__doc__}", contest.run(scenario)))
         for bug, (found_by, finding, *patch) in scenarios.BUGS.items():
@@ -142,12 +159,6 @@ async def _catch(contest, scenario, finding):
     raise Failure("the bug SURVIVED")
 
 
-async def _compare(micros, java_micros):
-    note = f"{micros:.0f} µs, {micros / java_micros:.2f} times as long as Java"
-    require(micros <= BENCH_RATIO_MAX * java_micros, note)
-    return note
-
-
 async def main():
     parser = argparse.ArgumentParser()
     for folder in ("programs", "work", "logs"):
@@ -157,6 +168,7 @@ async def main():
     parser.add_argument("parts", nargs="+")
     parser.add_argument("--full", action="store_true")
     parser.add_argument("--scenario")
+    parser.add_argument("--against", type=Path)
     options = parser.parse_args()
     run = Run(options)
     for part in options.parts:
