@@ -21,6 +21,7 @@
         <module>storage</module>
         <module>member</module>
         <module>agent</module>
+        <module>claim</module>
         <module>simulation</module>
         <module>api</module>
         <module>spec</module>

@@ -14,6 +14,11 @@
     <description>The published protos of the native API with their stubs (Java 17), and the internal ones of admin and transport.</description>
 
     <dependencies>
+        <!-- The rules of claims. -->
+        <dependency>
+            <groupId>dev.synod</groupId>
+            <artifactId>synod-claim</artifactId>
+        </dependency>
         <!-- Messages in Java; brings google.rpc's error details. -->
         <dependency>
             <groupId>io.grpc</groupId>

@@ -20,6 +20,11 @@
     </properties>
 
     <dependencies>
+        <!-- The rules of claims. -->
+        <dependency>
+            <groupId>dev.synod</groupId>
+            <artifactId>synod-claim</artifactId>
+        </dependency>
         <!-- Under test. -->
         <dependency>
             <groupId>dev.synod</groupId>

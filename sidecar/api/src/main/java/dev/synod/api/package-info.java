@@ -1,6 +1,7 @@
 /**
- * The code that the sidecar and its Java client share: how text files are read, how sockets are set up, and
- * how long a session is guaranteed. It may use {@code java.base} and the messages of the API.
+ * The code that the sidecar and its Java client share: how text files are read, how sockets are set up, how
+ * long a session is guaranteed, and the calls of a claim. It may use {@code java.base}, gRPC, the messages of
+ * the API, and {@code dev.synod.claim}.
  */
 @NullMarked
 package dev.synod.api;

@@ -3,6 +3,7 @@ package dev.synod.client;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Duration;
 import dev.synod.api.SessionClock;
+import dev.synod.claim.Backoff;
 import dev.synod.coordination.v1.AttachSessionRequest;
 import dev.synod.coordination.v1.AttachSessionResponse;
 import dev.synod.coordination.v1.Cause;
@@ -15,6 +16,7 @@ import io.grpc.ClientCall;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -137,7 +139,8 @@ final class Attachment {
         } else if (client.link().hasOthers() && isUnanswered(current, now)) {
             move(current);
         } else if (!client.link().hasOthers() && isSilent(current, now)) {
-            // The stream looks open but is silent: another one may reach a sidecar that answers.
+            // The stream looks open but is silent: another connection may reach a sidecar that answers.
+            client.link().replace(current.channel);
             cut("the sidecar was silent for half the session's TTL");
             clock.endBy(now + graceNanos - marginNanos); // before 0.3.0, a sidecar ends the session then
             broken(now);
@@ -304,7 +307,7 @@ final class Attachment {
 
     private void broken(long now) {
         clock.disconnected();
-        connectAtNanos = now + backoff.nanos();
+        connectAtNanos = now + backoff.nanos(ThreadLocalRandom.current().nextLong());
     }
 
     /** Reports the end of the session, which is final. */

@@ -1,11 +1,14 @@
 package dev.synod.client;
 
+import dev.synod.claim.Backoff;
+import dev.synod.claim.RequestWindow;
 import dev.synod.coordination.v1.ErrorReason;
 import dev.synod.coordination.v1.Request;
 import io.grpc.Channel;
 import io.grpc.Context;
 import io.grpc.MethodDescriptor;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -19,14 +22,12 @@ final class Attempts<Q, R> {
     private final Function<Request, Q> maker;
     private final Kind kind;
     private final @Nullable RequestWindow window;
-    private final long budgetNanos;
+    private final long deadlineNanos;
     private final Backoff backoff = new Backoff();
     private final CompletableFuture<R> result = new CompletableFuture<>();
-    private volatile long deadlineNanos;
     private volatile long id;
     private volatile @Nullable CompletableFuture<R> call;
     private volatile boolean maybeApplied;
-    private volatile @Nullable CoordinationException lastFailure;
     /** Whether the last attempt was sent: only then can it have taken effect. */
     private volatile boolean sent;
 
@@ -37,11 +38,7 @@ final class Attempts<Q, R> {
         /** Changes something without a request id, so it is not repeated. */
         ONCE,
         /** Changes something with a request id, so it is repeated. */
-        REMEMBERED,
-        /** As REMEMBERED, but waits for other clients, for any length of time. */
-        WAITING,
-        /** As REMEMBERED, but no earlier request can take effect after it; see {@link RequestWindow}. */
-        WITHDRAWAL
+        REMEMBERED
     }
 
     private Attempts(
@@ -52,11 +49,6 @@ final class Attempts<Q, R> {
         this.kind = kind;
         this.window = window;
         this.maker = maker;
-        this.budgetNanos = budgetNanos;
-        startClock();
-    }
-
-    private void startClock() {
         deadlineNanos = budgetNanos == Long.MAX_VALUE ? Long.MAX_VALUE : client.time().nanos() + budgetNanos;
     }
 
@@ -76,14 +68,11 @@ final class Attempts<Q, R> {
     /**
      * Sends a command with a request id of {@code window}.
      *
-     * @param kind REMEMBERED, WAITING or WITHDRAWAL
-     * @param budgetNanos the time for all attempts together; {@link Long#MAX_VALUE} for no limit
      * @param maker makes the request of each attempt; the call fails with the exception that it throws
      */
     static <Q, R> CompletableFuture<R> under(
-            Client client, RequestWindow window, Kind kind, MethodDescriptor<Q, R> method, long budgetNanos,
-            Function<Request, Q> maker) {
-        return new Attempts<>(client, method, kind, window, budgetNanos, maker).start();
+            Client client, RequestWindow window, MethodDescriptor<Q, R> method, Function<Request, Q> maker) {
+        return new Attempts<>(client, method, Kind.REMEMBERED, window, client.callNanos(), maker).start();
     }
 
     private CompletableFuture<R> start() {
@@ -107,12 +96,7 @@ final class Attempts<Q, R> {
         } else {
             // Another thread may start the request, and must not pass on its own context and deadline.
             Context asked = Context.current();
-            window.begin(kind, requestId -> {
-                if (kind == Kind.WITHDRAWAL) {
-                    startClock(); // it may have waited for requests that used all of their time
-                }
-                asked.run(() -> attempt(requestId));
-            });
+            window.begin(RequestWindow.Kind.SHORT, requestId -> asked.run(() -> attempt(requestId)));
         }
     }
 
@@ -133,10 +117,6 @@ final class Attempts<Q, R> {
         try {
             Q request = maker.apply(requestId == 0 ? Request.getDefaultInstance() : named(requestId));
             called = client.link().call(method, request, left, () -> sent = true);
-        } catch (LockTimeoutException late) {
-            CoordinationException last = lastFailure;
-            result.completeExceptionally(last == null ? late : new LockTimeoutException(last));
-            return;
         } catch (RuntimeException | Error failure) {
             result.completeExceptionally(failure); // this may be the thread of another caller
             return;
@@ -166,32 +146,21 @@ final class Attempts<Q, R> {
 
     private void failed(CoordinationException failure) {
         maybeApplied |= failure.maybeApplied();
-        lastFailure = failure;
-        long delayNanos = Math.max(failure.retryAfterNanos(), backoff.nanos());
+        long delayNanos = Math.max(failure.retryAfterNanos(), backoff.nanos(ThreadLocalRandom.current().nextLong()));
         boolean hasTime = deadlineNanos == Long.MAX_VALUE
                 || deadlineNanos - client.time().nanos() - delayNanos > 0;
-        boolean worthIt = failure.isPassing()
-                || isWaived() && failure.reason() == ErrorReason.ERROR_REASON_REQUEST_ACKNOWLEDGED;
-        // A sidecar that is stopping, or that refuses the token, has not looked at the request, so even a
-        // command without an id can be sent again.
-        boolean repeatable =
-                kind != Kind.ONCE || !sent || failure.reason() == ErrorReason.ERROR_REASON_DRAINING
-                        || failure.reason() == ErrorReason.ERROR_REASON_UNAUTHENTICATED;
+        boolean isFull = failure.reason() == ErrorReason.ERROR_REASON_CONNECTION_LIMIT;
+        boolean worthIt = failure.isPassing() || isFull;
+        // A sidecar that is full or stopping, or that refuses the token, has not looked at the request, so
+        // even a command without an id can be sent again.
+        boolean repeatable = kind != Kind.ONCE || !sent || isFull
+                || failure.reason() == ErrorReason.ERROR_REASON_DRAINING
+                || failure.reason() == ErrorReason.ERROR_REASON_UNAUTHENTICATED;
         if (!repeatable || !worthIt || !hasTime) {
             result.completeExceptionally(reported(failure));
             return;
         }
-        client.loop().later(() -> {
-            if (isWaived()) {
-                begin();
-            } else {
-                attempt(id);
-            }
-        }, delayNanos);
-    }
-
-    private boolean isWaived() {
-        return window != null && !window.isOpen(id);
+        client.loop().later(() -> attempt(id), delayNanos);
     }
 
     /**
@@ -203,8 +172,6 @@ final class Attempts<Q, R> {
         }
         return failure instanceof SessionExpiredException
                 ? new SessionExpiredException(String.valueOf(failure.getMessage()), true, failure)
-                : failure instanceof LockTimeoutException
-                        ? failure
-                        : new CoordinationException(failure, true);
+                : new CoordinationException(failure, true);
     }
 }

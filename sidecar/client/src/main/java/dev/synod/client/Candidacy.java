@@ -1,12 +1,11 @@
 package dev.synod.client;
 
-import dev.synod.coordination.v1.CampaignRequest;
-import dev.synod.coordination.v1.CampaignResponse;
+import dev.synod.api.ClaimCalls;
+import dev.synod.claim.CallError;
+import dev.synod.claim.Claim;
+import dev.synod.claim.ClaimOwner;
 import dev.synod.coordination.v1.ElectionServiceGrpc;
-import dev.synod.coordination.v1.ErrorReason;
 import dev.synod.coordination.v1.ProclaimRequest;
-import dev.synod.coordination.v1.Request;
-import dev.synod.coordination.v1.ResignRequest;
 import dev.synod.coordination.v1.TransferLeadershipRequest;
 import java.time.Duration;
 import java.util.Optional;
@@ -14,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,8 +26,8 @@ public final class Candidacy implements AutoCloseable {
     private final Value value;
     private final LeadershipListener listener;
     private final Callbacks.Queue queue;
-    private final Claim claim = new Claim();
-    private final ResumingStream<CampaignRequest, CampaignResponse> stream;
+    private final Standing standing = new Standing();
+    private final Claim claim;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private volatile CompletableFuture<Leadership> elected = new CompletableFuture<>();
 
@@ -41,14 +39,12 @@ public final class Candidacy implements AutoCloseable {
         this.value = value;
         this.listener = listener;
         queue = client.callbacks().newQueue();
-        stream = new ResumingStream<>(
-                client, ElectionServiceGrpc.getCampaignMethod(), ResumingStream.Bookmarks.NONE, claim::next,
-                claim);
+        claim = Claim.toLead(session.claims(), standing);
     }
 
     Candidacy started() {
         client.link().track(ended);
-        client.loop().execute(claim::enter);
+        client.loop().execute(standing::enter);
         return this;
     }
 
@@ -102,7 +98,7 @@ public final class Candidacy implements AutoCloseable {
      * {@link LeadershipListener#onDeposed} has returned.
      */
     public CompletableFuture<Void> resign() {
-        client.loop().execute(claim::resign);
+        client.loop().execute(standing::resign);
         return ended().exceptionally(failure -> null);
     }
 
@@ -145,22 +141,17 @@ public final class Candidacy implements AutoCloseable {
     CompletableFuture<Void> transfer(Leadership from, String target) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         client.link().track(done); // a closed client drops the task
-        client.loop().execute(() -> claim.transfer(from, target, done));
+        client.loop().execute(() -> standing.transfer(from, target, done));
         return client.handedOut(done);
     }
 
-    /** The state of the candidate. It changes on the loop. */
-    private final class Claim implements Owned, ResumingStream.Handler<CampaignResponse> {
+    /** Turns the events of the claim and of the session into calls of the listener. Runs on the loop. */
+    private final class Standing implements Owned, ClaimOwner {
         private @Nullable Leadership current;
-        /**
-         * The token of an election while the session was not guaranteed. It is reported when the session is
-         * guaranteed again.
-         */
-        private long pendingToken;
+        /** The token of the grant; 0 for none. The listener learns of it only while the session is guaranteed. */
+        private long grantedToken;
         /** Whether the stream has reported the leadership since it last broke. */
         private boolean confirmed;
-        /** The largest token that was lost. Tokens increase, so smaller ones are lost too. */
-        private long lostToken;
         /**
          * The leadership that is being transferred. The answer can arrive after this candidate was elected
          * again, and must not affect the new leadership.
@@ -169,16 +160,8 @@ public final class Candidacy implements AutoCloseable {
         /** Whether this is the candidate of its name in the session. */
         private boolean entered;
         private boolean resigning;
-        /**
-         * Whether the cluster may have this candidate: the campaign was answered, or its result is unknown.
-         */
-        private boolean mayStand;
         /** The reason why the candidacy ends, if it was not closed. */
         private @Nullable CoordinationException refusal;
-        private final Backoff resignBackoff = new Backoff();
-        private long requestId;
-        /** Whether a campaign was sent and got no message yet. */
-        private boolean asked;
 
         /** Waits for a closed candidate of the same name, whose withdrawal lasts as long as an outage. */
         private void enter() {
@@ -192,8 +175,8 @@ public final class Candidacy implements AutoCloseable {
             Owned owner = session.own(key, made -> this);
             if (owner == this) {
                 entered = true;
-                stream.open();
-            } else if (owner instanceof Claim previous && previous.resigning) {
+                claim.request(Claim.UNLIMITED);
+            } else if (owner instanceof Standing previous && previous.resigning) {
                 previous.afterEnd(this::enter);
             } else {
                 over(new IllegalStateException("""
@@ -207,85 +190,36 @@ public final class Candidacy implements AutoCloseable {
             Futures.whenDone(ended, (nothing, failure) -> client.loop().execute(task));
         }
 
-        void next(Consumer<CampaignRequest> open) {
-            if (requestId != 0 && session.window().isOpen(requestId)) {
-                open.accept(request());
-                return;
-            }
-            session.window().begin(Attempts.Kind.WAITING, id -> client.loop().execute(() -> {
-                requestId = id;
-                open.accept(request());
-            }));
-        }
-
-        private CampaignRequest request() {
-            asked = true;
-            return CampaignRequest.newBuilder()
-                    .setNamespace(client.namespace()).setSessionId(session.id())
-                    .setRequest(Request.newBuilder().setRequestId(requestId)
-                            .setAckedBelow(session.window().ackedBelow(requestId)))
-                    .setName(key.name()).setCandidateId(key.owner()).setValue(value.proto()).build();
+        @Override
+        public Runnable send(Claim.Call call) {
+            return session.claims().calls(key).sendForElection(call, value.proto());
         }
 
         @Override
-        public void heard(CampaignResponse message, Runnable more) {
-            mayStand = true;
-            answered();
-            if (!resigning) {
-                switch (message.getMessageCase()) {
-                    case QUEUED -> queued();
-                    case ELECTED -> elected(message.getElected().getFencingToken());
-                    case DEPOSED -> deposed(message.getDeposed());
-                    case MESSAGE_NOT_SET -> {} // from a newer sidecar
-                }
-            }
-            more.run();
-        }
-
-        /** The request was answered, and is not repeated with the same id. */
-        private void answered() {
-            if (asked) {
-                asked = false;
-                session.window().end(requestId);
-            }
-        }
-
-        private void queued() {
+        public void granted(long token) {
             confirmed = true;
-            pendingToken = 0;
-            depose(new Loss(Loss.Kind.OTHER, "another candidate leads, and this one waits"));
-        }
-
-        private void elected(long token) {
-            confirmed = true;
-            Leadership leads = current;
-            if (token <= lostToken) {
-                return;
-            }
-            if (leads != null && leads.token() != token) {
-                depose(new Loss(Loss.Kind.OTHER, "it was elected again, with another token"));
-            }
-            pendingToken = token;
+            grantedToken = token;
             settle();
         }
 
-        private void deposed(CampaignResponse.Deposed message) {
-            Loss loss = Loss.of(message.getCause(), "");
-            lost(message.getFencingToken(), loss);
-            if (loss.kind() != Loss.Kind.TRANSFERRED) {
-                over(new LockLostException(Candidacy.this.toString(), loss));
+        @Override
+        public void lost(String cause) {
+            Loss loss = cause.isEmpty()
+                    ? new Loss(Loss.Kind.OTHER, "it was deposed while the sidecar could not be reached")
+                    : Loss.of(ClaimCalls.cause(cause), "");
+            if (cause.isEmpty() || loss.kind() == Loss.Kind.TRANSFERRED) {
+                depose(loss);
+            } else {
+                leave(loss, new LockLostException(Candidacy.this.toString(), loss));
             }
         }
 
         @Override
         public void lost(long token, Loss loss) {
-            lostToken = Math.max(lostToken, token);
-            if (pendingToken <= lostToken) {
-                pendingToken = 0;
-            }
-            if (current != null && current.token() <= lostToken) {
+            if (grantedToken <= token) {
                 depose(loss);
             }
+            claim.lost(token);
         }
 
         @Override
@@ -295,42 +229,29 @@ public final class Candidacy implements AutoCloseable {
 
         @Override
         public void reattached() {
-            // the stream of the campaign is opened again and reports the state
+            claim.reattached();
         }
 
         @Override
         public void sessionEnded(Loss loss) {
             depose(loss);
-            over(loss.kind() == Loss.Kind.SESSION_CLOSED ? null : session.expired(false));
+            over(refusal != null || loss.kind() == Loss.Kind.SESSION_CLOSED ? refusal : session.expired(false));
         }
 
         @Override
-        public void broken(CoordinationException failure) {
-            mayStand = true;
+        public void interrupted() {
             confirmed = false;
         }
 
         @Override
-        public boolean outlasts(CoordinationException shut) {
-            return mayStand && shut.isShutOut();
+        public void refused(CallError error) {
+            CoordinationException failure = Failures.of(error, "Campaign");
+            leave(new Loss(Loss.Kind.OTHER, String.valueOf(failure.getMessage())), failure);
         }
 
-        /**
-         * Withdraws the candidate. The cluster may have accepted it before the failure, and then it would
-         * lead although nobody is notified.
-         */
         @Override
-        public void refused(CoordinationException failure) {
-            depose(new Loss(Loss.Kind.OTHER, String.valueOf(failure.getMessage())));
-            if (session.state() == SessionState.EXPIRED) {
-                over(failure);
-                return;
-            }
-            if (!resigning) {
-                resigning = true;
-                refusal = failure;
-                leave();
-            }
+        public void idle() {
+            over(refusal);
         }
 
         /** Notifies the listener of everything that has changed. */
@@ -338,8 +259,8 @@ public final class Candidacy implements AutoCloseable {
             boolean guaranteed = session.isGuaranteed();
             Leadership leads = current;
             if (leads == null) {
-                if (guaranteed && pendingToken != 0 && !resigning) {
-                    elect(pendingToken);
+                if (guaranteed && grantedToken != 0 && !resigning) {
+                    elect(grantedToken);
                 }
             } else if (!leads.inJeopardy() && (!guaranteed || handingOver == leads)) {
                 leads.setInJeopardy(true);
@@ -359,12 +280,12 @@ public final class Candidacy implements AutoCloseable {
         }
 
         private void depose(Loss why) {
+            grantedToken = 0;
             Leadership leads = current;
             if (leads == null) {
                 return;
             }
             current = null;
-            pendingToken = 0;
             leads.end(why);
             elected = new CompletableFuture<>();
             queue.add(() -> listener.onDeposed(leads, why));
@@ -407,53 +328,27 @@ public final class Candidacy implements AutoCloseable {
         }
 
         private void resign() {
+            if (entered) {
+                leave(new Loss(Loss.Kind.RESIGNED, "the candidate resigned"), null);
+            } else {
+                over(null);
+            }
+        }
+
+        private void leave(Loss loss, @Nullable CoordinationException why) {
             if (resigning || ended.isDone()) {
                 return;
             }
-            if (!entered) {
-                over(null);
-                return;
-            }
             resigning = true;
-            depose(new Loss(Loss.Kind.RESIGNED, "the candidate resigned"));
-            mayStand |= asked;
-            leave();
-        }
-
-        private void leave() {
-            stream.close();
-            Attempts.Kind kind = asked ? Attempts.Kind.WITHDRAWAL : Attempts.Kind.REMEMBERED;
-            queue.add(() -> client.loop().execute(() -> sendResign(kind))); // after onDeposed has returned
-        }
-
-        private void sendResign(Attempts.Kind kind) {
-            Futures.whenDone(session.command(ElectionServiceGrpc.getResignMethod(), kind, client.callNanos(),
-                    request -> ResignRequest.newBuilder()
-                            .setNamespace(client.namespace()).setSessionId(session.id()).setRequest(request)
-                            .setName(key.name()).setCandidateId(key.owner()).build()),
-                    (answer, failure) -> client.loop().execute(() -> resigned(failure)));
-        }
-
-        private void resigned(@Nullable Throwable failure) {
-            boolean stands = failure != null && Client.bare(failure) instanceof CoordinationException known
-                    && (known.maybeApplied() || known.isPassing() || outlasts(known) || known.needsRepair()
-                            || known.reason() == ErrorReason.ERROR_REASON_NO_LEADER);
-            if (stands && !ended.isDone() && session.state() != SessionState.EXPIRED) {
-                // Otherwise, the candidate could lead unnoticed. As a withdrawal, this call also keeps a late
-                // copy of the failed one from removing the next candidate of this name.
-                client.loop().later(() -> sendResign(Attempts.Kind.WITHDRAWAL), resignBackoff.nanos());
-            } else {
-                over(refusal);
-            }
+            refusal = why;
+            depose(loss);
+            queue.add(() -> client.loop().execute(claim::withdraw)); // after onDeposed has returned
         }
 
         /** Ends the candidacy. {@code why} is null if it was closed. */
         private void over(@Nullable RuntimeException why) {
-            stream.close();
+            claim.stop();
             session.disown(key, this);
-            if (requestId != 0) {
-                session.window().end(requestId);
-            }
             RuntimeException reported = why != null
                     ? why
                     : new LockLostException(Candidacy.this.toString(),

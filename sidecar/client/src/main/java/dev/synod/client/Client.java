@@ -84,6 +84,11 @@ record Client(Link link, Loop loop, Callbacks callbacks, Time time, String names
         }
     }
 
+    /** Logs a warning, on a thread that a slow logger may block. */
+    void warn(String text) {
+        callbacks.execute(() -> System.getLogger("dev.synod.client").log(System.Logger.Level.WARNING, text));
+    }
+
     /** Returns the original exception without the wrappers that futures add. */
     static Throwable bare(Throwable failure) {
         Throwable bare = failure;

@@ -13,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -24,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * threads can use it. It has one {@link Session}, which owns all locks, leaderships and bound keys.
  *
  * <p>Close it last. {@link #close} notifies the listeners of all leaderships and locks, waits for these
- * callbacks, and then ends the session, which releases everything in one step.
+ * callbacks and for the tasks of {@link NamedLock#call}, and then ends the session, which releases everything
+ * in one step.
  */
 public final class Coordination implements AutoCloseable {
     private final Client client;
@@ -136,7 +136,8 @@ public final class Coordination implements AutoCloseable {
 
     /**
      * Ends the session, which releases everything that it owns, and closes the connection. The client
-     * notifies its listeners first, as described for this class. Never throws.
+     * notifies its listeners first, as described for this class, and waits at most one TTL for its tasks. If
+     * such a task calls this method, the session ends when the task does. Never throws.
      */
     @Override
     public void close() {
@@ -150,15 +151,15 @@ public final class Coordination implements AutoCloseable {
             }
             closed = true;
             Session now = session;
-            if (now != null) {
-                boolean inside = client.callbacks().isInside();
-                finish(now.close(() -> inside
-                        ? CompletableFuture.completedFuture(null)
-                        : client.callbacks().idle().orTimeout(client.callNanos(), TimeUnit.NANOSECONDS)));
+            CompletableFuture<Void> ended = now == null
+                    ? CompletableFuture.completedFuture(null)
+                    : now.close(!client.callbacks().isInside());
+            if (now == null || !now.isInsideBlock() && await(ended)) {
+                disconnect();
+            } else {
+                // Without the connection, the sidecar would release the locks of tasks that still run.
+                Futures.whenDone(ended, (nothing, failure) -> client.callbacks().execute(this::disconnect));
             }
-            client.link().close();
-            client.loop().close();
-            client.callbacks().close();
         } finally {
             renewing.unlock();
         }
@@ -181,14 +182,21 @@ public final class Coordination implements AutoCloseable {
         return Client.awaitBriefly(Session.open(client, wanted, Times.nanos(connectTimeout)), false);
     }
 
-    private void finish(CompletableFuture<Void> closing) {
+    /** Returns false if the thread was interrupted. Each step of the ending has its own time limit. */
+    private static boolean await(CompletableFuture<Void> ended) {
         try {
-            closing.get(2 * client.callNanos(), TimeUnit.NANOSECONDS);
+            Client.await(ended.copy());
+            return true;
         } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt(); // the session ends by itself, after its grace time
-        } catch (java.util.concurrent.ExecutionException | java.util.concurrent.TimeoutException late) {
-            // the session ends by itself, after its grace time
+            Thread.currentThread().interrupt();
+            return false;
         }
+    }
+
+    private void disconnect() {
+        client.link().close();
+        client.loop().close();
+        client.callbacks().close();
     }
 
     /** The settings of a {@link Coordination}. Use an instance in one thread only. */

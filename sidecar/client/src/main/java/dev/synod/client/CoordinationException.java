@@ -72,19 +72,4 @@ public class CoordinationException extends RuntimeException {
             default -> status == Status.Code.UNAVAILABLE;
         };
     }
-
-    /**
-     * Returns whether the sidecar refused the call before looking at it, because the connection has too many
-     * calls or the client is not authenticated. That says nothing about what the session already holds.
-     */
-    final boolean isShutOut() {
-        return reason == ErrorReason.ERROR_REASON_CONNECTION_LIMIT
-                || reason == ErrorReason.ERROR_REASON_UNAUTHENTICATED;
-    }
-
-    /** Returns whether the cluster refuses commands until it is repaired. Sessions keep their claims. */
-    final boolean needsRepair() {
-        return reason == ErrorReason.ERROR_REASON_DISK_FULL
-                || reason == ErrorReason.ERROR_REASON_STATE_DIVERGED;
-    }
 }

@@ -1,13 +1,12 @@
 package dev.synod.client;
 
-import com.google.protobuf.Any;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.RetryInfo;
+import dev.synod.api.ErrorDetails;
+import dev.synod.claim.CallError;
 import dev.synod.coordination.v1.ErrorReason;
 import io.grpc.Status;
-import io.grpc.protobuf.StatusProto;
-import java.util.concurrent.TimeUnit;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Turns errors of gRPC into exceptions of this client. */
@@ -32,17 +31,9 @@ final class Failures {
             return new CoordinationException(status.getCode(), ErrorReason.ERROR_REASON_UNAUTHENTICATED,
                     what + " failed: " + described(status), false, 0, 0, failure);
         }
-        ErrorInfo info = ErrorInfo.getDefaultInstance();
-        long retryAfterNanos = 0;
-        com.google.rpc.Status details = StatusProto.fromThrowable(failure);
-        if (details != null) {
-            for (Any detail : details.getDetailsList()) {
-                info = unpacked(detail, ErrorInfo.class, info);
-                RetryInfo retry = unpacked(detail, RetryInfo.class, RetryInfo.getDefaultInstance());
-                retryAfterNanos = Math.max(retryAfterNanos, TimeUnit.SECONDS.toNanos(
-                        retry.getRetryDelay().getSeconds()) + retry.getRetryDelay().getNanos());
-            }
-        }
+        ErrorInfo info = ErrorDetails.of(failure, ErrorInfo.class).orElse(ErrorInfo.getDefaultInstance());
+        long retryAfterNanos = ErrorDetails.of(failure, RetryInfo.class)
+                .map(retry -> Times.nanos(retry.getRetryDelay())).orElse(0L);
         boolean ours = info.getDomain().equals(DOMAIN);
         boolean maybeApplied = changes && (ours
                 ? Boolean.parseBoolean(info.getMetadataOrDefault("maybe_applied", "false"))
@@ -50,6 +41,13 @@ final class Failures {
         String text = what + " failed: " + (ours ? described(status) : ofTransport(status));
         return ofReason(status.getCode(), ours ? reason(info.getReason()) : guessed(status.getCode()), text,
                 maybeApplied, number(info.getMetadataOrDefault("current", "0")), retryAfterNanos, failure);
+    }
+
+    /** Returns the exception for an error of a claim; null stands for a call without a response. */
+    static CoordinationException of(@Nullable CallError error, String what) {
+        return of(error == null
+                ? Status.DEADLINE_EXCEEDED.asRuntimeException()
+                : Objects.requireNonNull(error.exception()), what, true);
     }
 
     /** Returns the exception for a first call that found no sidecar at {@code endpoint}. */
@@ -131,17 +129,5 @@ final class Failures {
         @Nullable
         String description = status.getDescription();
         return description == null || description.isEmpty() ? status.getCode().name() : description;
-    }
-
-    private static <T extends com.google.protobuf.Message> T unpacked(Any detail, Class<T> type,
-            T otherwise) {
-        if (!detail.is(type)) {
-            return otherwise;
-        }
-        try {
-            return detail.unpack(type);
-        } catch (InvalidProtocolBufferException damaged) {
-            return otherwise; // the status itself still tells the kind of failure
-        }
     }
 }

@@ -142,8 +142,15 @@ final class Link implements AutoCloseable {
      * channel. Running calls continue until {@link #attachedOver}; then they are repeated where that is safe.
      * Call on the loop.
      */
-    synchronized void leave(Channel channel) {
-        if (closed || !hasOthers() || current.channel != channel) {
+    void leave(Channel channel) {
+        if (hasOthers()) {
+            replace(channel);
+        }
+    }
+
+    /** As {@link #leave}, but opens another connection to the same endpoint if that is the only one. */
+    synchronized void replace(Channel channel) {
+        if (closed || !ownsChannels || current.channel != channel) {
             return;
         }
         if (left != home) {

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
@@ -13,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A lock that this client holds. It belongs to the code that has the handle, not to a thread. A lost lock
- * stays lost, even if the session recovers: close the handle and acquire the lock again.
+ * stays lost, even if the session recovers: close the handle and acquire the lock again. The client keeps
+ * others out until the handle is closed, but at most for one TTL after the loss.
  *
  * <p>All methods may be called on any thread.
  */
@@ -23,7 +25,9 @@ public final class LockHandle implements AutoCloseable {
     private final Callbacks.Queue queue;
     private final ReentrantLock lock = new ReentrantLock();
     private final List<Consumer<Loss>> listeners = new ArrayList<>();
-    private @Nullable CompletableFuture<Void> closed;
+    private final CompletableFuture<Void> released = new CompletableFuture<>();
+    private boolean closed;
+    private volatile @Nullable Loss revoked;
 
     LockHandle(LockClaim claim, LockClaim.Grant grant) {
         this.claim = claim;
@@ -55,12 +59,12 @@ public final class LockHandle implements AutoCloseable {
      * protects data in that case.
      */
     public boolean isHeld() {
-        return grant.loss == null && !isClosed() && claim.session().isGuaranteed();
+        return loss() == null && !isClosed() && claim.session().isGuaranteed();
     }
 
     /** Throws a {@link LockLostException} unless {@link #isHeld} is true. */
     public void ensureHeld() {
-        Loss loss = grant.loss;
+        Loss loss = loss();
         if (loss != null) {
             throw new LockLostException(claim.toString(), loss);
         }
@@ -86,16 +90,52 @@ public final class LockHandle implements AutoCloseable {
     public LockHandle onLost(Consumer<Loss> listener) {
         lock.lock();
         try {
-            if (closed != null) {
+            if (closed) {
                 return this;
             }
-            Loss loss = grant.loss;
+            Loss loss = loss();
             if (loss == null) {
                 listeners.add(listener);
             } else {
                 queue.add(() -> listener.accept(loss));
             }
             return this;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Declares that the calling thread works under this lock until the handle is closed.
+     * {@link Coordination#close} then waits for that, at most for one TTL.
+     */
+    public LockHandle asBlock() {
+        claim.session().addBlock(this);
+        return this;
+    }
+
+    /**
+     * Stops the work under this handle, for example because a part of it has failed. The handle counts as
+     * lost at once, and its listeners are called. The lock is released when they have returned and the handle
+     * is closed, and at the latest after one TTL. This method does not wait.
+     *
+     * @param reason the text of the {@link Loss}
+     */
+    public void revoke(String reason) {
+        signal(reason);
+        Future<?> limit = claim.client().loop().schedule(this::release, claim.session().ttl().toNanos());
+        Futures.whenDone(released, (nothing, failure) -> limit.cancel(false));
+    }
+
+    /** As {@link #revoke}, but keeps the lock for as long as the handle is open. */
+    void signal(String reason) {
+        lock.lock();
+        try {
+            if (!closed && revoked == null) {
+                Loss loss = new Loss(Loss.Kind.RELEASED, reason);
+                revoked = loss;
+                tellLost(loss);
+            }
         } finally {
             lock.unlock();
         }
@@ -123,21 +163,37 @@ public final class LockHandle implements AutoCloseable {
     }
 
     private CompletableFuture<Void> closing() {
-        CompletableFuture<Void> closing = new CompletableFuture<>();
         lock.lock();
         try {
-            if (closed != null) {
-                return closed;
+            if (closed) {
+                return released;
             }
-            closed = closing;
+            closed = true;
             listeners.clear();
         } finally {
             lock.unlock();
         }
-        claim.client().link().track(closing); // a closed client drops the task
+        claim.client().link().track(released); // a closed client drops the task
+        if (revoked == null || queue.isCurrent()) {
+            release();
+        } else {
+            queue.add(this::release); // after the listeners
+        }
+        return released;
+    }
+
+    private void release() {
         claim.client().loop().executeHere(() -> Futures.whenDone(
-                claim.close(this, grant), (nothing, failure) -> closing.complete(null)));
-        return closing;
+                claim.close(this, grant), (nothing, failure) -> released.complete(null)));
+    }
+
+    CompletableFuture<Void> whenReleased() {
+        return released;
+    }
+
+    private @Nullable Loss loss() {
+        Loss ofGrant = grant.loss;
+        return ofGrant != null ? ofGrant : revoked;
     }
 
     /** Releases the lock as {@link #close} does, without reporting when that is done. */
@@ -150,10 +206,13 @@ public final class LockHandle implements AutoCloseable {
         return claim + ", token " + grant.token;
     }
 
-    /** Notifies the listeners. Called once on the loop, after the loss of the grant is set. */
+    /** Notifies each listener once. Without a listener, an unexpected loss is logged. */
     void tellLost(Loss loss) {
         lock.lock();
         try {
+            if (listeners.isEmpty() && !closed && revoked == null && loss.kind() != Loss.Kind.SESSION_CLOSED) {
+                claim.client().warn("%s is lost: %s".formatted(claim, loss.text()));
+            }
             for (Consumer<Loss> listener : listeners) {
                 queue.add(() -> listener.accept(loss));
             }
@@ -163,10 +222,10 @@ public final class LockHandle implements AutoCloseable {
         }
     }
 
-    private boolean isClosed() {
+    boolean isClosed() {
         lock.lock();
         try {
-            return closed != null;
+            return closed;
         } finally {
             lock.unlock();
         }

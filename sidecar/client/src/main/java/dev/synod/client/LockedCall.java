@@ -14,18 +14,21 @@ final class LockedCall {
             throw new InterruptedException();
         }
         CompletableFuture<Outcome<R>> ended = new CompletableFuture<>();
-        Thread thread = VirtualThreads.start(() -> ended.complete(outcome(handle, task)), "synod-locked");
-        handle.onLost(loss -> thread.interrupt());
+        VirtualThreads.start(() -> ended.complete(outcome(handle, task)), "synod-locked");
         Outcome<R> outcome;
         try {
             outcome = ended.get();
         } catch (InterruptedException interrupted) {
             // The lock must not be released while the task still runs.
-            thread.interrupt();
+            handle.signal("its task was cancelled");
             ended.join();
+            handle.revoke("its task was cancelled");
             throw interrupted;
         } catch (ExecutionException never) {
             throw new IllegalStateException(never);
+        }
+        if (outcome.lost != null || outcome.failure != null) {
+            handle.revoke("its task has failed"); // work that the task has started may still run
         }
         if (outcome.lost != null) {
             if (outcome.failure != null) {
@@ -50,7 +53,10 @@ final class LockedCall {
     private static <R, X extends Exception> Outcome<R> outcome(LockHandle handle, LockTask<R, X> task) {
         R result = null;
         Throwable failure = null;
+        Thread thread = Thread.currentThread();
+        handle.asBlock().onLost(loss -> thread.interrupt());
         try {
+            handle.ensureHeld(); // a client that was closed a moment ago does not wait for this task
             result = task.run(handle);
         } catch (Throwable thrown) { // the waiting thread throws it again
             failure = thrown;

@@ -6,6 +6,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -65,6 +66,32 @@ final class Loop implements Executor, AutoCloseable {
             turn.unlock();
         }
         execute(task);
+    }
+
+    /** Runs {@code task} at once if this thread is running a task, and as {@link #execute} otherwise. */
+    void executeWithin(Runnable task) {
+        if (turn.isHeldByCurrentThread()) {
+            task.run();
+        } else {
+            execute(task);
+        }
+    }
+
+    /**
+     * Runs {@code task} after {@code delayNanos}, unless another task runs the returned action before. That
+     * also works if the timer is due and waits for its turn.
+     */
+    Runnable cancellable(Runnable task, long delayNanos) {
+        var isCancelled = new AtomicBoolean();
+        Future<?> timer = schedule(() -> {
+            if (!isCancelled.get()) {
+                task.run();
+            }
+        }, delayNanos);
+        return () -> {
+            isCancelled.set(true);
+            timer.cancel(false);
+        };
     }
 
     /** Runs {@code task} after {@code delayNanos}, unless the returned future is cancelled before. */

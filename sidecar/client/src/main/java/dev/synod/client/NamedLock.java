@@ -118,7 +118,8 @@ public final class NamedLock {
 
     /**
      * Runs {@code task} while holding the lock. The task has a separate thread (a virtual thread on Java 21
-     * and later), which the client interrupts if the lock is lost.
+     * and later), which the client interrupts if the lock is lost or the client is closed. If the task fails
+     * or is cancelled, the listeners of {@link LockHandle#onLost} are called before the lock is released.
      *
      * @param wait how long to wait for the lock
      * @return the result of the task
@@ -245,10 +246,7 @@ public final class NamedLock {
         String as = owner != null ? owner : "o-" + OWNERS.incrementAndGet();
         Owned.Key key = new Owned.Key(false, name, as);
         client.link().track(wanted.result); // a closed client drops the task
-        client.loop().executeHere(() -> {
-            Owned claim = session.own(key, made -> new LockClaim(client, session, made));
-            ((LockClaim) claim).acquire(wanted);
-        });
+        client.loop().executeHere(() -> session.acquire(key, wanted));
         return wanted.result;
     }
 

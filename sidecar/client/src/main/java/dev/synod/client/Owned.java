@@ -1,5 +1,7 @@
 package dev.synod.client;
 
+import java.util.List;
+
 /** A lock or a leadership that a session holds or waits for. Called on the loop. */
 interface Owned {
     /** The kind, the name and the owner of the claim. */
@@ -16,4 +18,9 @@ interface Owned {
 
     /** The session still exists, but has lost this claim. */
     void lost(long token, Loss loss);
+
+    /** Returns the open handles of a lock. */
+    default List<LockHandle> handles() {
+        return List.of();
+    }
 }

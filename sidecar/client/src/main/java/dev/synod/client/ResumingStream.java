@@ -2,6 +2,7 @@ package dev.synod.client;
 
 import com.google.protobuf.Duration;
 import com.google.protobuf.MessageLite;
+import dev.synod.claim.Backoff;
 import dev.synod.coordination.v1.ErrorReason;
 import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
@@ -10,6 +11,7 @@ import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
 import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -46,8 +48,6 @@ final class ResumingStream<Q, R extends MessageLite> {
 
     /** How often the sidecar sends a message if nothing changes. */
     enum Bookmarks {
-        /** Never, so silence has no meaning. */
-        NONE(0, Long.MAX_VALUE),
         /** At least every second. */
         FREQUENT(0, 5),
         /** Only so that a broken stream is noticed. */
@@ -84,11 +84,6 @@ final class ResumingStream<Q, R extends MessageLite> {
 
         /** The stream broke; the client will open it again. */
         void broken(CoordinationException failure);
-
-        /** Returns whether to open the stream again after a refusal that would otherwise end it. */
-        default boolean outlasts(CoordinationException refusal) {
-            return false;
-        }
 
         /** The sidecar refused the stream, which is final. */
         void refused(CoordinationException failure);
@@ -138,7 +133,7 @@ final class ResumingStream<Q, R extends MessageLite> {
 
     private void checkSilence() {
         Connection current = connection;
-        if (closed || current == null || bookmarks == Bookmarks.NONE) {
+        if (closed || current == null) {
             return;
         }
         long now = client.time().nanos();
@@ -161,7 +156,7 @@ final class ResumingStream<Q, R extends MessageLite> {
                 ? new CoordinationException(Status.Code.UNAVAILABLE,
                         ErrorReason.ERROR_REASON_SIDECAR_UNAVAILABLE, "the sidecar ended the stream")
                 : Failures.of(failure, String.valueOf(method.getBareMethodName()), false);
-        if (isWorthAnother(why) || handler.outlasts(why)) {
+        if (isWorthAnother(why)) {
             again(why);
         } else {
             closed = true;
@@ -174,7 +169,7 @@ final class ResumingStream<Q, R extends MessageLite> {
         if (timer != null) {
             timer.cancel(false);
         }
-        timer = client.loop().schedule(this::connect, Math.max(why.retryAfterNanos(), backoff.nanos()));
+        timer = client.loop().schedule(this::connect, Math.max(why.retryAfterNanos(), backoff.nanos(ThreadLocalRandom.current().nextLong())));
     }
 
     /**
@@ -182,8 +177,7 @@ final class ResumingStream<Q, R extends MessageLite> {
      * listener that was too slow continues where it stopped.
      */
     private static boolean isWorthAnother(CoordinationException why) {
-        return why.isPassing() || why.reason() == ErrorReason.ERROR_REASON_REQUEST_ACKNOWLEDGED
-                || why.reason() == ErrorReason.ERROR_REASON_SLOW_CONSUMER
+        return why.isPassing() || why.reason() == ErrorReason.ERROR_REASON_SLOW_CONSUMER
                 || why.reason() == ErrorReason.ERROR_REASON_UNSPECIFIED && switch (why.status()) {
                     case INTERNAL, UNKNOWN, CANCELLED -> true;
                     default -> false;

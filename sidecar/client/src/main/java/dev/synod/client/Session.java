@@ -1,5 +1,6 @@
 package dev.synod.client;
 
+import dev.synod.claim.RequestWindow;
 import dev.synod.coordination.v1.CloseSessionRequest;
 import dev.synod.coordination.v1.CloseSessionResponse;
 import dev.synod.coordination.v1.CreateSessionRequest;
@@ -15,11 +16,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.function.Predicate;
 
 /**
  * The session of a client, by which the cluster knows that the application is alive. It owns the locks,
@@ -36,13 +38,18 @@ public final class Session {
     private final long ttlNanos;
     private final String identity;
     private final Attachment attachment;
-    private final RequestWindow window = new RequestWindow();
+    private final RequestWindow window = new RequestWindow(RequestWindow.SPAN_MAX, Thread::currentThread);
+    private final LockQueues lockQueues;
+    /** The handles of {@link LockHandle#asBlock}, with the threads that work under them. */
+    private final Map<LockHandle, Thread> blocks = new ConcurrentHashMap<>();
     private final OpenCalls inFlight = new OpenCalls();
     private final Map<Owned.Key, Owned> owned = new HashMap<>(); // on the loop
     private final List<StateListener> stateListeners = new CopyOnWriteArrayList<>();
     private final List<StateListener> drainListeners = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Session> guaranteed = new CompletableFuture<>();
     private volatile Standing standing;
+    /** Completed when the client has finished ending the session. On the loop. */
+    private CompletableFuture<Void> ending = CompletableFuture.completedFuture(null);
 
     /** The state and the end of the guarantee; see {@link Attachment.Listener#stands}. */
     private record Standing(SessionState state, long deadlineNanos, long wallAheadNanos) {
@@ -59,6 +66,7 @@ public final class Session {
 
     private Session(Client client, Settings settings, CreateSessionResponse created) {
         this.client = client;
+        lockQueues = new LockQueues(client);
         id = created.getSessionId();
         number = created.getSessionNumber() == 0 ? id : created.getSessionNumber();
         client.own().add(number, id);
@@ -180,22 +188,37 @@ public final class Session {
 
     /** Sends a command that may be repeated. It fails at once when the session ends. */
     <Q, R> CompletableFuture<R> command(MethodDescriptor<Q, R> method, Function<Request, Q> maker) {
-        return command(method, Attempts.Kind.REMEMBERED, client.callNanos(), maker);
-    }
-
-    /** A command that may be sent again; see {@link Attempts#under}. */
-    <Q, R> CompletableFuture<R> command(
-            MethodDescriptor<Q, R> method, Attempts.Kind kind, long budgetNanos, Function<Request, Q> maker) {
         if (standing.state == SessionState.EXPIRED) {
             return CompletableFuture.failedFuture(expired(false));
         }
-        CompletableFuture<R> result = Attempts.under(client, window, kind, method, budgetNanos, maker);
+        CompletableFuture<R> result = Attempts.under(client, window, method, maker);
         inFlight.add(result);
         return result;
     }
 
     RequestWindow window() {
         return window;
+    }
+
+    SessionClaims claims() {
+        return new SessionClaims(client, this);
+    }
+
+    /** Asks for a lock. Call on the loop. */
+    void acquire(Owned.Key key, LockClaim.Wanted wanted) {
+        Runnable acquire = () -> {
+            if (standing.state == SessionState.EXPIRED) {
+                wanted.result.completeExceptionally(expired(false));
+            } else {
+                ((LockClaim) own(key, made -> new LockClaim(client, this, made))).acquire(wanted);
+            }
+        };
+        // An owner that has the lock must not queue behind those that wait for its release.
+        if (wanted.wait == LockClaim.Wait.NOT_AT_ALL || owned.containsKey(key)) {
+            acquire.run();
+        } else {
+            lockQueues.admit(key.name(), wanted, acquire);
+        }
     }
 
     SessionExpiredException expired(boolean maybeApplied) {
@@ -218,28 +241,59 @@ public final class Session {
         owned.remove(key, what);
     }
 
+    void addBlock(LockHandle handle) {
+        blocks.put(handle, Thread.currentThread());
+        Futures.whenDone(handle.whenReleased(), (nothing, failure) -> blocks.remove(handle));
+    }
+
+    /** Returns whether the current thread works in a block, for which it must not wait. */
+    boolean isInsideBlock() {
+        return blocks.entrySet().stream()
+                .anyMatch(block -> block.getValue().equals(Thread.currentThread()) && !block.getKey().isClosed());
+    }
+
+    /** Ends the session when its blocks have ended; see {@link #end}. */
+    CompletableFuture<Void> close(boolean awaitsListeners) {
+        var loss = new Loss(Loss.Kind.SESSION_CLOSED, "the client was closed");
+        return CompletableFuture.supplyAsync(() -> end(loss, blocks::containsKey, awaitsListeners), client.loop())
+                .thenCompose(ended -> ended);
+    }
+
+    /** Ends the session when all handles are closed, to remove a claim that cannot be withdrawn. */
+    void giveUp(CoordinationException why) {
+        String text = "the client has ended session %s, because %s".formatted(number, why.getMessage());
+        client.warn(text);
+        CompletableFuture<Void> unused = end(new Loss(Loss.Kind.SESSION_EXPIRED, text), handle -> true, true);
+    }
+
     /**
-     * Ends the session: first in this client, so that all listeners are notified, and then in the cluster,
-     * which releases everything for other clients.
+     * Ends the session: first in this client, so that all work gets its signal, and then in the cluster,
+     * which releases everything for other clients. In between, the session is still renewed. Call on the
+     * loop.
      *
-     * @param stopped what to wait for between the two; called on the loop
+     * @param awaited the handles that must be closed in between, within one TTL
+     * @param awaitsListeners whether the listeners must return in between, within the time of a call
      */
-    CompletableFuture<Void> close(Supplier<CompletableFuture<Void>> stopped) {
-        CompletableFuture<Void> closed = new CompletableFuture<>();
-        client.loop().execute(() -> {
-            boolean lived = standing.state != SessionState.EXPIRED;
-            new Events().ended(new Loss(Loss.Kind.SESSION_CLOSED, "the client was closed"));
-            if (!lived) {
-                closed.complete(null);
-                return;
-            }
-            Futures.whenDone(stopped.get(),
-                    (nothing, failure) -> Futures.whenDone(closeRemotely(), (answer, cause) -> {
-                        client.loop().execute(attachment::close);
-                        closed.complete(null); // after a failure, the TTL ends the session
-                    }));
-        });
-        return closed;
+    private CompletableFuture<Void> end(Loss loss, Predicate<LockHandle> awaited, boolean awaitsListeners) {
+        if (standing.state == SessionState.EXPIRED) {
+            return ending;
+        }
+        List<LockHandle> handles = owned.values().stream().flatMap(each -> each.handles().stream()).toList();
+        new Events().ended(loss);
+        CompletableFuture<Void> stopped = CompletableFuture
+                .allOf(handles.stream().filter(awaited).map(LockHandle::whenReleased)
+                        .toArray(CompletableFuture<?>[]::new))
+                .orTimeout(ttlNanos, TimeUnit.NANOSECONDS);
+        if (awaitsListeners) {
+            stopped = CompletableFuture.allOf(stopped,
+                    client.callbacks().idle().orTimeout(client.callNanos(), TimeUnit.NANOSECONDS));
+        }
+        ending = stopped.exceptionally(late -> null).thenCompose(nothing -> closeRemotely())
+                .handle((answer, failure) -> {
+                    client.loop().execute(attachment::close); // after a failure, the TTL ends the session
+                    return null;
+                });
+        return ending;
     }
 
     private CompletableFuture<CloseSessionResponse> closeRemotely() {

@@ -1,6 +1,7 @@
 package dev.synod.architecture;
 
 import static dev.synod.architecture.Layer.AGENT;
+import static dev.synod.architecture.Layer.CLAIM;
 import static dev.synod.architecture.Layer.MEMBER;
 import static dev.synod.architecture.Layer.PAGES;
 import static dev.synod.architecture.Layer.PAXOS;
@@ -19,9 +20,9 @@ import java.util.List;
 final class Bans {
 
     private static final EnumSet<Layer> EVERYWHERE =
-            EnumSet.of(PAXOS, PAGES, TREE, STATE, STORAGE, MEMBER, AGENT, SIMULATION);
+            EnumSet.of(PAXOS, PAGES, TREE, STATE, STORAGE, MEMBER, AGENT, CLAIM, SIMULATION);
     private static final EnumSet<Layer> WHAT_DECIDES =
-            EnumSet.of(PAXOS, PAGES, TREE, STATE, STORAGE, MEMBER, AGENT);
+            EnumSet.of(PAXOS, PAGES, TREE, STATE, STORAGE, MEMBER, AGENT, CLAIM);
 
     /**
      * The command line of the simulator, and the class that distributes a walk over several threads. They
@@ -105,8 +106,8 @@ final class Bans {
             Ban.in(WHAT_DECIDES, "java.util.stream.Collectors", HASHED).of("toSet", "toMap", "groupingBy"),
 
             // The world outside.
-            Ban.in(EnumSet.of(PAXOS, PAGES, TREE, STATE, MEMBER, AGENT), "java.io.*", NO_IO),
-            Ban.in(EnumSet.of(PAXOS, PAGES, TREE, STATE, MEMBER, AGENT), "java.nio.*", NO_IO)
+            Ban.in(EnumSet.of(PAXOS, PAGES, TREE, STATE, MEMBER, AGENT, CLAIM), "java.io.*", NO_IO),
+            Ban.in(EnumSet.of(PAXOS, PAGES, TREE, STATE, MEMBER, AGENT, CLAIM), "java.nio.*", NO_IO)
                     .except(LITTLE_ENDIAN),
             Ban.in(EVERYWHERE, "java.net.*", NO_IO).except(MUTANT_COMPILER),
             Ban.in(EnumSet.of(STORAGE), "java.nio.file.*", DISK_PORT).except(REAL_DISK),

@@ -24,8 +24,9 @@ enum Layer {
     PART_REGISTRY("dev.synod.member.registry", "dev.synod.member..", "java.lang..", "java.util"),
     AGENT("dev.synod.agent", "dev.synod.paxos", "dev.synod.member", "java.lang..", "java.util",
             "java.util.function", "java.security"), // secrets are compared in constant time
+    CLAIM("dev.synod.claim", "java.lang..", "java.util", "java.util.function"),
     SIMULATION("dev.synod.simulation..", "dev.synod.paxos", "dev.synod.state..",
-            "dev.synod.storage", "dev.synod.member..", "dev.synod.agent", "java..",
+            "dev.synod.storage", "dev.synod.member..", "dev.synod.agent", "dev.synod.claim", "java..",
             "javax.tools", "com.sun.management",
             "picocli", "com.google.gson");
 

@@ -17,15 +17,17 @@ final class ModuleDependenciesTest {
     private static final List<String> COMMON = List.of("java", "org.jspecify.annotations");
 
     static final List<Rule> RULES = List.of(
-            new Rule("dev.synod.api", "dev.synod.coordination.v1", "com.google.protobuf"),
+            new Rule("dev.synod.api", "dev.synod.claim", "dev.synod.coordination.v1", "io.grpc",
+                    "com.google.protobuf", "com.google.rpc"),
             new Rule("dev.synod.spec"),
             // Applications get all of these on their class path.
-            new Rule("dev.synod.client", "dev.synod.api", "dev.synod.coordination.v1", "io.grpc",
-                    "com.google.protobuf", "com.google.rpc"),
+            new Rule("dev.synod.client", "dev.synod.api", "dev.synod.claim", "dev.synod.coordination.v1",
+                    "io.grpc", "com.google.protobuf", "com.google.rpc"),
             new Rule("dev.synod.shedlock", "dev.synod.client", "dev.synod.coordination.v1",
                     "net.javacrumbs.shedlock.core", "net.javacrumbs.shedlock.support", "org.slf4j"),
             new Rule("dev.synod.spring", "dev.synod.client", "dev.synod.shedlock", "net.javacrumbs.shedlock",
-                    "org.springframework", "io.micrometer", "org.slf4j"),
+                    "org.springframework", "io.micrometer", "org.slf4j", "org.aopalliance", "reactor.core",
+                    "org.reactivestreams"),
             new Rule("dev.synod.junit", "dev.synod.client", "org.junit.jupiter.api", "org.springframework"),
             new Rule("dev.synod.cli", "dev.synod.client", "dev.synod.api", "dev.synod.spec",
                     "dev.synod.coordination.v1", "dev.synod.admin.v1", "dev.synod.paxos", "dev.synod.state",
@@ -38,8 +40,7 @@ final class ModuleDependenciesTest {
                     "dev.synod.admin.v1", "dev.synod.transport.v1", "dev.synod.paxos", "dev.synod.state",
                     "dev.synod.storage", "dev.synod.member", "dev.synod.agent", "dev.synod.log", "io.grpc",
                     "io.netty", "io.micrometer", "io.prometheus", "com.google", "org.slf4j", "javax",
-                    "jdk.net",
-                    "com.sun.management"),
+                    "jdk.net", "dev.synod.claim", "com.sun.management"),
             // The basic types and the way of a call know no front end, and no other part of the process.
             new Rule("dev.synod.node.core", "dev.synod.api", "dev.synod.paxos", "dev.synod.state",
                     "dev.synod.storage", "dev.synod.member"),

@@ -2,148 +2,55 @@ package dev.synod.node.hold;
 
 import com.google.protobuf.Duration;
 import com.google.rpc.ErrorInfo;
+import dev.synod.api.ClaimCalls;
+import dev.synod.claim.CallError;
+import dev.synod.claim.Claim;
+import dev.synod.claim.ClaimOwner;
+import dev.synod.coordination.v1.AttachSessionResponse;
+import dev.synod.coordination.v1.CampaignRequest;
+import dev.synod.coordination.v1.CampaignResponse;
 import dev.synod.coordination.v1.Cause;
+import dev.synod.coordination.v1.ElectionServiceGrpc;
 import dev.synod.coordination.v1.HoldRequest;
 import dev.synod.coordination.v1.HoldResponse;
-import dev.synod.coordination.v1.Request;
+import dev.synod.coordination.v1.LockMode;
+import dev.synod.member.Answer;
+import dev.synod.member.Failure;
 import dev.synod.node.rpc.Errors;
 import dev.synod.node.rpc.LocalClient;
 import dev.synod.node.rpc.LocalStream;
-import dev.synod.node.rpc.Uncaught;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import java.util.Set;
-import java.util.concurrent.Future;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A claim to a lock or a leadership, with an owner of its own and at most one call at a time.
- *
- * <ol>
- *   <li>It claims until it is granted, the wait is over, or an error is final. A repeated claim of an owner
- *   keeps its place or its grant.
- *   <li>When it ends for any reason, it withdraws what may be left in the cluster, until that is confirmed.
- *   <li>A claim with an unknown outcome could take effect after that withdrawal, and then block others for as
- *   long as the session lives. So each command has a new request id, which acknowledges all abandoned ones.
- *   The cluster refuses those from then on.
- * </ol>
- */
-abstract sealed class Hold permits LockHold, ElectionHold {
-    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+/** One hold of a stream: turns the messages of the client into a {@link Claim}, and its events into answers. */
+final class Hold implements ClaimOwner, ClaimCalls.Transport {
     /** Longer waits have no limit, because their nanoseconds may not fit into a long. */
     private static final long WAIT_SECONDS_MAX = TimeUnit.DAYS.toSeconds(3_650);
-    private static final Set<Status.Code> PASSING = Set.of(Status.Code.UNAVAILABLE, Status.Code.CANCELLED,
-            Status.Code.UNKNOWN, Status.Code.INTERNAL, Status.Code.DEADLINE_EXCEEDED);
 
     final HoldStream.Owner owner;
-    final HoldSession session;
     final LocalClient client;
     final HoldRequest.Hold request;
-    /** {@link Long#MAX_VALUE} for no limit. */
-    final long waitNanos;
-    /** The fencing token; 0 before the grant. */
-    long token;
-    /** Whether the cluster has reported a place in the queue or a grant. */
-    boolean isConfirmed;
+    final Claim claim;
     private final HoldStream stream;
-    private final long begunNanos = System.nanoTime();
-    private @Nullable LocalStream<?, ?> call;
-    /** The request id of the command in progress; 0 for none. */
-    private long command;
-    private @Nullable Future<?> timer;
-    private boolean hasUnknownOutcome;
+    /** The fencing token that the client has received; 0 before the grant. */
+    private long token;
+    private boolean hasCalled;
+    private boolean isOver;
     private boolean isDropped;
-    private boolean isWithdrawing;
 
     Hold(HoldStream stream, LocalClient client, HoldRequest.Hold request, HoldStream.Owner owner) {
         this.stream = stream;
-        this.session = stream.session();
         this.client = client;
         this.request = request;
         this.owner = owner;
-        Duration wait = request.getWait();
-        this.waitNanos = request.hasWait() && wait.getSeconds() < WAIT_SECONDS_MAX
-                ? TimeUnit.SECONDS.toNanos(wait.getSeconds()) + wait.getNanos()
-                : Long.MAX_VALUE;
-    }
-
-    /** Asks for the grant. It may be repeated. */
-    abstract void claim();
-
-    /** Leaves the queue and gives up the grant, and then calls {@link #withdrawn}. It may be repeated. */
-    abstract void withdraw();
-
-    /** Finds out whether the grant was taken away without a notice. */
-    abstract void verify();
-
-    /** What is claimed, for messages. */
-    abstract String subject();
-
-    /** The rest of the wait; negative when it is over. */
-    long leftNanos() {
-        return waitNanos - (System.nanoTime() - begunNanos);
-    }
-
-    /** An agent has attached the session to another member, so a notice may be missing. */
-    void reattached() {
-        if (token != 0 && !isWithdrawing) {
-            stop();
-            verify();
-        }
-    }
-
-    // Claiming.
-
-    void grant(long fencingToken) {
-        token = fencingToken;
-        isConfirmed = true;
-        HoldResponse.Builder response = HoldResponse.newBuilder();
-        response.getGrantedBuilder().setId(request.getId()).setFencingToken(token);
-        stream.send(response);
-    }
-
-    void claimFailed(StatusRuntimeException error) {
-        ErrorInfo info = Errors.info(error);
-        boolean isPassing = isPassing(error);
-        hasUnknownOutcome |= isPassing || info == null || info.containsMetadata("maybe_applied");
-        boolean hasTime =
-                leftNanos() > 0 || System.nanoTime() - begunNanos < stream.service().patienceNanos();
-        if (reason(error).equals("LOCK_WAIT_TIMEOUT")) {
-            timeOut();
-        } else if (isPassing && hasTime || reason(error).equals("REQUEST_ACKNOWLEDGED")) {
-            repeat(this::claim);
-        } else {
-            end(error.getStatus(), reason(error));
-        }
-    }
-
-    /** The client may rely on the grant without having read its end, so an error must not release it. */
-    void verificationFailed(StatusRuntimeException error) {
-        if (isWorthRepeating(error)) {
-            repeat(this::verify);
-        } else {
-            stream.fail(error);
-        }
-    }
-
-    private static boolean isWorthRepeating(StatusRuntimeException error) {
-        return isPassing(error) || error.getStatus().getCode() == Status.Code.RESOURCE_EXHAUSTED;
-    }
-
-    /** Whether the error comes from a change of the leader, or of the member of an agent. */
-    private static boolean isPassing(StatusRuntimeException error) {
-        ErrorInfo info = Errors.info(error);
-        return switch (reason(error)) {
-            case "REQUEST_ACKNOWLEDGED", "SESSION_NOT_ATTACHED" -> true;
-            case "LOCK_WAIT_TIMEOUT" -> false;
-            // The previous member of an agent withdraws the claims whose calls it has lost.
-            case "CLAIM_LOST" -> info != null && info.getMetadataOrDefault("cause", "").equals("CANCELLED");
-            default -> PASSING.contains(error.getStatus().getCode());
-        };
+        this.claim = request.hasLock()
+                ? Claim.toLock(stream.session(), this)
+                : Claim.toLead(stream.session(), this);
     }
 
     static String reason(StatusRuntimeException error) {
@@ -151,137 +58,163 @@ abstract sealed class Hold permits LockHold, ElectionHold {
         return info == null ? error.getStatus().getCode().name() : info.getReason();
     }
 
-    // Ending.
-
-    void timeOut() {
-        end(Status.DEADLINE_EXCEEDED.withDescription(
-                "%s was not granted within %s ms; wait longer, or try again later"
-                        .formatted(subject(), TimeUnit.NANOSECONDS.toMillis(waitNanos))),
-                "LOCK_WAIT_TIMEOUT");
+    /** The calls of a hold fail with no other exception. */
+    static StatusRuntimeException exception(CallError error) {
+        return (StatusRuntimeException) Objects.requireNonNull(error.exception());
     }
 
-    /** The claim was taken away. {@code text} is the reason that an administrator gave, if any. */
-    void lose(Cause cause, String text) {
-        String reason = cause == Cause.CAUSE_UNSPECIFIED || cause == Cause.UNRECOGNIZED
-                ? "CLAIM_LOST"
-                : cause.name().substring("CAUSE_".length());
-        isConfirmed = true;
-        end(Status.FAILED_PRECONDITION.withDescription(
-                "%s was lost (%s); stop the work that it protects, and ask for it again"
-                        .formatted(subject(), text.isEmpty() ? reason : reason + ": " + text)),
-                reason);
-    }
+    // From the stream.
 
-    private void end(Status status, String reason) {
-        if (!isWithdrawing) {
-            stream.ended(request.getId(), status, reason);
-            beginWithdrawal();
-        }
+    void begin() {
+        claim.request(waitNanos());
     }
 
     void drop() {
-        if (!isWithdrawing) {
+        if (!isOver) {
+            isOver = true;
             isDropped = true;
-            beginWithdrawal();
+            claim.withdraw();
         }
     }
 
-    private void beginWithdrawal() {
-        isWithdrawing = true;
-        hasUnknownOutcome |= command != 0;
-        stop();
-        if (isConfirmed || hasUnknownOutcome) {
-            withdraw();
+    void noticed(AttachSessionResponse.ClaimLost notice) {
+        if (token != 0 && token <= notice.getFencingToken()) {
+            lose(notice.getCause(), notice.getReason());
         } else {
-            withdrawn();
+            claim.lost(notice.getFencingToken());
         }
     }
 
-    void withdrawalFailed(StatusRuntimeException error) {
-        if (isWorthRepeating(error)) {
-            repeat(this::withdraw);
-        } else if (reason(error).equals("LOCK_NOT_HELD") || !isConfirmed && isInvalidOrDenied(error)) {
-            withdrawn(); // it has gone, or the claim was refused for the same reason
+    // From the claim.
+
+    @Override
+    public void granted(long fencingToken) {
+        if (token == 0 && !isOver) {
+            token = fencingToken;
+            HoldResponse.Builder response = HoldResponse.newBuilder();
+            response.getGrantedBuilder().setId(request.getId()).setFencingToken(token);
+            stream.send(response);
+        }
+    }
+
+    @Override
+    public void lost(String cause) {
+        lose(ClaimCalls.cause(cause), "");
+    }
+
+    @Override
+    public void busy() {
+        end(Status.DEADLINE_EXCEEDED.withDescription(
+                "%s was not granted within %s ms; wait longer, or try again later"
+                        .formatted(subject(), TimeUnit.NANOSECONDS.toMillis(waitNanos()))),
+                "LOCK_WAIT_TIMEOUT");
+    }
+
+    /** Other errors are about request ids and attachments, which the client does not know. */
+    @Override
+    public void unanswered(@Nullable CallError last) {
+        end(last != null && (last.code().equals("UNAVAILABLE") || last.code().equals("RESOURCE_EXHAUSTED"))
+                ? exception(last)
+                : Errors.failed(new Answer.Failed(Failure.NO_LEADER, false, null, 0)));
+    }
+
+    @Override
+    public void refused(CallError error) {
+        if (token != 0) {
+            stream.fail(exception(error)); // the client may rely on the grant without having read its end
+        } else if (error.reason().equals("LOCK_WAIT_TIMEOUT")) {
+            busy();
         } else {
-            stream.fail(error); // only the end of the session can free the claim now
+            end(exception(error));
         }
     }
 
-    private static boolean isInvalidOrDenied(StatusRuntimeException error) {
-        return switch (error.getStatus().getCode()) {
-            case INVALID_ARGUMENT, PERMISSION_DENIED, UNAUTHENTICATED -> true;
-            default -> false;
-        };
-    }
-
-    void withdrawn() {
+    @Override
+    public void idle() {
+        claim.stop();
         stream.forget(this);
         if (isDropped) {
             stream.ended(request.getId(), Status.OK, "DROPPED");
         }
     }
 
-    // Calls and timers.
-
-    /** Makes a unary call with a new request id. */
-    <Q, R> void command(MethodDescriptor<Q, R> method, Function<Request, Q> message, Consumer<R> succeeded,
-            Consumer<StatusRuntimeException> failed) {
-        command(client.unary(method, response -> {
-            command = 0;
-            succeeded.accept(response);
-        }, error -> {
-            abandon();
-            failed.accept(error);
-        }), message);
+    /** {@code text} is the reason that an administrator gave, if any. */
+    private void lose(Cause cause, String text) {
+        String reason = cause == Cause.CAUSE_UNSPECIFIED || cause == Cause.UNRECOGNIZED
+                ? "CLAIM_LOST"
+                : cause.name().substring("CAUSE_".length());
+        end(Status.FAILED_PRECONDITION.withDescription(
+                "%s was lost (%s); stop the work that it protects, and ask for it again"
+                        .formatted(subject(), text.isEmpty() ? reason : reason + ": " + text)),
+                reason);
     }
 
-    <Q> void command(LocalStream<Q, ?> next, Function<Request, Q> message) {
-        Request id = session.nextRequest();
-        command = id.getRequestId();
-        start(next, message.apply(id));
+    private void end(StatusRuntimeException error) {
+        end(error.getStatus(), reason(error));
     }
 
-    <Q> void start(LocalStream<Q, ?> next, Q message) {
-        call = next;
-        next.start(message);
+    private void end(Status status, String reason) {
+        if (!isOver) {
+            isOver = true;
+            stream.ended(request.getId(), status, reason);
+            claim.withdraw();
+        }
     }
 
-    /** Gives up the command in progress. */
-    void abandon() {
-        session.abandon(command);
-        command = 0;
+    private String subject() {
+        return request.hasLock()
+                ? "the lock " + request.getLock()
+                : "the leadership of " + request.getElection();
     }
 
-    private void repeat(Runnable step) {
-        later(step, RETRY_NANOS);
+    private long waitNanos() {
+        Duration wait = request.getWait();
+        return request.hasWait() && wait.getSeconds() < WAIT_SECONDS_MAX
+                ? TimeUnit.SECONDS.toNanos(wait.getSeconds()) + wait.getNanos()
+                : Claim.UNLIMITED;
     }
 
-    /** Runs {@code step} after a delay, instead of any step that was planned before. */
-    void later(Runnable step, long nanos) {
-        cancelTimer();
-        timer = stream.service().eventLoop().schedule(() -> {
-            try {
-                step.run();
-            } catch (RuntimeException e) {
-                Uncaught.report(e);
+    // Calls.
+
+    @Override
+    public Runnable send(Claim.Call call) {
+        if (!hasCalled) {
+            hasCalled = true;
+            client.checkNextCall(); // the token may have been replaced since an earlier hold
+        }
+        var calls = new ClaimCalls(this, stream.session().namespace(), stream.session().id(),
+                request.hasLock() ? request.getLock() : request.getElection(), owner.id());
+        if (request.hasElection()) {
+            return calls.sendForElection(call, request.getValue());
+        }
+        LockMode mode = request.getShared() ? LockMode.LOCK_MODE_SHARED : LockMode.LOCK_MODE_EXCLUSIVE;
+        return calls.sendForLock(call, request.getPermits() > 0 ? LockMode.LOCK_MODE_PERMIT : mode,
+                request.getPermits());
+    }
+
+    @Override
+    public <Q, R> Runnable call(MethodDescriptor<Q, R> method, Q message, boolean waits, Consumer<R> answered,
+            Consumer<Throwable> failed) {
+        LocalStream<Q, R> call = client.unary(method, answered, failed::accept);
+        call.start(message);
+        return call::cancel;
+    }
+
+    @Override
+    public Runnable campaign(CampaignRequest message, Consumer<CampaignResponse> heard,
+            Consumer<@Nullable Throwable> ended) {
+        var call = client.stream(ElectionServiceGrpc.getCampaignMethod(), new LocalStream.Receiver<>() {
+            @Override
+            public void message(CampaignResponse response) {
+                heard.accept(response);
             }
-        }, nanos, TimeUnit.NANOSECONDS);
-    }
 
-    void cancelTimer() {
-        if (timer != null) {
-            timer.cancel(false);
-            timer = null;
-        }
-    }
-
-    /** Cancels the call and the timer. */
-    void stop() {
-        cancelTimer();
-        abandon();
-        if (call != null) {
-            call.cancel();
-            call = null;
-        }
+            @Override
+            public void closed(@Nullable StatusRuntimeException error) {
+                ended.accept(error);
+            }
+        });
+        call.start(message);
+        return call::cancel;
     }
 }

@@ -1,5 +1,9 @@
 package dev.synod.node.hold;
 
+import com.google.protobuf.util.Durations;
+import dev.synod.claim.CallError;
+import dev.synod.claim.ClaimSession;
+import dev.synod.claim.RequestWindow;
 import dev.synod.coordination.v1.AttachSessionRequest;
 import dev.synod.coordination.v1.AttachSessionResponse;
 import dev.synod.coordination.v1.CloseSessionRequest;
@@ -7,7 +11,6 @@ import dev.synod.coordination.v1.CreateSessionRequest;
 import dev.synod.coordination.v1.CreateSessionResponse;
 import dev.synod.coordination.v1.HoldRequest;
 import dev.synod.coordination.v1.HoldResponse;
-import dev.synod.coordination.v1.Request;
 import dev.synod.coordination.v1.SessionServiceGrpc;
 import dev.synod.coordination.v1.SessionState;
 import dev.synod.member.Answer;
@@ -15,7 +18,11 @@ import dev.synod.member.Failure;
 import dev.synod.node.rpc.Errors;
 import dev.synod.node.rpc.LocalClient;
 import dev.synod.node.rpc.LocalStream;
+import dev.synod.node.rpc.Uncaught;
 import io.grpc.StatusRuntimeException;
+import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,23 +30,21 @@ import org.jspecify.annotations.Nullable;
  * connection of the client, and only the reply becomes a pong. So the session has the guarantee of any other
  * session, and ends by the same rules.
  */
-final class HoldSession implements LocalStream.Receiver<AttachSessionResponse> {
-    /**
-     * The cluster remembers this many replies. A request that is overtaken by more is refused and repeated.
-     */
-    private static final int REPLIES_MAX = 64;
+final class HoldSession implements LocalStream.Receiver<AttachSessionResponse>, ClaimSession {
+    /** The cluster remembers at most this many replies. Further requests wait. */
+    private static final int REPLIES_MAX = 128;
 
     private final HoldStream stream;
     private final LocalClient client;
     private final HoldRequest.Open open;
     private final long patienceNanos;
+    private final RequestWindow window = new RequestWindow(REPLIES_MAX);
     private final LocalStream<AttachSessionRequest, AttachSessionResponse> attachment;
     /** The call that creates or closes the session. */
     private @Nullable LocalStream<?, ?> command;
     private HoldRequest.@Nullable Ping waitingPing;
     private long id;
-    private long lastRequest;
-    private long abandonedRequest;
+    private long ttlNanos;
     private boolean isOpen;
     private boolean isClosing;
     private boolean isGuaranteed = true;
@@ -65,6 +70,7 @@ final class HoldSession implements LocalStream.Receiver<AttachSessionResponse> {
 
     private void attach(CreateSessionResponse created) {
         id = created.getSessionId();
+        ttlNanos = Durations.toNanos(created.getGrantedTtl());
         AttachSessionRequest.Builder request = AttachSessionRequest.newBuilder();
         request.getAttachBuilder().setSessionId(id).setSecret(created.getSecret());
         attachment.start();
@@ -89,16 +95,53 @@ final class HoldSession implements LocalStream.Receiver<AttachSessionResponse> {
         return isOpen && !isClosing;
     }
 
-    /** The id for the next command. Once that command is applied, no abandoned one can take effect. */
-    Request nextRequest() {
-        lastRequest++;
-        return Request.newBuilder().setRequestId(lastRequest)
-                .setAckedBelow(Math.max(abandonedRequest + 1, lastRequest - REPLIES_MAX)).build();
+    @Override
+    public RequestWindow window() {
+        return window;
     }
 
-    /** Notes a command whose outcome is unknown. */
-    void abandon(long request) {
-        abandonedRequest = Math.max(abandonedRequest, request);
+    @Override
+    public long callNanos() {
+        return patienceNanos;
+    }
+
+    @Override
+    public long ttlNanos() {
+        return ttlNanos;
+    }
+
+    /** The client counts its guarantee itself, and holds a grant back without one. */
+    @Override
+    public boolean acceptsGrants() {
+        return true;
+    }
+
+    /** The client stops its work, and then closes the session. */
+    @Override
+    public void giveUp(CallError refusal) {
+        stream.fail(Hold.exception(refusal));
+    }
+
+    @Override
+    public long nowNanos() {
+        return System.nanoTime();
+    }
+
+    @Override
+    public long random() {
+        return ThreadLocalRandom.current().nextLong();
+    }
+
+    @Override
+    public Runnable schedule(long delayNanos, Runnable task) {
+        Future<?> timer = stream.service().eventLoop().schedule(() -> {
+            try {
+                task.run();
+            } catch (RuntimeException e) {
+                Uncaught.report(e);
+            }
+        }, delayNanos, TimeUnit.NANOSECONDS);
+        return () -> timer.cancel(false);
     }
 
     void ping(HoldRequest.Ping ping) {

@@ -139,13 +139,11 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
             ended(id, refusal.getStatus(), Hold.reason(refusal));
             return;
         }
-        Hold hold = request.hasLock()
-                ? new LockHold(this, client, request, new Owner(null, "hold-" + ++owners))
-                : new ElectionHold(this, client, request, candidate(request.getElection()));
+        var hold = new Hold(this, client, request,
+                request.hasLock() ? new Owner(null, "hold-" + ++owners) : candidate(request.getElection()));
         byId.put(id, hold);
         byOwner.put(hold.owner, hold);
-        client.checkNextCall(); // the token may have been replaced since an earlier hold
-        hold.claim();
+        hold.begin();
     }
 
     /** The request without its token, and without unknown fields, which need far more than their bytes. */
@@ -265,13 +263,13 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
         if (notice.getKind() == ClaimKind.CLAIM_KIND_LOCK) {
             Hold hold = byOwner.get(new Owner(null, notice.getOwnerId()));
             if (hold != null) {
-                hold.lose(notice.getCause(), notice.getReason());
+                hold.noticed(notice);
             }
         }
     }
 
     void reattached() {
-        List.copyOf(byId.values()).forEach(Hold::reattached);
+        List.copyOf(byOwner.values()).forEach(hold -> hold.claim.reattached());
     }
 
     void send(HoldResponse.Builder response) {
@@ -323,7 +321,7 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
     }
 
     private void stopHolds() {
-        List.copyOf(byOwner.values()).forEach(Hold::stop);
+        List.copyOf(byOwner.values()).forEach(hold -> hold.claim.stop());
         byOwner.values().forEach(memory::giveBack);
         byOwner.clear();
         byId.clear();

@@ -6,6 +6,7 @@ import com.google.rpc.BadRequest;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.QuotaFailure;
 import com.google.rpc.RetryInfo;
+import dev.synod.api.ErrorDetails;
 import dev.synod.coordination.v1.ErrorReason;
 import dev.synod.member.Answer;
 import dev.synod.member.Failure;
@@ -466,19 +467,7 @@ public final class Errors {
 
     /** The {@link ErrorInfo} of an error from this table, which may come from another process. */
     public static @Nullable ErrorInfo info(Throwable error) {
-        com.google.rpc.Status status = StatusProto.fromThrowable(error);
-        if (status != null) {
-            for (Any detail : status.getDetailsList()) {
-                if (detail.is(ErrorInfo.class)) {
-                    try {
-                        return detail.unpack(ErrorInfo.class);
-                    } catch (com.google.protobuf.InvalidProtocolBufferException e) {
-                        return null; // the details from another process are invalid
-                    }
-                }
-            }
-        }
-        return null;
+        return ErrorDetails.of(error, ErrorInfo.class).orElse(null);
     }
 
     /** A status under construction. */

@@ -1,20 +1,20 @@
-package dev.synod.client;
+package dev.synod.claim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.synod.client.Attempts.Kind;
+import dev.synod.claim.RequestWindow.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
 class RequestWindowTest {
-    private final RequestWindow window = new RequestWindow();
+    private final RequestWindow window = new RequestWindow(RequestWindow.SPAN_MAX, Thread::currentThread);
     private final List<Long> begun = new ArrayList<>();
 
     @Test
     void acknowledgesOnlyRequestsBelowTheOldestOneThatHasNotEnded() {
-        begin(3, Kind.REMEMBERED);
+        begin(3, Kind.SHORT);
 
         window.end(2);
 
@@ -25,14 +25,14 @@ class RequestWindowTest {
 
     @Test
     void aRequestDoesNotAcknowledgeItself() {
-        begin(1, Kind.REMEMBERED);
+        begin(1, Kind.SHORT);
 
         assertThat(window.ackedBelow(1)).isEqualTo(1);
     }
 
     @Test
     void delaysRequestsThatTheSessionWouldRefuse() {
-        begin(RequestWindow.SPAN_MAX + 5, Kind.REMEMBERED);
+        begin(RequestWindow.SPAN_MAX + 5, Kind.SHORT);
 
         assertThat(begun).hasSize(RequestWindow.SPAN_MAX);
         window.end(1);
@@ -48,18 +48,18 @@ class RequestWindowTest {
         begin(1, Kind.WAITING);
 
         for (long id = 2; id < 3 * RequestWindow.SPAN_MAX; id++) {
-            begin(1, Kind.REMEMBERED);
+            begin(1, Kind.SHORT);
             window.end(id);
         }
 
         assertThat(begun).hasSize(3 * RequestWindow.SPAN_MAX - 1);
-        assertThat(window.isOpen(1)).isFalse();
+        assertThat(window.ackedBelow(2)).isEqualTo(2);
     }
 
     @Test
     void aWithdrawalStartsWhenItCanAcknowledgeAllEarlierRequests() {
         begin(1, Kind.WAITING);
-        begin(1, Kind.REMEMBERED);
+        begin(1, Kind.SHORT);
         begin(1, Kind.WAITING);
         List<Long> acknowledged = new ArrayList<>();
 
@@ -68,19 +68,17 @@ class RequestWindowTest {
         begin(1, Kind.WAITING);
         assertThat(begun).as("later requests do not wait").containsExactly(1L, 2L, 3L, 4L);
         assertThat(acknowledged).isEmpty();
-        assertThat(window.isOpen(3)).as("no request could acknowledge it yet").isTrue();
+        assertThat(window.ackedBelow(4)).isEqualTo(2);
         window.end(2);
         assertThat(acknowledged).containsExactly(4L);
-        assertThat(window.isOpen(3)).isFalse();
-        assertThat(window.isOpen(4)).isTrue();
     }
 
     @Test
     void requestsThatEndAsSoonAsTheyStartDoNotFillTheStack() {
-        begin(RequestWindow.SPAN_MAX, Kind.REMEMBERED);
+        begin(RequestWindow.SPAN_MAX, Kind.SHORT);
         int held = 100_000;
         for (int i = 0; i < held; i++) {
-            window.begin(Kind.REMEMBERED, id -> {
+            window.begin(Kind.SHORT, id -> {
                 begun.add(id);
                 window.end(id);
             });
@@ -97,14 +95,14 @@ class RequestWindowTest {
     void aRequestStartsWhileAnotherThreadIsStillStartingOne() throws Exception {
         CountDownLatch starting = new CountDownLatch(1);
         CountDownLatch goOn = new CountDownLatch(1);
-        Thread slow = new Thread(() -> window.begin(Kind.REMEMBERED, id -> {
+        Thread slow = new Thread(() -> window.begin(Kind.SHORT, id -> {
             starting.countDown();
             awaitUninterrupted(goOn);
         }));
         slow.start();
         starting.await();
 
-        begin(1, Kind.REMEMBERED);
+        begin(1, Kind.SHORT);
 
         assertThat(begun).containsExactly(2L);
         goOn.countDown();

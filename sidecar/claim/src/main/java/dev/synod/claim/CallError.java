@@ -1,0 +1,61 @@
+package dev.synod.claim;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The error of one call, in the terms of the native API.
+ *
+ * @param code the name of the status code of gRPC
+ * @param reason the name of the {@code ErrorReason} without its prefix; empty for an error of the transport
+ * @param cause the name of the {@code Cause} of a lost claim; otherwise empty
+ * @param maybeApplied whether the sidecar says that the call may have taken effect
+ * @param exception the original, from which the owner makes its own error
+ */
+public record CallError(String code, String reason, String cause, boolean maybeApplied,
+        @Nullable Throwable exception) {
+    /** What an error means for a claim. */
+    enum Kind {
+        /** A leader, a member or a connection has changed. */
+        TEMPORARY,
+        /** The sidecar has too many calls. */
+        OVERLOADED,
+        /** The connection has too many calls of this kind. */
+        CONNECTION_FULL,
+        /** The cluster refuses commands until it is repaired. Sessions keep their claims. */
+        NEEDS_REPAIR,
+        /** The token is not accepted, perhaps only while it is being replaced. */
+        UNAUTHENTICATED,
+        /** Others held the lock for the whole wait. */
+        TIMED_OUT,
+        /** The claim does not exist, or cannot exist. */
+        ABSENT,
+        /** Another call would fail too. */
+        FINAL
+    }
+
+    Kind kind() {
+        return switch (reason) {
+            case "REQUEST_ACKNOWLEDGED", "SESSION_NOT_ATTACHED" -> Kind.TEMPORARY;
+            case "FENCING_TOKEN_STALE" -> Kind.TEMPORARY; // the owner has a newer grant to release
+            // A member withdraws the claims whose calls it has lost.
+            case "CLAIM_LOST" -> cause.equals("CANCELLED") ? Kind.TEMPORARY : Kind.ABSENT;
+            case "OVERLOADED", "TOO_MANY_OUTSTANDING", "SLOW_CONSUMER" -> Kind.OVERLOADED;
+            case "CONNECTION_LIMIT" -> Kind.CONNECTION_FULL;
+            case "STATE_DIVERGED", "DEFECT" -> Kind.NEEDS_REPAIR;
+            case "LOCK_WAIT_TIMEOUT" -> Kind.TIMED_OUT;
+            case "LOCK_NOT_HELD", "SESSION_EXPIRED", "SESSION_NOT_FOUND" -> Kind.ABSENT;
+            default -> switch (code) {
+                case "UNAVAILABLE", "CANCELLED", "UNKNOWN", "INTERNAL", "DEADLINE_EXCEEDED" -> Kind.TEMPORARY;
+                case "RESOURCE_EXHAUSTED" -> Kind.NEEDS_REPAIR;
+                case "UNAUTHENTICATED" -> Kind.UNAUTHENTICATED;
+                case "INVALID_ARGUMENT" -> Kind.ABSENT;
+                default -> Kind.FINAL;
+            };
+        };
+    }
+
+    /** Whether the call may have taken effect, or may still do so. */
+    boolean hasUnknownOutcome() {
+        return maybeApplied || kind() == Kind.TEMPORARY || code.equals("INTERNAL");
+    }
+}

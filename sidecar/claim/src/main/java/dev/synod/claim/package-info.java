@@ -1,0 +1,13 @@
+/**
+ * The rules for claiming, repeating and withdrawing a lock or a leadership. The Java client, the stream
+ * {@code Hold} of the sidecar, and the simulator all run them. This is no API for applications.
+ *
+ * <p>In: what the owner of a claim wants, and the results of calls. Out: calls, grants and losses.
+ *
+ * <p>It is deterministic: time, timers, random numbers and calls come through
+ * {@link dev.synod.claim.ClaimSession} and {@link dev.synod.claim.ClaimOwner}. It uses only Java 17.
+ */
+@NullMarked
+package dev.synod.claim;
+
+import org.jspecify.annotations.NullMarked;
