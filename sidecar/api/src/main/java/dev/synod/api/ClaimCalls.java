@@ -94,7 +94,8 @@ public record ClaimCalls(Transport transport, String namespace, long session, St
                 message -> heard(call, message),
                 failure -> call.failed(error(failure != null
                         ? failure
-                        : Status.UNAVAILABLE.withDescription("the campaign has ended").asRuntimeException())));
+                        : Status.UNAVAILABLE.withDescription("the campaign has ended")
+                                .asRuntimeException())));
     }
 
     /** Returns the cause that a claim has reported by its name. */
@@ -143,7 +144,8 @@ public record ClaimCalls(Transport transport, String namespace, long session, St
     private <Q, R> Runnable unary(Claim.Call call, MethodDescriptor<Q, R> method, Q request,
             ToLongFunction<R> token) {
         return transport.call(method, request, call.waitNanos() != 0,
-                response -> call.answered(token.applyAsLong(response)), failure -> call.failed(error(failure)));
+                response -> call.answered(token.applyAsLong(response)),
+                failure -> call.failed(error(failure)));
     }
 
     private static Request id(Claim.Call call) {

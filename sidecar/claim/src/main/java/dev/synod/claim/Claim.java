@@ -24,8 +24,6 @@ public final class Claim {
     /** A wait without a limit. */
     public static final long UNLIMITED = Long.MAX_VALUE;
 
-    private static final Runnable NOTHING = () -> {};
-
     /** The calls of the native API that a claim makes. */
     public enum Step {
         ACQUIRE,
@@ -52,7 +50,7 @@ public final class Claim {
     private boolean isRequested;
     private long requestedNanos;
     private long waitNanos;
-    private Runnable cancelDeadline = NOTHING;
+    private Runnable cancelDeadline = () -> {};
     /** Whether the owner has received the grant, and has neither released nor lost it. */
     private boolean isInUse;
 
@@ -249,7 +247,7 @@ public final class Claim {
     private void removeLimit() {
         waitNanos = UNLIMITED;
         cancelDeadline.run();
-        cancelDeadline = NOTHING;
+        cancelDeadline = () -> {};
     }
 
     // ---- results ------------------------------------------------------------------------------------------
@@ -357,7 +355,7 @@ public final class Claim {
     public final class Call {
         private final Step step;
         /** Cancels the delay, the wait for a request id, or the call. */
-        private Runnable cancel = NOTHING;
+        private Runnable cancel = () -> {};
         private boolean isSent;
         /** Not 0 from when a command is sent until its first result. */
         private long requestId;
@@ -460,7 +458,8 @@ public final class Claim {
                 return;
             }
             boolean acknowledges = isUncertain && (step == Step.CANCEL || step == Step.RESIGN);
-            RequestWindow.Kind usual = waitNanos() == 0 ? RequestWindow.Kind.SHORT : RequestWindow.Kind.WAITING;
+            RequestWindow.Kind usual =
+                    waitNanos() == 0 ? RequestWindow.Kind.SHORT : RequestWindow.Kind.WAITING;
             LongConsumer start = id -> session.execute(() -> handle(() -> send(id)));
             cancel = () -> session.window().cancel(start);
             session.window().begin(acknowledges ? RequestWindow.Kind.WITHDRAWAL : usual, start);

@@ -146,7 +146,8 @@ final class Attempts<Q, R> {
 
     private void failed(CoordinationException failure) {
         maybeApplied |= failure.maybeApplied();
-        long delayNanos = Math.max(failure.retryAfterNanos(), backoff.nanos(ThreadLocalRandom.current().nextLong()));
+        long delayNanos =
+                Math.max(failure.retryAfterNanos(), backoff.nanos(ThreadLocalRandom.current().nextLong()));
         boolean hasTime = deadlineNanos == Long.MAX_VALUE
                 || deadlineNanos - client.time().nanos() - delayNanos > 0;
         boolean isFull = failure.reason() == ErrorReason.ERROR_REASON_CONNECTION_LIMIT;

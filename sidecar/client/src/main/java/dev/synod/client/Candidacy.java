@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * deposed any number of times. All methods may be called on any thread.
  */
 public final class Candidacy implements AutoCloseable {
+    /** How long a candidate stays out of the election after its listener has failed to start. */
+    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final Client client;
     private final Session session;
     private final Owned.Key key;
@@ -148,7 +151,9 @@ public final class Candidacy implements AutoCloseable {
     /** Turns the events of the claim and of the session into calls of the listener. Runs on the loop. */
     private final class Standing implements Owned, ClaimOwner {
         private @Nullable Leadership current;
-        /** The token of the grant; 0 for none. The listener learns of it only while the session is guaranteed. */
+        /**
+         * The token of the grant; 0 for none. The listener learns of it only while the session is guaranteed.
+         */
         private long grantedToken;
         /** Whether the stream has reported the leadership since it last broke. */
         private boolean confirmed;
@@ -160,6 +165,8 @@ public final class Candidacy implements AutoCloseable {
         /** Whether this is the candidate of its name in the session. */
         private boolean entered;
         private boolean resigning;
+        /** Whether it has resigned only for a while, because its listener has failed. */
+        private boolean paused;
         /** The reason why the candidacy ends, if it was not closed. */
         private @Nullable CoordinationException refusal;
 
@@ -235,7 +242,9 @@ public final class Candidacy implements AutoCloseable {
         @Override
         public void sessionEnded(Loss loss) {
             depose(loss);
-            over(refusal != null || loss.kind() == Loss.Kind.SESSION_CLOSED ? refusal : session.expired(false));
+            over(refusal != null || loss.kind() == Loss.Kind.SESSION_CLOSED
+                    ? refusal
+                    : session.expired(false));
         }
 
         @Override
@@ -251,7 +260,9 @@ public final class Candidacy implements AutoCloseable {
 
         @Override
         public void idle() {
-            over(refusal);
+            if (resigning) {
+                over(refusal);
+            }
         }
 
         /** Notifies the listener of everything that has changed. */
@@ -259,7 +270,7 @@ public final class Candidacy implements AutoCloseable {
             boolean guaranteed = session.isGuaranteed();
             Leadership leads = current;
             if (leads == null) {
-                if (guaranteed && grantedToken != 0 && !resigning) {
+                if (guaranteed && grantedToken != 0 && !resigning && !paused) {
                     elect(grantedToken);
                 }
             } else if (!leads.inJeopardy() && (!guaranteed || handingOver == leads)) {
@@ -274,9 +285,39 @@ public final class Candidacy implements AutoCloseable {
         private void elect(long token) {
             Leadership leads = new Leadership(Candidacy.this, token);
             current = leads;
-            queue.add(() -> listener.onElected(leads));
+            queue.add(() -> start(leads));
             CompletableFuture<Leadership> future = elected;
             client.callbacks().execute(() -> future.complete(leads));
+        }
+
+        /** Runs on the thread of the listener. A leader that does no work must not keep others out. */
+        private void start(Leadership leads) {
+            try {
+                listener.onElected(leads);
+            } catch (Throwable failure) {
+                client.loop().execute(() -> pause(leads));
+                throw failure;
+            }
+        }
+
+        private void pause(Leadership failed) {
+            if (failed != current) {
+                return;
+            }
+            paused = true;
+            depose(new Loss(Loss.Kind.RESIGNED, "onElected has failed, so the candidate tries again later"));
+            queue.add(() -> client.loop().execute(() -> {
+                claim.withdraw();
+                client.loop().later(this::resume, PAUSE_NANOS);
+            }));
+        }
+
+        private void resume() {
+            paused = false;
+            grantedToken = 0;
+            if (!resigning) {
+                claim.request(Claim.UNLIMITED);
+            }
         }
 
         private void depose(Loss why) {

@@ -8,7 +8,7 @@ package dev.synod.client;
  * <p>Return quickly, because a callback that does not return delays the next ones.
  */
 public interface LeadershipListener {
-    /** The candidate now leads. */
+    /** The candidate now leads. If this throws, the candidate resigns, and tries again after a second. */
     void onElected(Leadership leadership);
 
     /**

@@ -1,6 +1,5 @@
 package dev.synod.client;
 
-import com.google.protobuf.Empty;
 import dev.synod.claim.CallError;
 import dev.synod.claim.Claim;
 import dev.synod.claim.ClaimOwner;

@@ -210,7 +210,8 @@ public final class LockHandle implements AutoCloseable {
     void tellLost(Loss loss) {
         lock.lock();
         try {
-            if (listeners.isEmpty() && !closed && revoked == null && loss.kind() != Loss.Kind.SESSION_CLOSED) {
+            if (listeners.isEmpty() && !closed && revoked == null
+                    && loss.kind() != Loss.Kind.SESSION_CLOSED) {
                 claim.client().warn("%s is lost: %s".formatted(claim, loss.text()));
             }
             for (Consumer<Loss> listener : listeners) {

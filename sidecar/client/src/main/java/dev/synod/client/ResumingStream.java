@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +35,7 @@ final class ResumingStream<Q, R extends MessageLite> {
 
     private final Client client;
     private final MethodDescriptor<Q, R> method;
-    private final Source<Q> source;
+    private final Supplier<Q> source;
     private final Bookmarks bookmarks;
     private final Handler<R> handler;
     private final Backoff backoff = new Backoff();
@@ -72,11 +72,6 @@ final class ResumingStream<Q, R extends MessageLite> {
         }
     }
 
-    /** Makes the request of each attempt, now or later. */
-    interface Source<Q> {
-        void next(Consumer<Q> open);
-    }
-
     /** Receives the events of the stream, on the loop. */
     interface Handler<R> {
         /** Handles a message. When it is processed, {@code more} must run once, on any thread. */
@@ -90,7 +85,7 @@ final class ResumingStream<Q, R extends MessageLite> {
     }
 
     ResumingStream(
-            Client client, MethodDescriptor<Q, R> method, Bookmarks bookmarks, Source<Q> source,
+            Client client, MethodDescriptor<Q, R> method, Bookmarks bookmarks, Supplier<Q> source,
             Handler<R> handler) {
         this.client = client;
         this.method = method;
@@ -114,21 +109,16 @@ final class ResumingStream<Q, R extends MessageLite> {
     }
 
     private void connect() {
-        if (closed) {
+        if (closed || connection != null) {
             return;
         }
-        source.next(request -> client.loop().execute(() -> {
-            if (closed || connection != null) {
-                return;
-            }
-            Connection opened = new Connection();
-            connection = opened;
-            // All events only go to the loop, so another thread in between would only delay them.
-            CallOptions options = CallOptions.DEFAULT.withWaitForReady().withExecutor(Runnable::run);
-            ClientCalls.asyncServerStreamingCall(
-                    client.link().channel().newCall(method, options), request, opened);
-            checkSilence();
-        }));
+        Connection opened = new Connection();
+        connection = opened;
+        // All events only go to the loop, so another thread in between would only delay them.
+        CallOptions options = CallOptions.DEFAULT.withWaitForReady().withExecutor(Runnable::run);
+        ClientCalls.asyncServerStreamingCall(
+                client.link().channel().newCall(method, options), source.get(), opened);
+        checkSilence();
     }
 
     private void checkSilence() {
@@ -169,7 +159,8 @@ final class ResumingStream<Q, R extends MessageLite> {
         if (timer != null) {
             timer.cancel(false);
         }
-        timer = client.loop().schedule(this::connect, Math.max(why.retryAfterNanos(), backoff.nanos(ThreadLocalRandom.current().nextLong())));
+        timer = client.loop().schedule(this::connect,
+                Math.max(why.retryAfterNanos(), backoff.nanos(ThreadLocalRandom.current().nextLong())));
     }
 
     /**

@@ -249,13 +249,15 @@ public final class Session {
     /** Returns whether the current thread works in a block, for which it must not wait. */
     boolean isInsideBlock() {
         return blocks.entrySet().stream()
-                .anyMatch(block -> block.getValue().equals(Thread.currentThread()) && !block.getKey().isClosed());
+                .anyMatch(block -> block.getValue().equals(Thread.currentThread())
+                        && !block.getKey().isClosed());
     }
 
     /** Ends the session when its blocks have ended; see {@link #end}. */
     CompletableFuture<Void> close(boolean awaitsListeners) {
         var loss = new Loss(Loss.Kind.SESSION_CLOSED, "the client was closed");
-        return CompletableFuture.supplyAsync(() -> end(loss, blocks::containsKey, awaitsListeners), client.loop())
+        return CompletableFuture
+                .supplyAsync(() -> end(loss, blocks::containsKey, awaitsListeners), client.loop())
                 .thenCompose(ended -> ended);
     }
 

@@ -113,13 +113,14 @@ record SessionClaims(Client client, Session session) implements ClaimSession, Cl
             ClientCalls.asyncServerStreamingCall(call, request, responses);
             return () -> call.cancel("the client ended the campaign", null);
         } catch (RuntimeException thrown) {
-            return notSent(thrown, ended::accept);
+            return notSent(thrown, ended);
         }
     }
 
     /** An interceptor on a channel of the application may throw. The claim must still get a result. */
-    private static Runnable notSent(RuntimeException thrown, Consumer<Throwable> failed) {
-        failed.accept(Status.ABORTED.withDescription(thrown.toString()).withCause(thrown).asRuntimeException());
+    private static Runnable notSent(RuntimeException thrown, Consumer<? super Throwable> failed) {
+        failed.accept(
+                Status.ABORTED.withDescription(thrown.toString()).withCause(thrown).asRuntimeException());
         return () -> {};
     }
 }

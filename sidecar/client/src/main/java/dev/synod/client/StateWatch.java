@@ -28,7 +28,7 @@ final class StateWatch<Q, R extends MessageLite, V> implements Watch {
         this.listener = listener;
         queue = client.callbacks().newWatchQueue();
         stream = new ResumingStream<>(client, method, ResumingStream.Bookmarks.RARE,
-                open -> open.accept(request), new Events());
+                () -> request, new Events());
     }
 
     StateWatch<Q, R, V> opened() {

@@ -38,7 +38,7 @@ final class ValueWatch implements Watch {
                 ? ResumingStream.Bookmarks.FREQUENT
                 : ResumingStream.Bookmarks.RARE;
         stream = new ResumingStream<>(client, ValueServiceGrpc.getWatchValuesMethod(), bookmarks,
-                open -> open.accept(request()), new Events());
+                this::request, new Events());
     }
 
     /** Whether the listener has its own {@link ValueListener#onProgress}, which needs frequent bookmarks. */

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.synod.coordination.v1.AttachSessionResponse;
-import dev.synod.coordination.v1.CampaignRequest;
 import dev.synod.coordination.v1.CampaignResponse;
 import dev.synod.coordination.v1.Cause;
 import dev.synod.coordination.v1.ClaimKind;
@@ -122,6 +121,30 @@ class CandidacyTest {
     }
 
     @Test
+    void resignsAndTriesAgainIfItsListenerFailsToStart() {
+        coordination.election("e").candidate("me").start(new LeadershipListener() {
+            @Override
+            public void onElected(Leadership leadership) {
+                if (seen.isEmpty()) {
+                    throw new IllegalStateException("the first start fails, as this test wants");
+                }
+                recorder.onElected(leadership);
+            }
+
+            @Override
+            public void onDeposed(Leadership leadership, Loss why) {
+                recorder.onDeposed(leadership, why);
+            }
+        });
+
+        campaign().onNext(elected(41));
+        campaign().onNext(elected(43));
+
+        await().untilAsserted(() -> assertThat(seen).containsExactly("deposed RESIGNED", "elected 43"));
+        assertThat(sidecar.resign.requests()).hasSize(1);
+    }
+
+    @Test
     void canBeClosedByItsOwnListener() throws Exception {
         Candidacy[] self = new Candidacy[1];
         CountDownLatch set = new CountDownLatch(1);
@@ -194,7 +217,7 @@ class CandidacyTest {
     }
 
     @Test
-    void repeatsAnUnansweredRequestWithTheSameId() throws Exception {
+    void aRepeatedCampaignAcknowledgesTheEarlierOnes() throws Exception {
         started();
 
         campaign().onError(ScriptedSidecar.error(Status.Code.UNAVAILABLE, "NO_LEADER", true, 0));
@@ -203,10 +226,8 @@ class CandidacyTest {
         second.onError(Status.UNAVAILABLE.asRuntimeException());
         campaign();
 
-        List<Long> ids = sidecar.campaign.requests().stream().map(CampaignRequest::getRequest)
-                .map(request -> request.getRequestId()).toList();
-        assertThat(ids.get(1)).isEqualTo(ids.get(0));
-        assertThat(ids.get(2)).isNotEqualTo(ids.get(0));
+        assertThat(sidecar.campaign.requests()).extracting(request -> request.getRequest().getAckedBelow())
+                .containsExactly(1L, 2L, 3L);
     }
 
     @Test

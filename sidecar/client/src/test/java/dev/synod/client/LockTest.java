@@ -135,14 +135,14 @@ class LockTest {
     }
 
     @Test
-    void acquireIsRepeatedWithTheSameRequestIdAfterAnError() throws Exception {
+    void aRepeatedAcquireAcknowledgesTheOneThatFailed() throws Exception {
         sidecar.acquire.nextFailure(ScriptedSidecar.error(Status.Code.UNAVAILABLE, "NO_LEADER", true, 0));
 
         coordination.lock("a").acquire(LONG);
 
         assertThat(sidecar.acquire.requests()).hasSize(2);
-        assertThat(sidecar.acquire.requests()).extracting(request -> request.getRequest().getRequestId())
-                .containsExactly(1L, 1L);
+        assertThat(sidecar.acquire.requests()).extracting(request -> request.getRequest().getAckedBelow())
+                .containsExactly(1L, 2L);
     }
 
     @Test
@@ -348,37 +348,36 @@ class LockTest {
 
     @Test
     void isReleasedOnceWhenItsLastHandleIsClosedDuringAnotherAcquire() throws Exception {
+        BlockingQueue<StreamObserver<AcquireLockResponse>> asked = new LinkedBlockingQueue<>();
+        sidecar.acquire.nextAnswer(granted(101)).next((request, out) -> asked.add(out));
         NamedLock lock = coordination.lock("a").owner("me");
-        StreamObserver<AcquireLockResponse> second = askedAgainAsItWasClosed(lock);
+        LockHandle first = lock.acquire(LONG);
+        CompletableFuture<LockHandle> second = lock.acquireAsync();
+        StreamObserver<AcquireLockResponse> call = asked.take();
 
-        second.onNext(granted(101));
-        second.onCompleted();
-        CompletableFuture<LockHandle> third = lock.acquireAsync();
+        first.close();
+        ScriptedSidecar.answer(call, granted(101));
 
-        await().until(() -> sidecar.acquire.requests().size() == 3);
+        assertThat(second.get().isHeld()).isTrue();
+        assertThat(sidecar.release.requests()).isEmpty();
+        second.get().close();
         assertThat(only(sidecar.release.requests()).getFencingToken()).isEqualTo(101);
-        third.cancel(true);
     }
 
     @Test
-    void anAcquireWaitsUntilAllReleasesOfItsOwnerHaveEnded() throws Exception {
+    void anAcquireWaitsUntilTheReleaseOfItsOwnerHasEnded() throws Exception {
         BlockingQueue<StreamObserver<ReleaseLockResponse>> releases = new LinkedBlockingQueue<>();
-        sidecar.release.next((request, out) -> releases.add(out)).next((request, out) -> releases.add(out));
+        sidecar.release.next((request, out) -> releases.add(out));
         NamedLock lock = coordination.lock("a").owner("me");
-        StreamObserver<AcquireLockResponse> second = askedAgainAsItWasClosed(lock);
-        second.onNext(granted(102));
-        second.onCompleted();
-        CompletableFuture<LockHandle> third = lock.acquireAsync();
-        await().until(() -> releases.size() == 2);
+        lock.acquire(LONG).closeAsync();
 
-        ScriptedSidecar.answer(releases.remove(), ReleaseLockResponse.getDefaultInstance());
+        CompletableFuture<LockHandle> second = lock.acquireAsync();
 
-        coordination.values().get("k"); // what was answered before is heard before
         clientIsThrough();
-        assertThat(sidecar.acquire.requests()).hasSize(2);
-        ScriptedSidecar.answer(releases.remove(), ReleaseLockResponse.getDefaultInstance());
-        await().until(() -> sidecar.acquire.requests().size() == 3);
-        third.cancel(true);
+        coordination.values().get("k"); // what was sent before has arrived before
+        assertThat(sidecar.acquire.requests()).hasSize(1);
+        ScriptedSidecar.answer(releases.take(), ReleaseLockResponse.getDefaultInstance());
+        assertThat(second.get().isHeld()).isTrue();
     }
 
     @Test
@@ -540,20 +539,6 @@ class LockTest {
 
         ScriptedSidecar.answer(releases.take(), ReleaseLockResponse.getDefaultInstance());
         assertThat(closed.join()).isNull();
-    }
-
-    /** Held with token 101, asked for again, closed, and then out of its guarantee; what is asked for. */
-    private StreamObserver<AcquireLockResponse> askedAgainAsItWasClosed(NamedLock lock) throws Exception {
-        BlockingQueue<StreamObserver<AcquireLockResponse>> asked = new LinkedBlockingQueue<>();
-        sidecar.acquire.nextAnswer(granted(101)).next((request, out) -> asked.add(out)).nextSilence();
-        LockHandle first = lock.acquire(LONG);
-        lock.acquireAsync();
-        await().until(() -> asked.size() == 1);
-        first.close();
-        sidecar.fallSilent();
-        time.pauseProcess(sidecar.ttl().toNanos());
-        await().until(() -> coordination.session().state() == SessionState.JEOPARDY);
-        return asked.remove();
     }
 
     /** Waits until the client has done what it was handed before. */

@@ -41,7 +41,7 @@ final class ResumingStreamTest {
         BlockingQueue<Runnable> unprocessed = new LinkedBlockingQueue<>();
         List<Integer> backlogs = new CopyOnWriteArrayList<>();
         new ResumingStream<>(coordination.client(), ValueServiceGrpc.getWatchValuesMethod(),
-                ResumingStream.Bookmarks.NONE, open -> open.accept(WatchValuesRequest.getDefaultInstance()),
+                ResumingStream.Bookmarks.RARE, WatchValuesRequest::getDefaultInstance,
                 new ResumingStream.Handler<WatchValuesResponse>() {
                     @Override
                     public void heard(WatchValuesResponse message, Runnable more) {

@@ -27,7 +27,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One hold of a stream: turns the messages of the client into a {@link Claim}, and its events into answers. */
+/**
+ * One hold of a stream: turns the messages of the client into a {@link Claim}, and its events into answers.
+ */
 final class Hold implements ClaimOwner, ClaimCalls.Transport {
     /** Longer waits have no limit, because their nanoseconds may not fit into a long. */
     private static final long WAIT_SECONDS_MAX = TimeUnit.DAYS.toSeconds(3_650);

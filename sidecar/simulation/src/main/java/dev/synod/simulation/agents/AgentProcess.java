@@ -10,7 +10,6 @@ import dev.synod.member.Moment;
 import dev.synod.member.SessionStatus;
 import dev.synod.simulation.check.Violation;
 import dev.synod.state.Command;
-import dev.synod.state.Reply;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -33,9 +32,10 @@ final class AgentProcess implements Sidecar {
     /** How long the calls on a connection may continue after the agent has chosen another one. */
     private static final long LINGER_NANOS = 2_000 * MILLISECOND_NANOS;
     private static final long PATIENCE_NANOS = 1_500 * MILLISECOND_NANOS;
+    private static final Frame.End FAILED = new Frame.End(0, Ending.FAILED, false);
 
     /** A stream or a call of an application, with the id that it has on its connection. */
-    private record Served(Client client, long id, @Nullable Command command) {}
+    private record Served(Client client, long id, Frame.@Nullable Call call) {}
 
     private final Pods pods;
     private final Pod pod;
@@ -87,8 +87,10 @@ final class AgentProcess implements Sidecar {
             // A member applies no grace to the goodbye of an agent.
             case AgentEffect.AttachSession e ->
                     begin(e.request(), new Frame.Attach(e.request(), e.session(), e.secret(), 0));
-            case AgentEffect.Forward e -> begin(e.request(), new Frame.Call(e.request(),
-                    Objects.requireNonNull(Objects.requireNonNull(served.get(e.call())).command())));
+            case AgentEffect.Forward e -> {
+                Frame.Call call = Objects.requireNonNull(Objects.requireNonNull(served.get(e.call())).call());
+                begin(e.request(), new Frame.Call(e.request(), call.command(), call.waitNanos()));
+            }
             case AgentEffect.SendHeartbeat e ->
                     send(requests.get(e.request()), new Frame.Heartbeat(e.request(), e.sequence()));
             case AgentEffect.EndSession e -> {
@@ -97,22 +99,31 @@ final class AgentProcess implements Sidecar {
             }
             case AgentEffect.Cancel e -> send(requests.remove(e.request()), new Frame.Cancel(e.request()));
             case AgentEffect.Tell e -> tell(Objects.requireNonNull(served.get(e.stream())), e.message());
-            case AgentEffect.RefuseStream e -> end(e.stream(), ((Frame.End) e.status()).ending(), false);
-            case AgentEffect.FailStream e -> end(e.stream(), Ending.FAILED, false);
+            case AgentEffect.RefuseStream e -> end(e.stream(), (Frame.End) e.status(), false);
+            case AgentEffect.FailStream e -> end(e.stream(), FAILED, false);
             case AgentEffect.Answer e ->
-                    answer(Objects.requireNonNull(served.get(e.call())), ((Frame.Answer) e.answer()).reply());
+                    answer(Objects.requireNonNull(served.get(e.call())), (Frame.Answer) e.answer());
             case AgentEffect.EndCall e -> {
                 Frame.End status = (Frame.End) e.status();
                 if (e.maybeApplied() && !status.maybeApplied()) {
                     pods.count(ADMITS_EFFECT);
                 }
-                end(e.call(), status.ending(), status.maybeApplied() || e.maybeApplied());
+                end(e.call(), status, e.maybeApplied());
             }
-            case AgentEffect.FailCall e -> end(e.call(), Ending.FAILED, e.maybeApplied());
+            case AgentEffect.FailCall e -> end(e.call(), FAILED, e.maybeApplied());
         }
     }
 
     // ---- applications -------------------------------------------------------------------------------------
+
+    /** The session that asks for a grant; 0 for other commands. */
+    private static long claimant(Command command) {
+        return switch (command) {
+            case Command.AcquireLock c -> c.request().session();
+            case Command.Campaign c -> c.request().session();
+            default -> 0;
+        };
+    }
 
     private static void tell(Served stream, SessionMessage message) {
         stream.client.status = switch (message) {
@@ -123,22 +134,22 @@ final class AgentProcess implements Sidecar {
         stream.client.socket.send(new Frame.Message(stream.id, message));
     }
 
-    private void answer(Served call, Reply reply) {
-        if (reply instanceof Reply.Granted && call.client.status != null) {
+    private void answer(Served call, Frame.Answer answer) {
+        if (answer.isGrant() && call.client.status != null) {
             pods.count(GRANTS);
             if (call.client.status != SessionStatus.ACTIVE) {
-                throw new Violation("guarantee", pod + " reported " + reply + " for " + call.command
+                throw new Violation("guarantee", pod + " reported " + answer.reply() + " for " + call.call
                         + " after it had reported that the session is " + call.client.status);
             }
         }
-        call.client.socket.send(new Frame.Answer(call.id, reply));
+        call.client.socket.send(new Frame.Answer(call.id, answer.reply(), answer.isGrant()));
     }
 
-    private void end(long number, Ending ending, boolean maybeApplied) {
+    private void end(long number, Frame.End end, boolean maybeApplied) {
         Served ended = Objects.requireNonNull(served.remove(number));
         ended.client.numbers.remove(ended.id);
-        ended.client.status = ended.command == null ? null : ended.client.status;
-        ended.client.socket.send(new Frame.End(ended.id, ending, maybeApplied));
+        ended.client.status = ended.call == null ? null : ended.client.status;
+        ended.client.socket.send(end.forwarded(ended.id, maybeApplied));
     }
 
     /** The connection of an application, which has at most one stream. */
@@ -164,12 +175,11 @@ final class AgentProcess implements Sidecar {
                     hasHeartbeat = true;
                     happened(new AgentEvent.Heartbeat(numbers.getOrDefault(f.id(), 0L), f.sequence()));
                 }
-                case Frame.Call f -> happened(new AgentEvent.Called(serve(f.id(), f.command()),
+                case Frame.Call f -> happened(new AgentEvent.Called(serve(f.id(), f),
                         f.command() instanceof Command.OfClient c && c.request().isRemembered()
                                 ? Repetition.REMEMBERED
                                 : Repetition.HARMFUL,
-                        f.command() instanceof Command.AcquireLock c ? c.request().session() : 0,
-                        Long.MAX_VALUE));
+                        claimant(f.command()), Long.MAX_VALUE));
                 case Frame.Goodbye f -> leave(f.id(), true);
                 case Frame.Cancel f -> leave(f.id(), false);
                 case Frame.Closed f -> List.copyOf(numbers.keySet())
@@ -178,9 +188,9 @@ final class AgentProcess implements Sidecar {
             }
         }
 
-        long serve(long id, @Nullable Command command) {
+        long serve(long id, Frame.@Nullable Call call) {
             numbers.put(id, ++lastNumber);
-            served.put(lastNumber, new Served(this, id, command));
+            served.put(lastNumber, new Served(this, id, call));
             return lastNumber;
         }
 
@@ -188,8 +198,8 @@ final class AgentProcess implements Sidecar {
             Long number = numbers.remove(id);
             Served left = number == null ? null : served.remove(number);
             if (number != null && left != null) {
-                status = left.command == null ? null : status;
-                happened(left.command == null
+                status = left.call == null ? null : status;
+                happened(left.call == null
                         ? new AgentEvent.ApplicationLeft(number, closedByClient)
                         : new AgentEvent.Cancelled(number));
             }
@@ -252,7 +262,7 @@ final class AgentProcess implements Sidecar {
                     happened(new AgentEvent.GenerationRead(f.id(), f.generation()));
                 }
                 case Frame.Answer f ->
-                        happened(new AgentEvent.Answered(f.id(), f, f.reply() instanceof Reply.Granted));
+                        happened(new AgentEvent.Answered(f.id(), f, f.isGrant()));
                 case Frame.End f -> ended(f);
                 case Frame.Closed f -> close();
                 default -> throw new IllegalArgumentException("an agent received " + frame);

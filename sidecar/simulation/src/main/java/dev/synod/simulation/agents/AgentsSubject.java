@@ -56,6 +56,11 @@ public final class AgentsSubject implements Subject {
     }
 
     @Override
+    public @Nullable String unfinished() {
+        return promises.remainingGrant();
+    }
+
+    @Override
     public Program program(Machine machine, Knobs knobs) {
         Pods all = Objects.requireNonNull(pods);
         var process = new CoordinationMember(machine, knobs);
@@ -75,7 +80,8 @@ public final class AgentsSubject implements Subject {
         List<String> effects = new ArrayList<>(Pods.faults());
         effects.addAll(List.of(AgentProcess.READS_GENERATION, AgentProcess.ENDS_SESSION, AgentProcess.GRANTS,
                 AgentProcess.ADMITS_EFFECT, Application.MOVES, Application.ATTACHED_AGAIN,
-                PromiseOracle.DENIED));
+                PromiseOracle.DENIED, Application.GIVES_UP));
+        effects.addAll(Worker.effects());
         return effects;
     }
 

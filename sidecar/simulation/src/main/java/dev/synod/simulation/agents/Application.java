@@ -2,12 +2,15 @@ package dev.synod.simulation.agents;
 
 import dev.synod.agent.AgentEvent.Ending;
 import dev.synod.agent.SessionMessage;
+import dev.synod.claim.CallError;
+import dev.synod.claim.ClaimSession;
+import dev.synod.claim.RequestWindow;
 import dev.synod.member.SessionStatus;
 import dev.synod.paxos.Bytes;
 import dev.synod.simulation.port.Knob;
 import dev.synod.state.Command;
+import dev.synod.state.Domain;
 import dev.synod.state.Limits;
-import dev.synod.state.LockMode;
 import dev.synod.state.Operation;
 import dev.synod.state.Reply;
 import dev.synod.state.Request;
@@ -15,22 +18,25 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An application with one session, whose client has several endpoints. It competes for one lock and writes
- * values, one call at a time, and repeats no call. It relies on every guarantee that it was given, by its own
- * clock, until it ends. Like the Java client, it closes a connection only when it has attached over another.
+ * An application with one session, whose client has several endpoints. Its workers compete for a lock and a
+ * leadership. It also writes values, one at a time, and repeats no write. It relies on every guarantee that
+ * it was given, by its own clock, until it ends. Like the Java client, it closes a connection only when it
+ * has attached over another.
  */
-final class Application {
+final class Application implements ClaimSession {
+    static final String GIVES_UP = "application gives up its session";
     static final String MOVES = "application moves";
     static final String ATTACHED_AGAIN = "application hears of another attachment";
 
     private static final long MILLISECOND_NANOS = 1_000_000;
     private static final long CALL_NANOS_MAX = 4_000 * MILLISECOND_NANOS;
     private static final int UNANSWERED_MAX = 4;
-    private static final String LOCK = "behind-agents";
-    private static final String OWNER = "owner";
+    /** So small that requests wait for ids, and are waived. */
+    private static final int WINDOW_SPAN = 8;
     private static final Bytes SECRET = Bytes.of(new byte[Limits.SECRET_HASH_BYTES]);
 
     private final Pods pods;
@@ -41,15 +47,17 @@ final class Application {
     private final List<Socket> previous = new ArrayList<>();
     /** When the request to attach (0) and the unanswered heartbeats of the current stream were sent. */
     private final TreeMap<Long, Long> sentNanos = new TreeMap<>();
+    private final RequestWindow window = new RequestWindow(WINDOW_SPAN);
+    private final List<Worker> workers = new ArrayList<>();
+    /** The receivers of the open calls. */
+    private final TreeMap<Long, Consumer<Frame>> calls = new TreeMap<>();
     private @Nullable Socket socket;
     private long lastId;
     private long session;
     private long stream;
     private boolean attached;
     private long guaranteedUntilNanos;
-    private long token;
-    private long call;
-    private @Nullable Command asked;
+    private boolean isDenied;
 
     Application(Pods pods, Pod pod, PromiseOracle oracle) {
         this.pods = pods;
@@ -75,9 +83,16 @@ final class Application {
         return pod.isAlive() ? guaranteedUntilNanos - pod.nowNanos() : 0;
     }
 
-    /** The token with which it considers itself the holder of the lock; 0 if it does not. */
-    long heldToken() {
-        return reliesForNanos() > 0 ? token : 0;
+    List<Worker> workers() {
+        return workers;
+    }
+
+    void deny() {
+        isDenied = true;
+    }
+
+    boolean isDenied() {
+        return isDenied;
     }
 
     boolean uses(Host sidecar) {
@@ -99,7 +114,7 @@ final class Application {
 
     /** Continues over a new connection, to the same sidecar or another one. */
     void move() {
-        giveUpCall();
+        List<Long> interrupted = List.copyOf(calls.keySet());
         if (socket != null) {
             previous.add(socket);
         }
@@ -114,6 +129,7 @@ final class Application {
             pods.count(MOVES);
             attach();
         }
+        interrupted.forEach(this::fail);
     }
 
     private void attach() {
@@ -144,8 +160,8 @@ final class Application {
         switch (frame) {
             case Frame.Message f when f.id() == stream -> hear(f.message());
             case Frame.End f when f.id() == stream -> streamEnded(f.ending() == Ending.SESSION_GONE);
-            case Frame.Answer f when f.id() == call -> answered(f.reply());
-            case Frame.End f when f.id() == call -> callEnded(f);
+            case Frame.Answer f -> calls.getOrDefault(f.id(), ignored -> {}).accept(f);
+            case Frame.End f when calls.containsKey(f.id()) -> calls.remove(f.id()).accept(f);
             default -> {} // the next beat notices a closed connection
         }
     }
@@ -164,6 +180,9 @@ final class Application {
             case SessionMessage.StateChange m when m.isLast() ->
                     streamEnded(m.status() == SessionStatus.EXPIRED);
             default -> {}
+        }
+        if (message instanceof SessionMessage.Attached) {
+            workers.forEach(Worker::reattached);
         }
     }
 
@@ -185,68 +204,120 @@ final class Application {
 
     // ---- calls --------------------------------------------------------------------------------------------
 
+    /** Sends a call, and returns an action that cancels it. A call that does not wait has a time limit. */
+    Runnable call(Command command, long waitNanos, Consumer<Frame> receiver) {
+        long id = ++lastId;
+        calls.put(id, receiver);
+        send(new Frame.Call(id, command, waitNanos));
+        if (waitNanos == 0) {
+            pod.after(CALL_NANOS_MAX, () -> fail(id));
+        }
+        return () -> {
+            calls.remove(id);
+            send(new Frame.Cancel(id));
+        };
+    }
+
+    private void fail(long call) {
+        if (calls.containsKey(call)) {
+            send(new Frame.Cancel(call));
+            receive(new Frame.End(call, Ending.LOST, true));
+        }
+    }
+
     private void work() {
-        if (socket != null && socket.isOpen() && call == 0 && (session == 0 || attached)) {
-            long id = ++lastId;
-            Command command = next(id);
-            call = id;
-            asked = command;
-            send(new Frame.Call(id, command));
-            pod.after(CALL_NANOS_MAX, () -> {
-                if (call == id && session == 0) {
-                    move(); // no heartbeat would notice a dead connection
-                } else if (call == id) {
-                    giveUpCall();
-                }
-            });
+        if (pods.outside().isHealed()) {
+            return;
         }
-        pod.after(pods.random().between(20, 200) * MILLISECOND_NANOS, this::work);
+        if (socket == null || !socket.isOpen() || session != 0 && !attached) {
+            workLater();
+        } else if (session == 0) {
+            call(new Command.OpenSession((int) (ttlNanos / MILLISECOND_NANOS), pod.toString(), List.of(),
+                    SECRET),
+                    0, this::opened);
+        } else {
+            window.begin(RequestWindow.Kind.SHORT, this::write);
+        }
     }
 
-    /** Each request acknowledges the earlier ones, so that a late release cannot undo a later grant. */
-    private Command next(long id) {
-        if (session == 0) {
-            return new Command.OpenSession((int) (ttlNanos / MILLISECOND_NANOS), pod.toString(), List.of(),
-                    SECRET);
-        }
-        var request = new Request(session, id, id);
-        if (token == 0 && pods.random().chance(0.2)) {
-            return new Command.AcquireLock(request, LOCK, OWNER, LockMode.EXCLUSIVE, 1, true);
-        }
-        if (token != 0 && pods.random().chance(0.15)) {
-            var release = new Command.ReleaseLock(request, LOCK, OWNER, token);
-            token = 0;
-            return release;
-        }
-        return Command.Commit.of(pods.random().chance(0.8) ? request : Request.unremembered(session),
-                new Operation.Put(PromiseOracle.KEY, Bytes.of(tag(id).getBytes(StandardCharsets.UTF_8)), 0));
+    private void workLater() {
+        pod.after(pods.random().between(20, 400) * MILLISECOND_NANOS, this::work);
     }
 
-    private String tag(long id) {
-        return pod + "/" + id;
-    }
-
-    private void answered(Reply reply) {
-        if (reply instanceof Reply.Attached opened) {
+    private void opened(Frame frame) {
+        if (frame instanceof Frame.Answer(long _, Reply.Attached opened, boolean _)) {
             session = opened.session();
             attach();
-        } else if (reply instanceof Reply.Granted granted && asked instanceof Command.AcquireLock) {
-            token = granted.token();
-            oracle.relies(this);
+            for (Domain domain : List.of(Domain.LOCK, Domain.LOCK, Domain.ELECTION)) {
+                workers.add(new Worker(pods, this, oracle, domain, "worker-" + workers.size()));
+            }
+            return;
         }
+        if (session == 0) {
+            pod.after(0, this::move); // no heartbeat would notice a dead connection
+        }
+        workLater();
     }
 
-    private void callEnded(Frame.End end) {
-        if (asked instanceof Command.Commit && end.ending() != Ending.COMPLETED && !end.maybeApplied()) {
-            oracle.denied(tag(call));
-        }
-        call = 0;
+    private void write(long id) {
+        String tag = pod + "/" + id;
+        Request request = pods.random().chance(0.8)
+                ? new Request(session, id, window.ackedBelow(id))
+                : Request.unremembered(session);
+        var put = new Operation.Put(PromiseOracle.NAME, Bytes.of(tag.getBytes(StandardCharsets.UTF_8)), 0);
+        call(Command.Commit.of(request, put), 0, frame -> {
+            if (frame instanceof Frame.End end) {
+                if (end.ending() != Ending.COMPLETED && !end.maybeApplied()) {
+                    oracle.denied(tag);
+                }
+                window.end(id);
+                workLater();
+            }
+        });
     }
 
-    private void giveUpCall() {
-        if (call != 0) {
-            send(new Frame.Cancel(call));
-            call = 0;
-        }
+    // ---- for claims ---------------------------------------------------------------------------------------
+
+    @Override
+    public RequestWindow window() {
+        return window;
+    }
+
+    @Override
+    public long callNanos() {
+        return CALL_NANOS_MAX;
+    }
+
+    @Override
+    public long ttlNanos() {
+        return ttlNanos;
+    }
+
+    @Override
+    public boolean acceptsGrants() {
+        return reliesForNanos() > 0;
+    }
+
+    @Override
+    public void giveUp(CallError refusal) {
+        pods.count(GIVES_UP);
+        pod.after(0, () -> pods.replace(this));
+    }
+
+    @Override
+    public long nowNanos() {
+        return pod.nowNanos();
+    }
+
+    @Override
+    public long random() {
+        return pods.random().nextLong();
+    }
+
+    @Override
+    public Runnable schedule(long delayNanos, Runnable task) {
+        List<Runnable> planned = new ArrayList<>(List.of(task));
+        pod.after(delayNanos, () -> List.copyOf(planned).forEach(Runnable::run));
+        return planned::clear;
     }
 }

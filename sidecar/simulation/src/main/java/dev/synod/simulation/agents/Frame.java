@@ -3,6 +3,7 @@ package dev.synod.simulation.agents;
 import dev.synod.agent.AgentEvent.Ending;
 import dev.synod.agent.Opaque;
 import dev.synod.agent.SessionMessage;
+import dev.synod.claim.CallError;
 import dev.synod.paxos.Bytes;
 import dev.synod.state.Command;
 import dev.synod.state.Reply;
@@ -30,7 +31,8 @@ sealed interface Frame {
 
     record ReadGeneration(long id, long session) implements Frame {}
 
-    record Call(long id, Command command) implements Frame {}
+    /** @param waitNanos how long an acquire waits for other clients */
+    record Call(long id, Command command, long waitNanos) implements Frame {}
 
     record Cancel(long id) implements Frame {}
 
@@ -42,7 +44,23 @@ sealed interface Frame {
 
     record Generation(long id, long generation) implements Frame {}
 
-    record Answer(long id, Reply reply) implements Frame, Opaque {}
+    /** A response, or a message of a campaign, in which {@link Reply.Done} means deposed. */
+    record Answer(long id, Reply reply, boolean isGrant) implements Frame, Opaque {}
 
-    record End(long id, Ending ending, boolean maybeApplied) implements Frame, Opaque {}
+    /** @param error has no meaning if the call was completed */
+    record End(long id, Ending ending, CallError error) implements Frame, Opaque {
+        End(long id, Ending ending, boolean maybeApplied) {
+            this(id, ending, new CallError("UNAVAILABLE", "", "", maybeApplied, null));
+        }
+
+        boolean maybeApplied() {
+            return error.maybeApplied();
+        }
+
+        /** The end as an agent passes it on. */
+        End forwarded(long ofClient, boolean afterUnknownAttempt) {
+            return new End(ofClient, ending, new CallError(error.code(), error.reason(), error.cause(),
+                    maybeApplied() || afterUnknownAttempt, null));
+        }
+    }
 }

@@ -2,10 +2,12 @@ package dev.synod.simulation.agents;
 
 import dev.synod.agent.AgentEvent.Ending;
 import dev.synod.agent.SessionMessage;
+import dev.synod.claim.CallError;
 import dev.synod.member.Answer;
 import dev.synod.member.Consistency;
 import dev.synod.member.Failure;
 import dev.synod.member.Member;
+import dev.synod.member.MemberEffects.ClaimNotice;
 import dev.synod.member.MemberEffects.SessionNotice;
 import dev.synod.member.MemberEvent;
 import dev.synod.member.SessionStatus;
@@ -15,6 +17,7 @@ import dev.synod.simulation.port.Knob;
 import dev.synod.simulation.port.Machine;
 import dev.synod.simulation.port.Outside;
 import dev.synod.state.Command;
+import dev.synod.state.Refusal;
 import dev.synod.state.Reply;
 import dev.synod.state.Session;
 import java.util.List;
@@ -26,13 +29,13 @@ import java.util.function.LongFunction;
 /** A model of the native API of one member's process, as {@code dev.synod.node.front.grpc} serves it. */
 final class MemberFrontend implements Frontend, Sidecar, Host {
     private static final long MILLISECOND_NANOS = 1_000_000;
-    private static final long LOCK_WAIT_NANOS = 2_000 * MILLISECOND_NANOS;
 
     private final Outside outside;
     private final Machine machine;
     private final CoordinationMember process;
     private final TreeMap<Long, Consumer<Answer>> asked = new TreeMap<>();
     private final TreeMap<Long, Stream> bySession = new TreeMap<>();
+    private final TreeMap<Long, Consumer<ClaimNotice>> campaigns = new TreeMap<>();
     private int index = -1;
 
     MemberFrontend(Outside outside, Machine machine, CoordinationMember process) {
@@ -94,6 +97,11 @@ final class MemberFrontend implements Frontend, Sidecar, Host {
     }
 
     @Override
+    public void heard(ClaimNotice notice) {
+        campaigns.getOrDefault(notice.id(), ignored -> {}).accept(notice);
+    }
+
+    @Override
     public String toString() {
         return "m" + index;
     }
@@ -121,14 +129,32 @@ final class MemberFrontend implements Frontend, Sidecar, Host {
         return switch (answer) {
             case Answer.Failed failed -> new Frame.End(id,
                     failed.reason() == Failure.SESSION_OVER ? Ending.SESSION_GONE : Ending.FAILED,
-                    failed.maybeApplied());
+                    error(failed));
             case Answer.Replied(long _, Reply.Refused no) -> new Frame.End(id, switch (no.reason()) {
                 case SESSION_ENDED, SESSION_NOT_FOUND -> Ending.SESSION_GONE;
                 case LOCK_NOT_HELD, FENCING_TOKEN_STALE -> Ending.REFUSED;
                 default -> Ending.FAILED;
-            }, false);
+            }, new CallError("FAILED_PRECONDITION",
+                    no.reason() == Refusal.SESSION_ENDED ? "SESSION_EXPIRED" : no.reason().name(), "", false,
+                    null));
             default -> throw new IllegalArgumentException(answer + " is no error");
         };
+    }
+
+    private static CallError error(Answer.Failed failed) {
+        String code = switch (failed.reason()) {
+            case NO_LEADER, UNAVAILABLE -> "UNAVAILABLE";
+            case BUSY, DISK_FULL -> "RESOURCE_EXHAUSTED";
+            default -> "FAILED_PRECONDITION";
+        };
+        String reason = switch (failed.reason()) {
+            case BUSY -> "OVERLOADED";
+            case DIVERGED -> "STATE_DIVERGED";
+            case WAIT_TIMED_OUT -> "LOCK_WAIT_TIMEOUT";
+            case SESSION_OVER -> "SESSION_EXPIRED";
+            default -> failed.reason().name();
+        };
+        return new CallError(code, reason, Objects.toString(failed.cause(), ""), failed.maybeApplied(), null);
     }
 
     /** One connection. */
@@ -136,8 +162,8 @@ final class MemberFrontend implements Frontend, Sidecar, Host {
         final Socket socket;
         final boolean direct;
         final TreeMap<Long, Stream> streams = new TreeMap<>();
-        /** The open calls that ask for a lock. */
-        final TreeMap<Long, MemberEvent.GiveBack> claims = new TreeMap<>();
+        /** The open calls that ask for a grant, with the events that cancel them. */
+        final TreeMap<Long, MemberEvent> claims = new TreeMap<>();
 
         Client(Socket socket, boolean direct) {
             this.socket = socket;
@@ -174,7 +200,7 @@ final class MemberFrontend implements Frontend, Sidecar, Host {
 
         void cancel(long id) {
             ofStream(id, stream -> stream.ended(false));
-            MemberEvent.GiveBack claim = claims.remove(id);
+            MemberEvent claim = claims.remove(id);
             if (claim != null) {
                 process.happened(claim);
             }
@@ -196,19 +222,34 @@ final class MemberFrontend implements Frontend, Sidecar, Host {
                 case Command.OpenSession open -> new MemberEvent.Attach(id, open, timeoutNanos());
                 case Command.AcquireLock acquire -> {
                     claims.put(call.id(), new MemberEvent.GiveBack(id, acquire));
-                    yield new MemberEvent.Acquire(id, acquire, LOCK_WAIT_NANOS, timeoutNanos());
+                    yield new MemberEvent.Acquire(id, acquire, call.waitNanos(), timeoutNanos());
+                }
+                case Command.Campaign campaign -> {
+                    claims.put(call.id(), new MemberEvent.Cancel(id));
+                    campaigns.put(id, notice -> report(call.id(), notice));
+                    yield new MemberEvent.Stand(id, campaign, timeoutNanos());
                 }
                 default -> new MemberEvent.Submit(id, call.command(), timeoutNanos());
             }, answer -> answer(call.id(), answer));
         }
 
+        void report(long id, ClaimNotice notice) {
+            switch (notice) {
+                case ClaimNotice.Queued n ->
+                        socket.send(new Frame.Answer(id, new Reply.Queued(n.position()), false));
+                case ClaimNotice.Granted n ->
+                        socket.send(new Frame.Answer(id, new Reply.Granted(n.token()), true));
+                case ClaimNotice.Left n -> answer(id, new Answer.Replied(0, new Reply.Done(true)));
+            }
+        }
+
         void answer(long id, Answer answer) {
-            claims.remove(id);
+            boolean isClaim = claims.remove(id) != null;
             if (!(answer instanceof Answer.Replied(long _, Reply reply)) || reply instanceof Reply.Refused) {
                 socket.send(error(id, answer));
                 return;
             }
-            socket.send(new Frame.Answer(id, reply));
+            socket.send(new Frame.Answer(id, reply, isClaim && reply instanceof Reply.Granted));
             socket.send(new Frame.End(id, Ending.COMPLETED, false));
             if (reply instanceof Reply.Attached opened) {
                 process.happened(new MemberEvent.Detach(

@@ -30,6 +30,8 @@ final class Pods {
         APPLICATION_PAUSED,
         APPLICATION_KILLED,
         APPLICATION_LEAVES,
+        /** An application loses its right to hold. Its open calls continue. */
+        APPLICATION_DENIED,
         APPLICATION_TRIES_ANOTHER;
 
         String text() {
@@ -147,7 +149,7 @@ final class Pods {
         long rate = knobs().get(Knob.POD_FAULTS);
         if (rate > 0) {
             outside.at(outside.facts().nowNanos() + random().below(2 * RATE_NANOS / rate + 1), () -> {
-                if (!sockets.isEmpty()) {
+                if (!sockets.isEmpty() && !outside.isHealed()) {
                     strike(any(List.of(PodFault.values())));
                 }
                 planFault();
@@ -186,6 +188,7 @@ final class Pods {
                 application.sayGoodbye();
                 replace(application);
             }
+            case APPLICATION_DENIED -> application.deny();
             case APPLICATION_TRIES_ANOTHER -> application.pod().after(0, application::move);
         }
     }

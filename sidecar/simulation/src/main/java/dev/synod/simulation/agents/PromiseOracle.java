@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares what applications were told with the chosen log: no session ends within its guarantee, no two
- * applications rely on the lock at the same time (P2), a write takes effect at most once, and an error
- * without {@code maybe_applied} means that it never does.
+ * workers rely on one grant at the same time (P2), no claim stays without its worker, a write takes effect at
+ * most once, and an error without {@code maybe_applied} means that it never does.
  */
 final class PromiseOracle implements Oracle {
-    /** The key that all applications write, each time with a unique tag. */
-    static final String KEY = "behind-agents";
+    /** The lock, the election, and the key that all applications write, each time with a unique tag. */
+    static final String NAME = "behind-agents";
 
     static final String DENIED = "write denied";
 
@@ -73,7 +73,9 @@ final class PromiseOracle implements Oracle {
             if (application != null) {
                 checkSession(application);
             }
-        } else if (event instanceof StateEvent.ValuePut put && put.value().key().equals(KEY)) {
+        } else if (event instanceof StateEvent.OfLock || event instanceof StateEvent.OfElection) {
+            bySession.values().forEach(application -> application.workers().forEach(this::checkClaim));
+        } else if (event instanceof StateEvent.ValuePut put && put.value().key().equals(NAME)) {
             String tag = new String(put.value().value().array(), StandardCharsets.UTF_8);
             if (!written.add(tag)) {
                 throw new Violation("exactly-once", "the write " + tag + " took effect twice");
@@ -86,12 +88,45 @@ final class PromiseOracle implements Oracle {
     void relies(Application application) {
         checkSession(application);
         bySession.put(application.session(), application);
-        for (Application other : bySession.values()) {
-            if (other != application && other.heldToken() != 0 && application.heldToken() != 0) {
-                throw new Violation("P2", application.pod() + " relies on token " + application.heldToken()
-                        + " while " + other.pod() + " relies on token " + other.heldToken());
+        for (Worker worker : application.workers()) {
+            if (worker.heldToken() != 0) {
+                bySession.values()
+                        .forEach(other -> other.workers().forEach(rival -> checkHolders(worker, rival)));
             }
         }
+    }
+
+    private static void checkHolders(Worker holder, Worker rival) {
+        if (rival != holder && rival.domain() == holder.domain() && rival.heldToken() != 0) {
+            throw new Violation("P2", holder + " relies on token " + holder.heldToken() + " while " + rival
+                    + " relies on token " + rival.heldToken());
+        }
+    }
+
+    /** A worker whose claim has reported that nothing is left must have no grant. */
+    void checkClaim(Worker worker) {
+        if (!worker.isIdle()) {
+            return;
+        }
+        long token = Objects.requireNonNull(state).tokenOf(worker.domain(), NAME, worker.claimant());
+        if (token != 0) {
+            throw new Violation("unwanted",
+                    worker + " has token " + token + ", but neither knows nor wants it");
+        }
+    }
+
+    /**
+     * After the faults, workers give back each grant that they know of. So a grant that remains is unknown or
+     * unwanted. Returns null if there is none.
+     */
+    @Nullable
+    String remainingGrant() {
+        StateMachine replay = Objects.requireNonNull(state);
+        var holders = replay.lock(NAME).holders();
+        var leader = replay.election(NAME).leader();
+        return holders.isEmpty() && leader == null
+                ? null
+                : "no application gives back the grant " + (leader == null ? holders.getFirst() : leader);
     }
 
     private void checkSession(Application application) {

@@ -375,6 +375,7 @@ public final class CoordinationMember
         effects.watchNotices().forEach(applications::heard);
         effects.sessionNotices().forEach(applications::heard);
         if (frontend != null) {
+            effects.claimNotices().forEach(frontend::heard);
             effects.sessionNotices().forEach(frontend::heard);
         }
         effects.partOutput().forEach(output -> applications.trees().heard((TreeOutput) output));

@@ -1,6 +1,7 @@
 package dev.synod.simulation.coordination;
 
 import dev.synod.member.Answer;
+import dev.synod.member.MemberEffects.ClaimNotice;
 import dev.synod.member.MemberEffects.SessionNotice;
 
 /** Serves further clients in the process of a {@link CoordinationMember}. */
@@ -10,4 +11,7 @@ public interface Frontend {
 
     /** The member reports something about a session, which may belong to another client. */
     void heard(SessionNotice notice);
+
+    /** The member reports something about a candidate, which may belong to another client. */
+    void heard(ClaimNotice notice);
 }

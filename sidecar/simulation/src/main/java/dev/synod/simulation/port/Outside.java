@@ -5,7 +5,7 @@ import java.util.function.Supplier;
 
 /**
  * The functions of the world for processes that run outside the machines of the members. These processes run
- * only in the first phase, so that the cluster can come to rest in the second.
+ * until they have finished their work in the second phase, so that the cluster can come to rest.
  */
 public interface Outside {
     /** The facts of the run. */
@@ -13,6 +13,9 @@ public interface Outside {
 
     /** The random numbers of everything outside. */
     SeededRandom random();
+
+    /** Whether the first phase, with its faults, has ended. */
+    boolean isHealed();
 
     /** Runs {@code event} at a true time. */
     void at(long nanos, Runnable event);

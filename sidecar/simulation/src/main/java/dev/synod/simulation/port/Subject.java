@@ -2,6 +2,7 @@ package dev.synod.simulation.port;
 
 import dev.synod.paxos.SeededRandom;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** What a run tests. All methods except for {@link #program} are called once per run, and share nothing. */
 public interface Subject {
@@ -12,6 +13,14 @@ public interface Subject {
 
     /** Starts the processes that the subject has outside the machines. Called before {@link #program}. */
     default void begin(Outside outside) {}
+
+    /**
+     * What the processes outside the machines have not finished in the second phase. They stop when this
+     * returns null.
+     */
+    default @Nullable String unfinished() {
+        return null;
+    }
 
     /** Creates a new process for {@code machine}. {@link Program#start} is called next. */
     Program program(Machine machine, Knobs knobs);

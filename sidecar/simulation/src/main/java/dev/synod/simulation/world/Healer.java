@@ -6,6 +6,7 @@ import dev.synod.simulation.port.Counters.Group;
 import dev.synod.simulation.port.Knob;
 import dev.synod.simulation.port.Knobs;
 import dev.synod.simulation.port.ProgramView;
+import dev.synod.simulation.port.Subject;
 import dev.synod.simulation.port.TraceKind;
 import dev.synod.storage.VolumeState;
 import java.util.ArrayList;
@@ -40,6 +41,7 @@ final class Healer {
     private long deadlineNanos;
     private long nextCheckNanos;
     private boolean unrecoverable;
+    private boolean hasOutsideFinished;
     private String missing = "";
 
     Healer(World world, SeededRandom random) {
@@ -212,18 +214,30 @@ final class Healer {
         }
     }
 
+    /** Whether the processes outside the machines have finished their work. */
+    boolean hasOutsideFinished() {
+        return hasOutsideFinished;
+    }
+
     /** The time of the next check. */
     long nextCheckNanos() {
         return nextCheckNanos;
     }
 
     /** Whether the core has reached all of its goals. Fails the run if the time limit is exceeded. */
-    boolean isDone() {
+    boolean isDone(Subject subject) {
         nextCheckNanos = world.nowNanos() + CHECK_NANOS;
         if (unrecoverable) {
             return true;
         }
-        if (!world.clients().areDone()) {
+        String unfinished = hasOutsideFinished ? null : subject.unfinished();
+        if (unfinished == null && !hasOutsideFinished) {
+            hasOutsideFinished = true;
+            deadlineNanos = world.nowNanos() + allowance(world.knobs());
+        }
+        if (unfinished != null) {
+            missing = unfinished;
+        } else if (!world.clients().areDone()) {
             missing = world.clients().describeWaiting();
         } else if (isConverged()) {
             return true;

@@ -8,17 +8,24 @@ import dev.synod.simulation.port.WorldFacts;
 import java.util.function.Supplier;
 
 /** Connects processes outside the machines with the world. */
-record SimOutside(World world, SeededRandom random) implements Outside {
+record SimOutside(World world, Healer healer, SeededRandom random) implements Outside {
     @Override
     public WorldFacts facts() {
         return world;
     }
 
     @Override
+    public boolean isHealed() {
+        return world.isHealed();
+    }
+
+    @Override
     public void at(long nanos, Runnable event) {
-        if (nanos < world.safetyNanos()) {
-            world.at(nanos, () -> run(event));
-        }
+        world.at(nanos, () -> {
+            if (!healer.hasOutsideFinished()) {
+                run(event);
+            }
+        });
     }
 
     private static void run(Runnable event) {

@@ -202,7 +202,7 @@ final class World implements WorldFacts {
             oracle.begin(this);
         }
         demand();
-        subject.begin(new SimOutside(this, root.child("outside")));
+        subject.begin(new SimOutside(this, healer, root.child("outside")));
         for (SimMachine machine : new ArrayList<>(machines)) {
             lifecycle.start(machine);
         }
@@ -236,7 +236,7 @@ final class World implements WorldFacts {
         if (healed) {
             if (healer.nextCheckNanos() <= event) {
                 journal.step(Math.max(nowNanos(), healer.nextCheckNanos()));
-                return healer.isDone();
+                return healer.isDone(subject);
             }
         } else {
             long fault = plan.nextNanos();

@@ -1,0 +1,234 @@
+package dev.synod.claim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** The rules that depend on time, or on an order of events that the simulation does not produce. */
+class ClaimTest {
+    private static final long SECOND = 1_000_000_000;
+
+    private final List<String> seen = new ArrayList<>();
+    private final List<Claim.Call> calls = new ArrayList<>();
+    private final VirtualSession session = new VirtualSession();
+    private final Claim lock = Claim.toLock(session, session);
+
+    @Test
+    void aWaitWithoutALimitOutlastsAnOutage() {
+        lock.request(Claim.UNLIMITED);
+        failFor(600, "UNAVAILABLE", "NO_LEADER");
+
+        last().answered(7);
+
+        assertThat(seen).containsOnly("ACQUIRE", "granted 7");
+    }
+
+    @Test
+    void aWaitEndsSoonAfterItsLimitIfTheSidecarIsSilent() {
+        lock.request(3 * SECOND);
+
+        session.pass(4);
+        assertThat(seen).containsExactly("ACQUIRE");
+        session.pass(1);
+        assertThat(seen).containsExactly("ACQUIRE", "unanswered", "CANCEL");
+    }
+
+    @Test
+    void aWaitWhoseCallsFailEndsAtItsLimitWithTheLastError() {
+        lock.request(10 * SECOND);
+        session.pass(9);
+        session.nowNanos += SECOND - 1;
+
+        failFor(1, "UNAVAILABLE", "NO_LEADER");
+
+        assertThat(seen).containsExactly("ACQUIRE", "unanswered NO_LEADER", "CANCEL");
+    }
+
+    @Test
+    void aGrantIsReportedOnlyWithAGuarantee() {
+        lock.request(Claim.UNLIMITED);
+        session.isGuaranteed = false;
+        last().answered(7);
+        session.isGuaranteed = true;
+        session.pass(1);
+
+        last().answered(7);
+
+        assertThat(seen).containsExactly("ACQUIRE", "ACQUIRE", "granted 7");
+    }
+
+    @Test
+    void aGrantThatArrivesAfterItsLossIsNotReported() {
+        lock.request(Claim.UNLIMITED);
+        lock.lost(7);
+
+        last().answered(7);
+        session.pass(1);
+
+        assertThat(seen).containsExactly("ACQUIRE", "ACQUIRE");
+    }
+
+    @Test
+    void aGrantOfAnEarlierAttachmentIsChecked() {
+        lock.request(Claim.UNLIMITED);
+        lock.reattached();
+
+        last().answered(7);
+        last().answered(0);
+
+        assertThat(seen).containsExactly("ACQUIRE", "granted 7", "CHECK", "lost", "idle");
+    }
+
+    @Test
+    void aRefusedCheckReleasesNothing() {
+        lock.request(0);
+        last().answered(7);
+        lock.reattached();
+
+        failFor(1, "PERMISSION_DENIED", "PERMISSION_DENIED");
+
+        assertThat(seen).containsExactly("ACQUIRE", "granted 7", "CHECK", "refused");
+    }
+
+    @Test
+    void aClaimThatWasDeniedAtOnceNeedsNoWithdrawal() {
+        lock.request(Claim.UNLIMITED);
+
+        failFor(1, "PERMISSION_DENIED", "PERMISSION_DENIED");
+
+        assertThat(seen).containsExactly("ACQUIRE", "refused", "idle");
+    }
+
+    @Test
+    void aTokenThatIsRefusedForATtlEndsTheSession() {
+        lock.request(Claim.UNLIMITED);
+        lock.withdraw();
+
+        failFor(10, "UNAUTHENTICATED", "UNAUTHENTICATED");
+        assertThat(seen).endsWith("CANCEL");
+        failFor(1, "UNAUTHENTICATED", "UNAUTHENTICATED");
+        assertThat(seen).endsWith("given up");
+    }
+
+    @Test
+    void aLeadershipOutlastsTheLimitOfItsWait() {
+        Claim.toLead(session, session).request(SECOND);
+        last().answered(0);
+        last().answered(7);
+
+        session.pass(60);
+
+        assertThat(seen).containsExactly("CAMPAIGN", "granted 7");
+    }
+
+    private Claim.Call last() {
+        return calls.get(calls.size() - 1);
+    }
+
+    private void failFor(int seconds, String code, String reason) {
+        for (int i = 0; i < seconds; i++) {
+            last().failed(new CallError(code, reason, "", false, null));
+            session.pass(1);
+        }
+    }
+
+    private record Timer(long dueNanos, Runnable task) {}
+
+    private final class VirtualSession implements ClaimSession, ClaimOwner {
+        final RequestWindow window = new RequestWindow(RequestWindow.SPAN_MAX);
+        final PriorityQueue<Timer> timers = new PriorityQueue<>(Comparator.comparingLong(Timer::dueNanos));
+        long nowNanos;
+        boolean isGuaranteed = true;
+
+        void pass(int seconds) {
+            nowNanos += seconds * SECOND;
+            while (!timers.isEmpty() && timers.element().dueNanos <= nowNanos) {
+                timers.remove().task.run();
+            }
+        }
+
+        @Override
+        public RequestWindow window() {
+            return window;
+        }
+
+        @Override
+        public long callNanos() {
+            return 5 * SECOND;
+        }
+
+        @Override
+        public long ttlNanos() {
+            return 10 * SECOND;
+        }
+
+        @Override
+        public boolean acceptsGrants() {
+            return isGuaranteed;
+        }
+
+        @Override
+        public void giveUp(CallError refusal) {
+            seen.add("given up");
+        }
+
+        @Override
+        public long nowNanos() {
+            return nowNanos;
+        }
+
+        @Override
+        public long random() {
+            return 0;
+        }
+
+        @Override
+        public Runnable schedule(long delayNanos, Runnable task) {
+            var timer = new Timer(nowNanos + delayNanos, task);
+            timers.add(timer);
+            return () -> timers.remove(timer);
+        }
+
+        @Override
+        public Runnable send(Claim.Call call) {
+            calls.add(call);
+            seen.add(call.step().name());
+            return () -> {};
+        }
+
+        @Override
+        public void granted(long token) {
+            seen.add("granted " + token);
+        }
+
+        @Override
+        public void lost(String cause) {
+            seen.add("lost");
+        }
+
+        @Override
+        public void busy() {
+            seen.add("busy");
+        }
+
+        @Override
+        public void unanswered(@Nullable CallError last) {
+            seen.add(last == null ? "unanswered" : "unanswered " + last.reason());
+        }
+
+        @Override
+        public void refused(CallError error) {
+            seen.add("refused");
+        }
+
+        @Override
+        public void idle() {
+            seen.add("idle");
+        }
+    }
+}

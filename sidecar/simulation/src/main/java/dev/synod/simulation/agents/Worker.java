@@ -1,0 +1,193 @@
+package dev.synod.simulation.agents;
+
+import dev.synod.claim.CallError;
+import dev.synod.claim.Claim;
+import dev.synod.claim.ClaimOwner;
+import dev.synod.paxos.Bytes;
+import dev.synod.state.Claimant;
+import dev.synod.state.Command;
+import dev.synod.state.Domain;
+import dev.synod.state.Fence;
+import dev.synod.state.LockMode;
+import dev.synod.state.Reply;
+import dev.synod.state.Request;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An owner in an {@link Application}, which uses the production {@link Claim}. It asks for the lock or the
+ * leadership again and again, and cancels some requests. In the second phase it asks no more, and gives each
+ * grant back at once.
+ */
+final class Worker implements ClaimOwner {
+    private static final long MILLISECOND_NANOS = 1_000_000;
+    private static final CallError DENIED =
+            new CallError("PERMISSION_DENIED", "PERMISSION_DENIED", "", false, null);
+
+    private final Pods pods;
+    private final Application application;
+    private final PromiseOracle oracle;
+    private final Domain domain;
+    private final Claimant claimant;
+    private final Claim claim;
+    private boolean isWaiting;
+    private boolean isIdle = true;
+    private long token;
+
+    Worker(Pods pods, Application application, PromiseOracle oracle, Domain domain, String name) {
+        this.pods = pods;
+        this.application = application;
+        this.oracle = oracle;
+        this.domain = domain;
+        this.claimant = new Claimant(application.session(), name);
+        this.claim =
+                domain == Domain.LOCK ? Claim.toLock(application, this) : Claim.toLead(application, this);
+        workLater();
+    }
+
+    /** The names under which the calls are counted. */
+    static List<String> effects() {
+        return Arrays.stream(Claim.Step.values()).map(Worker::effect).toList();
+    }
+
+    private static String effect(Claim.Step step) {
+        return "claim sends " + step;
+    }
+
+    Domain domain() {
+        return domain;
+    }
+
+    Claimant claimant() {
+        return claimant;
+    }
+
+    /** Whether its claim has reported that nothing is left in the cluster. */
+    boolean isIdle() {
+        return isIdle;
+    }
+
+    /** The token with which it considers itself the holder; 0 if it does not. */
+    long heldToken() {
+        return application.reliesForNanos() > 0 ? token : 0;
+    }
+
+    void reattached() {
+        claim.reattached();
+    }
+
+    private void workLater() {
+        application.pod().after(pods.random().between(1, 600) * MILLISECOND_NANOS, this::work);
+    }
+
+    private void work() {
+        if (pods.outside().isHealed()) {
+            if (token != 0) {
+                withdraw();
+            }
+            return;
+        }
+        if (token != 0 || isWaiting) {
+            if (pods.random().chance(isWaiting ? 0.2 : 0.5)) {
+                withdraw();
+            }
+        } else if (pods.random().chance(0.3)) {
+            isWaiting = true;
+            isIdle = false;
+            long limitNanos = pods.random().chance(0.3) ? 0 : pods.random().below(2_000 * MILLISECOND_NANOS);
+            claim.request(pods.random().chance(0.5) ? Claim.UNLIMITED : limitNanos);
+        }
+        workLater();
+    }
+
+    private void withdraw() {
+        token = 0;
+        isWaiting = false;
+        claim.withdraw();
+    }
+
+    @Override
+    public Runnable send(Claim.Call call) {
+        pods.count(effect(call.step()));
+        if (application.isDenied()) {
+            call.failed(DENIED);
+            return () -> {};
+        }
+        long checked = call.token();
+        return application.call(command(call), call.waitNanos(), frame -> {
+            if (frame instanceof Frame.End end) {
+                call.failed(end.error()); // the claim ignores the end of a call that was answered
+            } else if (frame instanceof Frame.Answer answer) {
+                switch (answer.reply()) {
+                    case Reply.Granted granted -> call.answered(granted.token());
+                    case Reply.Committed _ -> call.answered(checked);
+                    case Reply.Done _ when call.step() == Claim.Step.CAMPAIGN -> call.deposed(0, "RESIGNED");
+                    default -> call.answered(0);
+                }
+            }
+        });
+    }
+
+    /** The model has no reads of locks, so an empty transaction with a fence checks a token. */
+    private Command command(Claim.Call call) {
+        var request = new Request(claimant.session(), call.requestId(), call.ackedBelow());
+        String name = PromiseOracle.NAME;
+        String owner = claimant.owner();
+        return switch (call.step()) {
+            case ACQUIRE ->
+                    new Command.AcquireLock(request, name, owner, LockMode.EXCLUSIVE, 1,
+                            call.waitNanos() != 0);
+            case CHECK -> new Command.Commit(Request.unremembered(claimant.session()), List.of(), List.of(),
+                    List.of(), List.of(new Fence(domain, name, call.token())));
+            case CANCEL -> new Command.CancelLock(request, name, owner);
+            case RELEASE -> new Command.ReleaseLock(request, name, owner, call.token());
+            case CAMPAIGN -> new Command.Campaign(request, name, owner, Bytes.of(new byte[0]));
+            case RESIGN -> new Command.Resign(request, name, owner);
+        };
+    }
+
+    @Override
+    public void granted(long granted) {
+        if (!isWaiting && token == 0) {
+            return; // it has withdrawn after a loss, which the same message has reported
+        }
+        token = granted;
+        isWaiting = false;
+        oracle.relies(application);
+        if (pods.outside().isHealed()) {
+            withdraw();
+        }
+    }
+
+    @Override
+    public void lost(String cause) {
+        withdraw();
+    }
+
+    @Override
+    public void busy() {
+        withdraw();
+    }
+
+    @Override
+    public void unanswered(@Nullable CallError last) {
+        withdraw();
+    }
+
+    @Override
+    public void refused(CallError error) {
+        withdraw();
+    }
+
+    @Override
+    public void idle() {
+        isIdle = true;
+        oracle.checkClaim(this);
+    }
+
+    @Override
+    public String toString() {
+        return claimant.owner() + " of " + application.pod();
+    }
+}
