@@ -114,6 +114,8 @@ prometheusRule:
   labels: {}
   # -- Address at which your team reads the folder docs of Synod, for the links of alerts. If empty, a link is the path of the page.
   docsUrl: ""
+  # -- The alert SynodLockHeldTooLong fires when a client has held a lock for more than this many seconds.
+  lockAgeSecondsMax: 3600
 
 grafanaDashboard:
   # -- Create a ConfigMap with the dashboard of Synod. It needs the three PodMonitors.

@@ -130,3 +130,11 @@ groups:
         annotations:
           summary: "One node or zone has a majority of the voters of {{ $labels.namespace }}/{{ $labels.synod_dev_cluster }}."
           runbook_url: docs/operate/alerts.md#synodnotfaulttolerant
+      # The chart replaces the threshold with the value prometheusRule.lockAgeSecondsMax.
+      - alert: SynodLockHeldTooLong
+        expr: max by (namespace, synod_dev_cluster, client) (synod_locks_oldest_grant_seconds) > 3600
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The client {{ $labels.client }} has held a lock of {{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} for {{ $value | humanizeDuration }}."
+          runbook_url: docs/operate/alerts.md#synodlockheldtoolong

@@ -1,6 +1,8 @@
 {{- /* "helm upgrade --reuse-values" keeps the values of a release that did not have these. */}}
 {{- if (.Values.prometheusRule).enabled }}
 {{- $docs := .Values.prometheusRule.docsUrl | default "docs" | trimSuffix "/" }}
+{{- $age := .Values.prometheusRule.lockAgeSecondsMax | default 3600 | int64 }}
+{{- $rules := .Files.Get "files/alerts.yaml" | replace "grant_seconds) > 3600" (printf "grant_seconds) > %d" $age) }}
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
@@ -9,5 +11,5 @@ metadata:
   labels:
     {{- include "synod.labelsWith" (list . (.Values.prometheusRule.labels | default dict)) | nindent 4 }}
 spec:
-  {{- .Files.Get "files/alerts.yaml" | replace "runbook_url: docs/" (printf "runbook_url: %s/" $docs) | trim | nindent 2 }}
+  {{- $rules | replace "runbook_url: docs/" (printf "runbook_url: %s/" $docs) | trim | nindent 2 }}
 {{- end }}

@@ -84,3 +84,9 @@ SynodNotFaultTolerant:
   silent:
     - ['coordinationcluster_condition{OPERATOR, type="FaultTolerant", reason="Spread"} 1']
     - ['coordinationcluster_condition{OPERATOR, type="FaultTolerant", reason="SingleVoter"} 0']
+SynodLockHeldTooLong:
+  fires:
+    - ['synod_locks_oldest_grant_seconds{MEMBER, client="billing"} 3601', 'synod_locks_oldest_grant_seconds{PEER, client="billing"} 0']
+  silent:
+    # While the leader changes, two members may report the same grant.
+    - ['synod_locks_oldest_grant_seconds{MEMBER, client="billing"} 3600', 'synod_locks_oldest_grant_seconds{PEER, client="billing"} 3600']

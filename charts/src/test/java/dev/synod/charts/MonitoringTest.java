@@ -36,6 +36,14 @@ final class MonitoringTest {
     }
 
     @Test
+    void theAgeOfALockThatRaisesAnAlertIsAValueWhichEarlierReleasesLack() {
+        String values = "prometheusRule.enabled=true,prometheusRule.lockAgeSecondsMax=";
+        assertThat(rules(values + "2592000").findValuesAsText("expr"))
+                .anyMatch(query -> query.endsWith("(synod_locks_oldest_grant_seconds) > 2592000"));
+        assertThat(rules(values + "null")).isEqualTo(rules("prometheusRule.enabled=true"));
+    }
+
+    @Test
     void theDashboardIsThatOfTheFileWithTheLabelThatGrafanaLooksFor() {
         ConfigMap map =
                 Chart.rendered("--set", "grafanaDashboard.enabled=true,grafanaDashboard.namespace=charts")

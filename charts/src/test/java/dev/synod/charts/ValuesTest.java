@@ -39,6 +39,7 @@ final class ValuesTest {
             watch.namespaces=shop             | /watch/namespaces
             watch.namespaces[0]=Shop          | /watch/namespaces/0
             podMonitor.interval=often         | /podMonitor/interval
+            prometheusRule.lockAgeSecondsMax=0 | /prometheusRule/lockAgeSecondsMax
             """)
     void aValueOutOfBoundsIsNamed(String value, String named) {
         Program helm = Chart.template("synod", "--set", value);
