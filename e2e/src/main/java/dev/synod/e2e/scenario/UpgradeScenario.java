@@ -20,8 +20,10 @@ import org.junit.jupiter.api.Test;
 @Order(3)
 final class UpgradeScenario extends Scenario {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
+    /** The level of release 0.3.0. */
+    private static final int PREVIOUS_LEVEL = 5;
     /** The level of release 0.2.0. */
-    private static final int PREVIOUS_LEVEL = 4;
+    private static final int SECOND_LEVEL = 4;
 
     @SuppressWarnings("NullAway.Init") // each scenario begins with upgradeAndReturn
     private ClusterUnderTest cluster;
@@ -29,6 +31,12 @@ final class UpgradeScenario extends Scenario {
     @Test
     void aClusterIsUpgradedFromThePreviousReleaseAndReturnsToIt() {
         upgradeAndReturn("previous", PREVIOUS_LEVEL);
+    }
+
+    @Test
+    @Tag(LONG)
+    void aClusterIsUpgradedFromTheSecondReleaseAndReturnsToIt() {
+        upgradeAndReturn("second", SECOND_LEVEL);
     }
 
     @Test
