@@ -108,12 +108,16 @@ final class MainTest {
         }
 
         StateMachine state() throws Exception {
-            LostCluster lost = LostCluster.ofVolume(ReadOnlyFileDisk.at(volume), VolumeKeys.NONE,
-                    LostCluster.Damage.REFUSED);
-            Restore restore = new Restore(StoreRegistry.ALL);
-            lost.state().forEach(piece -> restore.accept(piece.array(), 0, piece.length()));
-            return restore.finish();
+            return stateIn(volume);
         }
+    }
+
+    static StateMachine stateIn(Path volume) throws Exception {
+        LostCluster lost = LostCluster.ofVolume(ReadOnlyFileDisk.at(volume), VolumeKeys.NONE,
+                LostCluster.Damage.REFUSED);
+        Restore restore = new Restore(StoreRegistry.ALL);
+        lost.state().forEach(piece -> restore.accept(piece.array(), 0, piece.length()));
+        return restore.finish();
     }
 
     private static String tool(String name) {

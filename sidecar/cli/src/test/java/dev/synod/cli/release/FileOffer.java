@@ -8,7 +8,7 @@ import java.util.Map;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
-/** The fields and values that the CustomResourceDefinition and the chart of a release offer. */
+/** The fields and values in the CustomResourceDefinitions, the chart and the starter of a release. */
 final class FileOffer {
     private final Offer offer;
     private final Path tree;
@@ -19,12 +19,27 @@ final class FileOffer {
     }
 
     void read() throws IOException {
-        Map<?, ?> spec = map(at(load("crds/coordinationclusters.synod.dev-v1.yml"), "spec"));
-        leaves("crd", "names", map(at(spec, "names")));
-        offer.has("crd", "scope " + spec.get("scope"));
+        definition("crd", "crds/coordinationclusters.synod.dev-v1.yml");
+        definition("binding", "crds/coordinationbindings.synod.dev-v1.yml");
+        Map<?, ?> values = load("charts/synod/values.schema.json");
+        schema("chart ", values, map(at(values, "definitions")));
+        String metadata = "clients/spring/src/main/resources/META-INF/spring-configuration-metadata.json";
+        for (Object each : list(at(load(metadata), "properties"))) {
+            Map<?, ?> property = map(each);
+            offer.has("spring " + property.get("name"), "type " + property.get("type"));
+            if (property.containsKey("defaultValue")) {
+                leaves("spring " + property.get("name"), "default", at(property, "defaultValue"));
+            }
+        }
+    }
+
+    private void definition(String kind, String file) throws IOException {
+        Map<?, ?> spec = map(at(load(file), "spec"));
+        leaves(kind, "names", map(at(spec, "names")));
+        offer.has(kind, "scope " + spec.get("scope"));
         for (Object each : list(at(spec, "versions"))) {
             Map<?, ?> version = map(each);
-            String subject = "crd " + version.get("name");
+            String subject = kind + " " + version.get("name");
             offer.has(subject, "served " + version.get("served"));
             leaves(subject, "subresources", at(version, "subresources"));
             for (Object column : list(at(version, "additionalPrinterColumns"))) {
@@ -32,8 +47,6 @@ final class FileOffer {
             }
             schema(subject + " ", map(at(map(at(version, "schema")), "openAPIV3Schema")), Map.of());
         }
-        Map<?, ?> values = load("charts/synod/values.schema.json");
-        schema("chart ", values, map(at(values, "definitions")));
     }
 
     private Map<?, ?> load(String file) throws IOException {

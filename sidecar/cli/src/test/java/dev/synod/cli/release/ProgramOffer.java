@@ -10,12 +10,18 @@ import dev.synod.admin.v1.AdminServiceProto;
 import dev.synod.cli.Main;
 import dev.synod.cli.command.ExitStatus;
 import dev.synod.client.Coordination;
+import dev.synod.coordination.v1.AccessServiceProto;
+import dev.synod.coordination.v1.CallServiceProto;
 import dev.synod.coordination.v1.ElectionServiceProto;
+import dev.synod.coordination.v1.HoldServiceProto;
 import dev.synod.coordination.v1.LockServiceProto;
+import dev.synod.coordination.v1.OverviewServiceProto;
 import dev.synod.coordination.v1.SessionServiceProto;
 import dev.synod.coordination.v1.ValueServiceProto;
 import dev.synod.node.settings.Setting;
+import dev.synod.testkit.TestCluster;
 import dev.synod.transport.v1.TransportServiceProto;
+import dev.synod.transport.v1.TunnelServiceProto;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
@@ -40,7 +46,8 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /**
- * The interfaces in the classes of a release: protos, the Java client, synodctl, and settings of the sidecar.
+ * The interfaces in the classes of a release: protos, the Java client, the test kit, synodctl, kubectl synod,
+ * and settings of the sidecar.
  */
 final class ProgramOffer {
     private static final int MANY = 3;
@@ -56,12 +63,18 @@ final class ProgramOffer {
         Set<FileDescriptor> files = new HashSet<>();
         Stream.of(SessionServiceProto.getDescriptor(), LockServiceProto.getDescriptor(),
                 ElectionServiceProto.getDescriptor(), ValueServiceProto.getDescriptor(),
-                AdminServiceProto.getDescriptor(), TransportServiceProto.getDescriptor())
+                HoldServiceProto.getDescriptor(), CallServiceProto.getDescriptor(),
+                AccessServiceProto.getDescriptor(), OverviewServiceProto.getDescriptor(),
+                AdminServiceProto.getDescriptor(), TransportServiceProto.getDescriptor(),
+                TunnelServiceProto.getDescriptor())
                 .forEach(file -> file(file, files));
-        for (String name : classes(Coordination.class)) {
-            type(Class.forName(name, false, Coordination.class.getClassLoader()));
+        for (Class<?> one : List.of(Coordination.class, TestCluster.class)) {
+            for (String name : classes(one)) {
+                type(Class.forName(name, false, one.getClassLoader()));
+            }
         }
         command("synodctl", Main.commandLine());
+        command("kubectl synod", Main.plugin());
         for (ExitStatus status : ExitStatus.values()) {
             offer.has("synodctl", "exit status " + status.status() + " " + status.name());
         }

@@ -12,10 +12,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /** Programs, scripts and files that were written for a release work with this build. */
 final class ReleasedOfferTest {
+    static final List<String> RELEASES = List.of("a1d1031", "54ddacb3", "ac45f682");
     private static final String MISSED =
             "this breaks users of %s; keep the old form, or see"
                     + " docs/internals/storage.md#what-earlier-releases-wrote";
@@ -29,18 +30,19 @@ final class ReleasedOfferTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"a1d1031", "54ddacb3"})
+    @FieldSource("RELEASES")
     void methodsCommandsFieldsAndFlagsOfAReleaseStillExist(String commit) throws Exception {
         assertThat(released(commit + "/programs.txt").missingIn(WriteOffer.programs(TREE)))
                 .as(MISSED, commit).isEmpty();
     }
 
     @Tag("whole")
-    @ParameterizedTest
-    @ValueSource(strings = {"a1d1031", "54ddacb3"})
-    void routesMetricsAndOutputOfAReleaseStillExist(String commit, @TempDir Path folder) throws Exception {
-        assertThat(released(commit + "/answers.txt").missingIn(WriteOffer.answers(folder)))
-                .as(MISSED, commit).isEmpty();
+    @Test
+    void routesMetricsAndOutputOfEachReleaseStillExist(@TempDir Path folder) throws Exception {
+        Offer answers = WriteOffer.answers(folder);
+        for (String commit : RELEASES) {
+            assertThat(released(commit + "/answers.txt").missingIn(answers)).as(MISSED, commit).isEmpty();
+        }
     }
 
     @Test

@@ -35,7 +35,8 @@ import org.junit.jupiter.params.provider.FieldSource;
 /** This build opens the volumes and backups of each release. */
 final class ReleasedVolumesTest {
     static final List<String> SAMPLES = List.of("a1d1031/volumes", "54ddacb3/volumes",
-            "54ddacb3/volumes-encrypted", "54ddacb3/volumes-level-2", "54ddacb3/volumes-level-3");
+            "54ddacb3/volumes-encrypted", "54ddacb3/volumes-level-2", "54ddacb3/volumes-level-3",
+            "ac45f682/volumes", "ac45f682/volumes-encrypted");
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @TempDir private Path folder = Path.of("");

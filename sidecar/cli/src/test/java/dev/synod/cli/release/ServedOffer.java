@@ -2,7 +2,9 @@ package dev.synod.cli.release;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
+import com.google.protobuf.util.JsonFormat;
 import dev.synod.cli.Run;
+import dev.synod.coordination.v1.GetOverviewResponse;
 import dev.synod.node.Node;
 import java.io.IOException;
 import java.net.URI;
@@ -11,11 +13,16 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-/** The interfaces of running members: HTTP routes, metrics, and the output of synodctl for programs. */
+/** The interfaces of running members: HTTP routes, metrics, and the output of commands for programs. */
 final class ServedOffer implements AutoCloseable {
     private static final Pattern TYPE = Pattern.compile("# TYPE (synod_\\w+) (\\w+)");
     private static final Pattern SAMPLE = Pattern.compile("(synod_\\w+)\\{(.*)} .*");
@@ -47,6 +54,7 @@ final class ServedOffer implements AutoCloseable {
         http("POST", "/v1/LockService/ListLocks", "{}");
         http("POST", "/v1/SessionService/CreateSession", "{\"ttl\":\"30s\",\"identity\":\"a\"}");
         http("POST", "/v1/LockService/AcquireLock", "{\"nonsense\":1}");
+        firstLine("/v1/watch/old/");
         probes("/v1/elections/old/election/is-leader");
         probes("/healthz/live");
         probes("/healthz/started");
@@ -65,6 +73,41 @@ final class ServedOffer implements AutoCloseable {
         output("kv del other", "--endpoint", endpoint);
         output("session ls", "--endpoint", endpoint);
         output("status", "--admin", admin);
+        output("election list", "--endpoint", endpoint);
+        output("election show old/election", "--endpoint", endpoint);
+        output("whoami", "--endpoint", endpoint);
+        output("can read", "--endpoint", endpoint);
+    }
+
+    /** Runs kubectl synod with a script in place of kubectl, which returns the overview of a real member. */
+    void readPlugin(Path folder) throws Exception {
+        var overview = GetOverviewResponse.newBuilder();
+        JsonFormat.parser().merge(
+                ask("POST", nodes.getFirst().ports().ofHttp(), "/v1/OverviewService/GetOverview", "{}")
+                        .body(),
+                overview);
+        overview.setConfirmed(true); // on a slow machine, the member may not have waited for the quorum
+        Path kubectl = Files.writeString(folder.resolve("kubectl"), """
+                #!/bin/sh
+                cluster='{metadata: {name: orders, namespace: shop}, status: {members: [{name: pod}]}}'
+                case $* in
+                    *overview-feed*) while read -r _; do echo %s; done ;;
+                    *orders*) echo "$cluster" ;;
+                    *) echo "{items: [$cluster]}" ;;
+                esac
+                """.formatted(Base64.getEncoder().encodeToString(overview.build().toByteArray())));
+        Files.setPosixFilePermissions(kubectl, PosixFilePermissions.fromString("rwx------"));
+        for (String command : List.of("locks", "elections")) {
+            printed("kubectl synod " + command, Run.ofPlugin(command, "--kubectl", kubectl, "-o", "json"));
+        }
+    }
+
+    private void firstLine(String path) throws Exception {
+        URI uri = URI.create("http://127.0.0.1:" + nodes.getFirst().ports().ofHttp() + path);
+        try (Stream<String> lines =
+                http.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofLines()).body()) {
+            json("http GET " + path, "", JsonParser.parseString(lines.findFirst().orElseThrow()));
+        }
     }
 
     private HttpResponse<String> ask(String method, int port, String path, String body) throws Exception {
@@ -120,16 +163,19 @@ final class ServedOffer implements AutoCloseable {
         List<Object> words = new java.util.ArrayList<>(List.of(command.split(" ")));
         words.addAll(List.of(target));
         words.addAll(List.of("-o", "json"));
-        Run run = Run.of(words.toArray());
+        printed("synodctl " + command, Run.of(words.toArray()));
+    }
+
+    private void printed(String command, Run run) throws IOException {
         if (run.status() != 0) {
-            throw new IOException("synodctl " + words + ": " + run.err());
+            throw new IOException(command + ": " + run.err());
         }
-        json("synodctl " + command + " -o json", "", JsonParser.parseString(run.out()));
+        json(command + " -o json", "", JsonParser.parseString(run.out()));
     }
 
     @Override
     public void close() {
-        http.close();
+        http.shutdownNow();
         nodes.forEach(Node::close);
     }
 }

@@ -31,6 +31,7 @@ final class WriteOffer {
         Offer offer = new Offer();
         try (ServedOffer served = new ServedOffer(offer, SampleCluster.created(folder, Map.of()))) {
             served.read();
+            served.readPlugin(folder);
         }
         return offer;
     }

@@ -1,0 +1,83 @@
+package dev.synod.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import dev.synod.state.KeyRange;
+import dev.synod.state.Operation;
+import dev.synod.state.Reply;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
+import picocli.CommandLine;
+
+/** This build accepts the command lines of each release, and restores from the stores that it wrote. */
+final class ReleasedTest {
+    static final List<String> RELEASES = List.of("ac45f682");
+
+    @TempDir private Path folder = Path.of("");
+
+    @ParameterizedTest
+    @FieldSource("RELEASES")
+    void commandLinesOfAReleaseAreAccepted(String commit) throws IOException {
+        assertThat(lines(commit + "/commands.txt")).isNotEmpty().allSatisfy(
+                line -> assertThatCode(() -> new CommandLine(Main.class).parseArgs(line.split(" ")))
+                        .doesNotThrowAnyException());
+    }
+
+    @ParameterizedTest
+    @FieldSource("RELEASES")
+    void backupsInTheStoreOfAReleaseAreListedAndRestored(String commit) throws Exception {
+        for (String line : lines(commit + "/store.txt")) {
+            String[] words = line.split(" ", 2);
+            Path file = folder.resolve(words[0]);
+            Files.createDirectories(file.getParent());
+            Files.write(file, Base64.getDecoder().decode(words[1]));
+        }
+        for (List<String> options : List.of(List.of("--name=plain"),
+                List.of("--name=encrypted", "--key=" + folder.resolve("key")))) {
+            List<String> names = run(options, "list");
+            assertThat(names).hasSize(2);
+            assertThat(restoredColour(options, names.getFirst())).isEqualTo("red");
+            assertThat(restoredColour(options, "Latest")).isEqualTo("green");
+        }
+    }
+
+    private String restoredColour(List<String> options, String backup) throws Exception {
+        Path volume = Files.createTempDirectory(folder, "restored").resolve("volume");
+        run(options, "restore", backup, "--into=" + volume, "--address=here:1", "--yes");
+        var ranged = (Reply.Ranged) MainTest.stateIn(volume)
+                .range(new Operation.Range(KeyRange.prefix("default/colour"), 0, false), 0);
+        return new String(ranged.found().values().getFirst().value().array(), StandardCharsets.UTF_8);
+    }
+
+    private List<String> run(List<String> options, String... command) {
+        List<String> words = new ArrayList<>(List.of(command));
+        words.add("--store=" + folder);
+        words.addAll(options);
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        int status = new CommandLine(Main.class).setOut(new PrintWriter(out)).setErr(new PrintWriter(err))
+                .execute(words.toArray(String[]::new));
+        assertThat(status).as(err.toString()).isZero();
+        return out.toString().lines().toList();
+    }
+
+    private static List<String> lines(String file) throws IOException {
+        try (InputStream in =
+                Objects.requireNonNull(ReleasedTest.class.getResourceAsStream("/released/" + file))) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
+        }
+    }
+}
