@@ -141,7 +141,7 @@ type HoldRequest_Hold_ struct {
 }
 
 type HoldRequest_Drop_ struct {
-	// Sent when a hold is no longer needed, or its guarantee has ended.
+	// Sent when the work under a hold has ended, but at most one TTL after the end of its guarantee.
 	Drop *HoldRequest_Drop `protobuf:"bytes,4,opt,name=drop,proto3,oneof"`
 }
 
@@ -293,7 +293,7 @@ type HoldRequest_Open struct {
 	Namespace string `protobuf:"bytes,3,opt,name=namespace,proto3" json:"namespace,omitempty"`
 	// The socket of the client. If it is the socket that the sidecar sees, the session ends 500 ms after the client
 	// has closed it, for example because the process was killed. Otherwise a session whose stream breaks ends one
-	// TTL after the last ping. A client that sets it must treat its holds as lost before it closes the socket.
+	// TTL after the last ping. A client that sets it must not close the socket while work runs under its holds.
 	Socket        *ClientSocket `protobuf:"bytes,4,opt,name=socket,proto3" json:"socket,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -635,7 +635,10 @@ type HoldResponse_Opened struct {
 	// The number of the session, which is shown in lists, events and logs.
 	SessionNumber int64 `protobuf:"varint,1,opt,name=session_number,json=sessionNumber,proto3" json:"session_number,omitempty"`
 	// The TTL of the session.
-	Ttl           *durationpb.Duration `protobuf:"bytes,2,opt,name=ttl,proto3" json:"ttl,omitempty"`
+	Ttl *durationpb.Duration `protobuf:"bytes,2,opt,name=ttl,proto3" json:"ttl,omitempty"`
+	// The key of the session; 0 from release 0.3.0. Keep it in memory, and never log it. If the stream breaks, pass
+	// it to CloseSession at any sidecar when all work under its holds has ended. Otherwise others wait for the TTL.
+	SessionId     int64 `protobuf:"varint,3,opt,name=session_id,json=sessionId,proto3" json:"session_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -682,6 +685,13 @@ func (x *HoldResponse_Opened) GetTtl() *durationpb.Duration {
 		return x.Ttl
 	}
 	return nil
+}
+
+func (x *HoldResponse_Opened) GetSessionId() int64 {
+	if x != nil {
+		return x.SessionId
+	}
+	return 0
 }
 
 // The answer to a ping. Of several waiting pings, only the last one is answered.
@@ -900,15 +910,17 @@ const file_synod_coordination_v1_hold_service_proto_rawDesc = "" +
 	"\x04Drop\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x03R\x02id\x1a\a\n" +
 	"\x05CloseB\t\n" +
-	"\amessage\"\x8e\x05\n" +
+	"\amessage\"\xad\x05\n" +
 	"\fHoldResponse\x12D\n" +
 	"\x06opened\x18\x01 \x01(\v2*.synod.coordination.v1.HoldResponse.OpenedH\x00R\x06opened\x12>\n" +
 	"\x04pong\x18\x02 \x01(\v2(.synod.coordination.v1.HoldResponse.PongH\x00R\x04pong\x12G\n" +
 	"\agranted\x18\x03 \x01(\v2+.synod.coordination.v1.HoldResponse.GrantedH\x00R\agranted\x12A\n" +
-	"\x05ended\x18\x04 \x01(\v2).synod.coordination.v1.HoldResponse.EndedH\x00R\x05ended\x1a\\\n" +
+	"\x05ended\x18\x04 \x01(\v2).synod.coordination.v1.HoldResponse.EndedH\x00R\x05ended\x1a{\n" +
 	"\x06Opened\x12%\n" +
 	"\x0esession_number\x18\x01 \x01(\x03R\rsessionNumber\x12+\n" +
-	"\x03ttl\x18\x02 \x01(\v2\x19.google.protobuf.DurationR\x03ttl\x1ad\n" +
+	"\x03ttl\x18\x02 \x01(\v2\x19.google.protobuf.DurationR\x03ttl\x12\x1d\n" +
+	"\n" +
+	"session_id\x18\x03 \x01(\x03R\tsessionId\x1ad\n" +
 	"\x04Pong\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x03R\bsequence\x12@\n" +
 	"\x0eguaranteed_for\x18\x02 \x01(\v2\x19.google.protobuf.DurationR\rguaranteedFor\x1a>\n" +

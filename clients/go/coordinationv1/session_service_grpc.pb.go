@@ -46,7 +46,7 @@ type SessionServiceClient interface {
 	// Lists all open sessions, sorted by id. Sessions belong to no namespace.
 	ListSessions(ctx context.Context, in *ListSessionsRequest, opts ...grpc.CallOption) (*ListSessionsResponse, error)
 	// Ends a session and releases everything it owns, at one revision. Closing a session that has already ended
-	// changes nothing.
+	// changes nothing. Any sidecar accepts it, also one that is stopping.
 	CloseSession(ctx context.Context, in *CloseSessionRequest, opts ...grpc.CallOption) (*CloseSessionResponse, error)
 }
 
@@ -131,7 +131,7 @@ type SessionServiceServer interface {
 	// Lists all open sessions, sorted by id. Sessions belong to no namespace.
 	ListSessions(context.Context, *ListSessionsRequest) (*ListSessionsResponse, error)
 	// Ends a session and releases everything it owns, at one revision. Closing a session that has already ended
-	// changes nothing.
+	// changes nothing. Any sidecar accepts it, also one that is stopping.
 	CloseSession(context.Context, *CloseSessionRequest) (*CloseSessionResponse, error)
 	mustEmbedUnimplementedSessionServiceServer()
 }

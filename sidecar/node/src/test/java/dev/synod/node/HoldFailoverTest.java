@@ -3,9 +3,11 @@ package dev.synod.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.synod.node.rpc.ServedApi;
 import dev.synod.node.settings.Setting;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -13,8 +15,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** The stream {@code Hold} through an agent, while members fail. */
+/** The stream {@code Hold} while sidecars fail or stop. */
 @Tag("whole")
 @Timeout(180)
 final class HoldFailoverTest {
@@ -71,11 +75,45 @@ final class HoldFailoverTest {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void aStoppingSidecarEndsOnlyTheSessionsOfApplicationsThatHaveLeft(Form form) throws Exception {
+        int leader = cluster.awaitLeader();
+        Node follower = cluster.nodes.get((leader + 1) % 3);
+        Running sidecar = form == Form.MEMBER ? follower : agent;
+        ServedApi api = form == Form.MEMBER ? follower.api() : agent.api();
+        if (form == Form.MEMBER) {
+            agent.close();
+        }
+        int other = cluster.nodes.get(leader).ports().ofHttp();
+        try (HoldLines working = new HoldLines(sidecar.ports().ofHttp()).open("working");
+                HoldLines rival = new HoldLines(other).open("rival")) {
+            working.ping();
+            try (HoldLines ended = new HoldLines(sidecar.ports().ofHttp()).open("ended")) {
+                ended.ping();
+                ended.hold(1, "'lock':'a'");
+                ended.granted(1);
+            }
+            // Only the stream and the attachment of the working application remain.
+            await().atMost(Cluster.PATIENCE).pollInterval(Duration.ofMillis(5))
+                    .until(() -> api.common().openCalls() == 2);
+
+            CompletableFuture<Void> stopped = CompletableFuture.runAsync(sidecar::drain);
+            assertThat(working.error()).startsWith("DRAINING");
+            working.socket.close();
+            stopped.join();
+
+            rival.hold(1, "'lock':'a'");
+            rival.granted(1);
+            assertThat(working.closeSessionAt(other, "")).as("the session was still open").isTrue();
+        }
+    }
+
     @Test
-    void aSidecarThatStopsEndsTheStream() throws Exception {
-        try (HoldLines holder = new HoldLines(agent.ports().ofHttp()).open("holder")) {
-            agent.drain();
-            assertThat(holder.error()).startsWith("DRAINING");
+    void anAgentClosesASessionThatItDoesNotKnow() throws Exception {
+        try (HoldLines holder = new HoldLines(cluster.nodes.getFirst().ports().ofHttp()).open("holder")) {
+            assertThat(holder.closeSessionAt(agent.ports().ofHttp(), "")).isTrue();
+            assertThat(holder.closeSessionAt(agent.ports().ofHttp(), "")).isFalse();
         }
     }
 }

@@ -11,6 +11,8 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.URI;
+import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
@@ -20,6 +22,7 @@ final class HoldLines implements AutoCloseable {
     /** The first line of the response to the upgrade. */
     final String status;
     private final BufferedReader in;
+    private String sessionId = "";
 
     /** Asks for the upgrade, with further lines of headers. */
     HoldLines(int port, String... headers) throws IOException {
@@ -48,7 +51,7 @@ final class HoldLines implements AutoCloseable {
         var own = Objects.requireNonNull(ClientSockets.of(socket.getLocalSocketAddress(), null));
         send("{'open':{'identity':'%s','ttl':'%s','socket':%s}}".formatted(identity, ttl, JsonFormat.printer()
                 .omittingInsignificantWhitespace().print(direct ? own : own.toBuilder().setPort(1))));
-        next("opened");
+        sessionId = next("opened").get("sessionId").getAsString();
         return this;
     }
 
@@ -104,6 +107,21 @@ final class HoldLines implements AutoCloseable {
 
     private static String said(JsonObject problem) {
         return problem.get("reason").getAsString() + ": " + problem.get("message").getAsString();
+    }
+
+    /** Calls {@code CloseSession} at the HTTP port of any sidecar, and returns whether it was still open. */
+    boolean closeSessionAt(int port, String token) throws IOException {
+        URLConnection call = URI.create("http://127.0.0.1:" + port + "/v1/SessionService/CloseSession")
+                .toURL().openConnection();
+        if (!token.isEmpty()) {
+            call.setRequestProperty("Authorization", "Bearer " + token);
+        }
+        call.setDoOutput(true);
+        call.getOutputStream()
+                .write("{\"sessionId\":\"%s\"}".formatted(sessionId).getBytes(StandardCharsets.UTF_8));
+        try (var body = new InputStreamReader(call.getInputStream(), StandardCharsets.UTF_8)) {
+            return JsonParser.parseReader(body).getAsJsonObject().get("closed").getAsBoolean();
+        }
     }
 
     boolean hasEnded() throws IOException {

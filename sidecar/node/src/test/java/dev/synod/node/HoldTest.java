@@ -271,6 +271,19 @@ final class HoldTest {
     }
 
     @Test
+    void aClientNeedsNoRightToCloseItsSession() throws Exception {
+        Path tokens = Files.createDirectory(folder.resolve("clients"));
+        Files.writeString(tokens.resolve("web"), "of-web");
+        Path rules = Files.writeString(folder.resolve("rules"),
+                "container:web read default/other\nagent:default read default/other\n");
+        sidecar = new WholeMember(form, folder,
+                Map.of(Setting.CLIENT_TOKENS, tokens.toString(), Setting.ACCESS_FILE, rules.toString()));
+        HoldLines client = connect("Authorization: Bearer of-web").open("web");
+
+        assertThat(client.closeSessionAt(sidecar.ports().ofHttp(), "of-web")).isTrue();
+    }
+
+    @Test
     void theLargestValueAndTokenFitIntoALine() throws Exception {
         HoldLines client = connect().open("web");
         String hold = "'election':'a','value':'%s','bearerToken':'%s'";

@@ -6,8 +6,11 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.util.JsonFormat;
 import dev.synod.coordination.v1.DeleteRangeRequest;
+import dev.synod.coordination.v1.Election;
 import dev.synod.coordination.v1.KeyRange;
+import dev.synod.coordination.v1.ObserveElectionResponse;
 import dev.synod.coordination.v1.PutValueRequest;
 import dev.synod.coordination.v1.ValueServiceGrpc;
 import java.io.BufferedReader;
@@ -26,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** {@code GET /v1/watch/{prefix}}. */
+/** {@code GET /v1/watch/{prefix}} and {@code GET /v1/observe/{election}}. */
 @Tag("whole")
 @Timeout(180)
 final class HttpWatchTest {
@@ -110,6 +113,33 @@ final class HttpWatchTest {
             }
             assertThat(line.toString()).contains("SLOW_CONSUMER");
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void sendsTheStateOfAnElectionAndThenItsEvents(Form form) throws Exception {
+        try (var sidecar = new WholeMember(form, folder, Map.of());
+                HoldLines client = new HoldLines(sidecar.ports().ofHttp()).open("web")) {
+            for (int count = 0; count < 4; count++) {
+                HttpURLConnection observer = get(sidecar, "/v1/observe/a/b");
+                BufferedReader in = lines(observer);
+                Election state = observation(in).getState();
+                assertThat(state.getName()).isEqualTo("a/b");
+                assertThat(state.hasLeader()).isEqualTo(count > 0);
+                assertThat(state.getCandidatesList()).hasSize(Math.max(0, count - 1));
+
+                client.hold(count + 1, "'election':'a/b'");
+                assertThat(observation(in).getEventsList().getLast().hasElected()).isEqualTo(count == 0);
+                observer.disconnect();
+            }
+            assertThat(get(sidecar, "/v1/observe/a:b").getResponseCode()).isEqualTo(400);
+        }
+    }
+
+    private static ObserveElectionResponse observation(BufferedReader in) throws IOException {
+        var message = ObserveElectionResponse.newBuilder();
+        JsonFormat.parser().merge(in.readLine(), message);
+        return message.hasState() || message.getEventsCount() > 0 ? message.build() : observation(in);
     }
 
     private static BufferedReader lines(HttpURLConnection watch) throws IOException {

@@ -7,11 +7,13 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Empty;
 import dev.synod.coordination.v1.AcquireLockRequest;
+import dev.synod.coordination.v1.CloseSessionRequest;
 import dev.synod.coordination.v1.CreateSessionRequest;
 import dev.synod.coordination.v1.GetLockRequest;
 import dev.synod.coordination.v1.GetValueRequest;
 import dev.synod.coordination.v1.LockServiceGrpc;
 import dev.synod.coordination.v1.PutValueRequest;
+import dev.synod.coordination.v1.ReleaseLockRequest;
 import dev.synod.coordination.v1.WatchLockRequest;
 import dev.synod.coordination.v1.WatchLockResponse;
 import dev.synod.node.Form;
@@ -157,6 +159,21 @@ class GateTest {
         assertThat(shown.code()).isEqualTo(Status.Code.UNAVAILABLE);
         assertThat(shown.reason()).isEqualTo("DRAINING");
         assertThat(shown.retryable()).isTrue();
+    }
+
+    @Test
+    void aClientCanStillGiveUpItsLockAndItsSessionWhileTheSidecarDrains() {
+        long session = served.session("a").id();
+        long token = served.locks().acquireLock(AcquireLockRequest.newBuilder().setSessionId(session)
+                .setName("orders").setOwnerId("a").build()).getFencingToken();
+
+        drain();
+
+        served.locks().releaseLock(ReleaseLockRequest.newBuilder().setSessionId(session).setName("orders")
+                .setOwnerId("a").setFencingToken(token).build());
+        assertThat(served.sessions()
+                .closeSession(CloseSessionRequest.newBuilder().setSessionId(session).build()).getClosed())
+                .isTrue();
     }
 
     @Test
