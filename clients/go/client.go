@@ -7,34 +7,37 @@ package synod
 import (
 	"cmp"
 	"context"
+	"log/slog"
 	"os"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/backoff"
 	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/credentials/insecure"
+	"google.golang.org/grpc/keepalive"
 	"google.golang.org/grpc/metadata"
-)
-
-const (
-	retryDelay = 50 * time.Millisecond
-	// The deletion of many keys is one message of a watch.
-	messageBytesMax = 20 << 20
 )
 
 // Client is a connection to one sidecar. Share it in the whole program.
 type Client struct {
 	endpoint, namespace, tokenFile, identity string
 	ttl, timeout                             time.Duration
+	logger                                   *slog.Logger
 
-	conn    *grpc.ClientConn
-	life    context.Context // ends with the error of all later calls
+	conn    *grpc.ClientConn // for calls that need no session
+	life    context.Context  // ends with the error of all later calls
 	stop    context.CancelCauseFunc
-	opening chan struct{} // full while a session is being opened
-	session atomic.Pointer[session]
+	calls   places
+	claims  claimQueues
+	reached atomic.Bool             // whether a sidecar has ever answered
+	outage  atomic.Pointer[Error]   // why the last session has ended, until the next one is open
+	session atomic.Pointer[session] // the newest one
+
+	mu       sync.Mutex
+	sessions map[*session]struct{} // also those that have ended, until they are closed
+	running  sync.WaitGroup        // counts the sessions
 }
 
 // An Option changes a default of [New].
@@ -56,8 +59,12 @@ func Identity(name string) Option { return func(c *Client) { c.identity = name }
 // TTL sets how long the holds of a silent client remain: 1 s to 1 h, 10 s by default.
 func TTL(d time.Duration) Option { return func(c *Client) { c.ttl = d } }
 
-// Timeout sets how long a call is repeated while the sidecar or a quorum is missing: 30 s by default.
+// Timeout limits a call, which is repeated while the sidecar or a quorum is missing: 30 s by default. The first
+// attempt has at least 1 s. It limits a wait for a lock only until the client has reached its sidecar once.
 func Timeout(d time.Duration) Option { return func(c *Client) { c.timeout = d } }
+
+// Logger sets where losses, outages and failed campaigns are logged. The default is [slog.Default].
+func Logger(logger *slog.Logger) Option { return func(c *Client) { c.logger = logger } }
 
 // New returns a client without waiting for the sidecar. An invalid option is the error of its first call.
 func New(options ...Option) *Client {
@@ -69,7 +76,9 @@ func New(options ...Option) *Client {
 		identity:  cmp.Or(os.Getenv("POD_NAME"), host),
 		ttl:       10 * time.Second,
 		timeout:   30 * time.Second,
-		opening:   make(chan struct{}, 1),
+		calls:     make(places, callsMax),
+		claims:    claimQueues{all: make(places, claimsMax), byKind: map[claimKind]*claimQueue{}},
+		sessions:  map[*session]struct{}{},
 	}
 	for _, option := range options {
 		option(c)
@@ -77,41 +86,47 @@ func New(options ...Option) *Client {
 	c.endpoint, _, _ = strings.Cut(c.endpoint, ",")
 	c.life, c.stop = context.WithCancelCause(context.Background())
 	var err error
-	c.conn, err = grpc.NewClient("passthrough:///localhost",
-		grpc.WithTransportCredentials(insecure.NewCredentials()),
-		grpc.WithContextDialer(c.dial),
-		grpc.WithConnectParams(grpc.ConnectParams{
-			Backoff:           backoff.Config{BaseDelay: retryDelay, Multiplier: 1.5, MaxDelay: time.Second},
-			MinConnectTimeout: c.timeout,
-		}),
-		// With a fixed window, gRPC sends no pings to measure the bandwidth.
-		grpc.WithInitialWindowSize(1<<20), grpc.WithInitialConnWindowSize(1<<20),
-		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(messageBytesMax)))
+	// With these pings, gRPC replaces a connection that has become silent.
+	c.conn, err = c.connect(grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: patience, Timeout: patience / 2}))
 	if err != nil {
 		c.stop(err)
 	}
 	return c
 }
 
-// Close ends all holds and calls, and frees the locks for others at once. Stop their work first.
+// Close ends all calls, and cancels the contexts of all holds. It then waits, for at most one [TTL], until the
+// functions in [Client.WithLock], [Candidate.IfLeader] and [Candidate.WhileLeading] have returned, and frees the
+// locks for others. It does not wait for work under [Client.Lock] or [Client.Lead], so stop that first.
+//
+// In the goroutine of such a function, Close returns at once, and the rest happens in the background.
 func (c *Client) Close() error {
-	c.stop(ErrClosed)
-	c.opening <- struct{}{}
-	defer func() { <-c.opening }()
-	if s := c.session.Swap(nil); s != nil {
-		s.close()
+	hasBlocks := false
+	c.mu.Lock()
+	for s := range c.sessions {
+		s.locked(s.shutDown)
+		hasBlocks = hasBlocks || s.idle.Err() == nil
 	}
+	c.stop(ErrClosed)
+	c.mu.Unlock()
 	if c.conn != nil {
 		_ = c.conn.Close() // it only fails if it is closed already
+	}
+	if !hasBlocks || !isInBlock() {
+		c.running.Wait()
 	}
 	return nil
 }
 
-// bound returns a context that also ends when the client is closed.
-func (c *Client) bound(ctx context.Context) (context.Context, context.CancelCauseFunc) {
-	ctx, cancel := context.WithCancelCause(ctx)
-	stop := context.AfterFunc(c.life, func() { cancel(context.Cause(c.life)) })
-	return ctx, func(cause error) { stop(); cancel(cause) }
+func (c *Client) log() *slog.Logger { return cmp.Or(c.logger, slog.Default()) }
+
+// noteOutage logs the beginning of an outage, or its end for nil. A slow logger must not delay the session.
+func (c *Client) noteOutage(why *Error) {
+	switch previous := c.outage.Swap(why); {
+	case previous == nil && why != nil:
+		go c.log().Warn("synod: the client has no session; waiting calls will try again", "error", why)
+	case previous != nil && why == nil:
+		go c.log().Info("synod: the client has a new session", "endpoint", c.endpoint)
+	}
 }
 
 func (c *Client) token() (string, error) {
@@ -133,63 +148,39 @@ func withToken(ctx context.Context, token string) context.Context {
 	return metadata.NewOutgoingContext(ctx, metadata.Pairs("authorization", "Bearer "+token))
 }
 
-// repeat makes attempts until one succeeds, fails for good, may have been applied, or the timeout is over.
-func (c *Client) repeat(ctx context.Context, attempt func(ctx context.Context, token string) error) error {
-	ctx, cancel := c.bound(ctx)
-	defer cancel(nil)
-	end := time.Now().Add(c.timeout)
-	// An attempt takes about 5 s without a quorum. This only ends an attempt at a sidecar that hangs.
-	hung := time.AfterFunc(c.timeout+patience, func() { cancel(c.silent()) })
-	defer hung.Stop()
-	for {
-		if c.life.Err() != nil {
-			return c.failure(c.life, c.life.Err())
-		}
-		token, err := c.token()
-		if err == nil {
-			err = attempt(ctx, token)
-		}
-		if err == nil {
-			return nil
-		}
-		failure := c.failure(ctx, err)
-		if failure.Code != codes.Unavailable || failure.MaybeApplied || time.Now().After(end) {
-			return failure
-		}
-		if !pause(ctx, retryDelay) {
-			return c.failure(ctx, ctx.Err())
-		}
+// open returns the current session when it is open. All callers share one attempt to open it.
+func (c *Client) open(ctx context.Context, token string) (*session, error) {
+	c.mu.Lock()
+	if c.life.Err() != nil {
+		c.mu.Unlock()
+		return nil, closed()
 	}
-}
-
-// pause returns false if the context ends first.
-func pause(ctx context.Context, d time.Duration) bool {
+	s := c.session.Load()
+	if s == nil || s.life.Err() != nil {
+		s = newSession(c)
+		c.session.Store(s)
+		c.sessions[s] = struct{}{}
+		c.running.Add(1)
+		go c.serve(s, token)
+	}
+	c.mu.Unlock()
 	select {
-	case <-time.After(d):
-		return true
+	case <-s.opened:
+		return s, nil
+	case <-s.life.Done():
+		return nil, context.Cause(s.life)
 	case <-ctx.Done():
-		return false
+		return nil, ctx.Err()
 	}
 }
 
-// open returns the current session, or opens one.
-func (c *Client) open(ctx context.Context) (s *session, err error) {
-	if s = c.session.Load(); s != nil && s.isOpen() {
-		return s, nil
+func (c *Client) serve(s *session, token string) {
+	defer c.running.Done()
+	if c.outage.Load() != nil {
+		pause(c.life, retryDelay) // or each of many waiting calls would open a connection
 	}
-	err = c.repeat(ctx, func(ctx context.Context, token string) (err error) {
-		select {
-		case c.opening <- struct{}{}:
-			defer func() { <-c.opening }()
-		case <-ctx.Done():
-			return ctx.Err()
-		}
-		if s = c.session.Load(); s == nil || !s.isOpen() {
-			if s, err = openSession(ctx, c, token); err == nil {
-				c.session.Store(s)
-			}
-		}
-		return err
-	})
-	return s, err
+	s.run(token)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	delete(c.sessions, s)
 }

@@ -121,7 +121,7 @@ func TestWithASidecar(t *testing.T) {
 		c := client(t, synod.Identity("web-0"))
 		is(t, second(c.Leader(ctx, "boss")), synod.ErrNotFound)
 		first := c.Candidate("boss", synod.Proclaim([]byte("here")))
-		eventually(func() bool { return first.IsLeader(ctx) == nil })
+		is(t, first.IsLeader(ctx), nil) // already the first answer
 		leader := must(c.Leader(ctx, "boss"))
 		if leader.Identity != "web-0" || string(leader.Value) != "here" || leader.Token != must(first.Hold()).Token() {
 			t.Fatalf("the leader is %+v", leader)
@@ -155,6 +155,24 @@ func TestWithASidecar(t *testing.T) {
 		_, err, _ := next()
 		is(t, err, synod.ErrClosed)
 	})
+
+	t.Run("an observer follows the leaders", func(t *testing.T) {
+		c := client(t)
+		next, stop := iter.Pull2(c.Observe(ctx, "observed"))
+		defer stop()
+		before, _, _ := next()
+		h := must(c.Lead(ctx, "observed", synod.Proclaim([]byte("here"))))
+		during, _, _ := next()
+		is(t, second(c.Lead(ctx, "observed", synod.Wait(0))), synod.ErrLockTimeout)
+		is(t, h.Release(), nil)
+		after, err, _ := next()
+		if err != nil || before.Token != 0 || during.Token != h.Token() || string(during.Value) != "here" || after.Token != 0 {
+			t.Fatalf("the leaders are %v, %v and %v, and the error is %v", before, during, after, err)
+		}
+	})
+
+	t.Run("blocks", func(t *testing.T) { testBlocks(t, sidecar) })
+	t.Run("waits", func(t *testing.T) { testWaits(t, sidecar) })
 
 	t.Run("bad input gets advice, and costs no other hold", func(t *testing.T) {
 		c := client(t)

@@ -1,76 +1,13 @@
 package synod
 
 import (
+	"bytes"
 	"context"
-	"errors"
 	"fmt"
-	"sync"
-	"time"
+	"iter"
 
 	pb "synod.dev/synod.git/clients/go/coordinationv1"
 )
-
-// Candidate stands in an election in the background, and again after each loss. It is an Elector of gocron.
-type Candidate struct {
-	stop context.CancelCauseFunc
-	done chan struct{}
-
-	mu      sync.Mutex
-	hold    *Hold // the last leadership
-	failure error // of the last campaign, while the next one has not succeeded
-}
-
-// Candidate starts to campaign, until the candidate or the client is closed.
-func (c *Client) Candidate(name string, options ...HoldOption) *Candidate {
-	ctx, stop := c.bound(context.Background())
-	k := &Candidate{stop: stop, done: make(chan struct{})}
-	go func() {
-		defer close(k.done)
-		for ctx.Err() == nil {
-			h, err := c.Lead(ctx, name, options...)
-			k.mu.Lock()
-			k.hold, k.failure = h, err
-			k.mu.Unlock()
-			if err != nil {
-				pause(ctx, time.Second)
-				continue
-			}
-			select {
-			case <-h.Context().Done():
-			case <-ctx.Done():
-				_ = h.Release() // a loss does not matter any more
-			}
-		}
-	}()
-	return k
-}
-
-// Hold returns the current leadership, for its token and its context. Without one, the error is
-// [ErrNotLeader], and also wraps the error of the last campaign if that failed.
-func (k *Candidate) Hold() (*Hold, error) {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	switch {
-	case k.failure != nil:
-		return nil, fmt.Errorf("%w; its last campaign failed: %w", ErrNotLeader, k.failure)
-	case k.hold == nil || !k.hold.Held():
-		return nil, ErrNotLeader
-	}
-	return k.hold, nil
-}
-
-// IsLeader returns nil while the candidate leads, and otherwise the error of [Candidate.Hold].
-func (k *Candidate) IsLeader(context.Context) error {
-	_, err := k.Hold()
-	return err
-}
-
-// Close leaves the election.
-func (k *Candidate) Close() error {
-	k.stop(errors.New("the candidate is closed"))
-	<-k.done
-	return nil
-}
 
 // Leader describes the leader of an election.
 type Leader struct {
@@ -81,14 +18,61 @@ type Leader struct {
 
 // Leader returns the leader of an election, or [ErrNotFound] if it has no candidate.
 func (c *Client) Leader(ctx context.Context, name string) (Leader, error) {
+	leader, err := c.leader(ctx, name)
+	if err == nil && leader == nil {
+		err = fmt.Errorf("%w: the election %s has no candidate", ErrNotFound, name)
+	}
+	return leaderOf(leader), err
+}
+
+func (c *Client) leader(ctx context.Context, name string) (*pb.Leader, error) {
 	response, err := read(ctx, c, pb.NewElectionServiceClient(c.conn).GetLeader,
 		&pb.GetLeaderRequest{Namespace: c.namespace, Name: name})
-	if err != nil {
-		return Leader{}, err
+	return response.GetLeader(), err
+}
+
+// Observe yields the leader of an election: at once, and after each change. Its Token is 0 while there is none.
+// It continues after a broken connection and ends with an error, as [Client.Watch] does.
+func (c *Client) Observe(ctx context.Context, name string) iter.Seq2[Leader, error] {
+	request := &pb.ObserveElectionRequest{Namespace: c.namespace, Name: name}
+	return func(yield func(Leader, error) bool) {
+		current := &pb.Leader{FencingToken: -1} // differs from every first state
+		apply := func(message *pb.ObserveElectionResponse) bool {
+			previous := current
+			current = leaderAfter(current, message)
+			return current.GetFencingToken() == previous.GetFencingToken() &&
+				bytes.Equal(current.GetValue(), previous.GetValue()) || yield(leaderOf(current), nil)
+		}
+		for resume := true; resume; {
+			_, err := c.leader(ctx, name) // waits for the sidecar, and reports a lasting failure
+			if err == nil {
+				resume, err = follow(ctx, c, pb.NewElectionServiceClient(c.conn).ObserveElection, request, apply)
+			}
+			if err != nil {
+				yield(Leader{}, err)
+				return
+			}
+		}
 	}
-	if response.Leader == nil {
-		return Leader{}, fmt.Errorf("%w: the election %s has no candidate", ErrNotFound, name)
+}
+
+func leaderAfter(leader *pb.Leader, message *pb.ObserveElectionResponse) *pb.Leader {
+	if message.State != nil {
+		leader = message.State.Leader
 	}
-	leader := response.Leader
-	return Leader{Identity: leader.Claimant.GetIdentity(), Value: leader.Value, Token: leader.FencingToken}, nil
+	for _, event := range message.Events {
+		switch {
+		case event.GetElected() != nil:
+			leader = event.GetElected()
+		case event.GetProclaimed() != nil:
+			leader = event.GetProclaimed()
+		case event.GetLeft().GetFencingToken() == leader.GetFencingToken():
+			leader = nil
+		}
+	}
+	return leader
+}
+
+func leaderOf(leader *pb.Leader) Leader {
+	return Leader{Identity: leader.GetClaimant().GetIdentity(), Value: leader.GetValue(), Token: leader.GetFencingToken()}
 }

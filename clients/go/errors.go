@@ -24,9 +24,15 @@ var (
 	ErrNotFound = errors.New("synod: not found")
 	// ErrRevisionMismatch means that a key does not have the revision of [IfRevision].
 	ErrRevisionMismatch = errors.New("synod: the key has another revision")
-	// ErrClosed means that the client was closed.
+	// ErrClosed means that the client or the candidate was closed.
 	ErrClosed = errors.New("synod: the client is closed")
 )
+
+// errLate marks an error for which the client itself has stopped waiting.
+var errLate = errors.New("synod: no answer in time")
+
+// isLate does not unwrap further, because the loss of an enclosing hold can have the same cause.
+func isLate(err error) bool { return errors.Unwrap(err) == errLate }
 
 // Error describes a failed call, or the loss of a hold.
 type Error struct {
@@ -39,13 +45,28 @@ type Error struct {
 	// MaybeApplied is true if a write may have taken effect. Read the key before you write it again.
 	MaybeApplied bool
 
-	cause error
+	cause     error
+	temporary bool // whatever its code and reason are
 }
 
 func (e *Error) Error() string { return "synod: " + e.Message }
 
 // Unwrap returns one of the errors of this package or of the context, if one applies.
 func (e *Error) Unwrap() error { return e.cause }
+
+// isTemporary reports whether a later attempt, perhaps in a new session, can succeed without anybody's help.
+func (e *Error) isTemporary() bool {
+	switch e.Reason {
+	case "SIDECAR_UNAVAILABLE", "DEADLINE_EXCEEDED", "CONNECTION_LIMIT", "OVERLOADED", "TOO_MANY_OUTSTANDING",
+		"SESSION_EXPIRED", "SESSION_CLOSED", "SESSION_NOT_ATTACHED", "CLAIM_LOST", "REVISION_COMPACTED":
+		return true
+	}
+	return e.temporary || e.Code == codes.Unavailable
+}
+
+func (e *Error) asTemporary() *Error {
+	return &Error{Code: e.Code, Reason: e.Reason, Message: e.Message, cause: e.cause, temporary: true}
+}
 
 var causes = map[string]error{
 	"LOCK_WAIT_TIMEOUT":   ErrLockTimeout,
@@ -61,6 +82,7 @@ func (c *Client) failure(ctx context.Context, err error) *Error {
 	}
 	s := status.Convert(err)
 	if info := errorInfo(err); info != nil {
+		c.reached.Store(true)
 		return &Error{Code: s.Code(), Reason: info.Reason, Message: s.Message(), cause: causes[info.Reason],
 			MaybeApplied: info.Metadata["maybe_applied"] == "true"}
 	}
@@ -70,7 +92,7 @@ func (c *Client) failure(ctx context.Context, err error) *Error {
 	switch cause := context.Cause(ctx); {
 	case errors.As(cause, &own):
 		return own
-	case errors.Is(cause, ErrClosed):
+	case errors.Is(cause, ErrClosed), cause == nil && context.Cause(c.life) == ErrClosed:
 		return closed()
 	case cause != nil:
 		return &Error{Code: status.FromContextError(ctx.Err()).Code(), Reason: "CANCELLED",
@@ -81,6 +103,11 @@ func (c *Client) failure(ctx context.Context, err error) *Error {
 	case s.Code() == codes.Unimplemented:
 		return &Error{Code: s.Code(), Reason: "UNIMPLEMENTED",
 			Message: "the sidecar at " + c.endpoint + " is too old for this client; upgrade it to 0.3.0 or later"}
+	case s.Code() == codes.Internal:
+		return &Error{Code: s.Code(), Reason: "INTERNAL", Message: "gRPC could not make the call: " + s.Message()}
+	case c.reached.Load():
+		return &Error{Code: s.Code(), Reason: "SIDECAR_UNAVAILABLE", Message: fmt.Sprintf(
+			"the connection to the sidecar at %s was lost; check its log, and try again: %s", c.endpoint, s.Message())}
 	}
 	return &Error{Code: s.Code(), Reason: "SIDECAR_UNAVAILABLE", Message: fmt.Sprintf(
 		"the call to the sidecar at %s failed; check that it runs and that SYNOD_ENDPOINT names it, and try again: %s",
@@ -102,6 +129,6 @@ func closed() *Error {
 }
 
 func (c *Client) silent() *Error {
-	return &Error{Code: codes.Unavailable, Reason: "SIDECAR_UNAVAILABLE",
-		Message: "the sidecar at " + c.endpoint + " does not answer; check its log, and try again"}
+	return &Error{Code: codes.Unavailable, Reason: "SIDECAR_UNAVAILABLE", cause: errLate,
+		Message: "the sidecar at " + c.endpoint + " has not answered in time; check its log and its quorum, and try again"}
 }

@@ -4,13 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
-	"strings"
 	"time"
-	"unicode/utf8"
-
-	"google.golang.org/grpc/codes"
-	"google.golang.org/protobuf/types/known/durationpb"
 
 	pb "synod.dev/synod.git/clients/go/coordinationv1"
 )
@@ -24,117 +18,25 @@ type Hold struct {
 	ctx     context.Context
 	cancel  context.CancelCauseFunc
 	granted chan struct{} // closed when it is handed out
+	dropped chan struct{} // closed when the client has given its claim up
 	gone    chan struct{} // closed when the sidecar has ended it
 
-	// These need the mutex of the session until the hold is handed out.
+	// These need the mutex of the session. The token does not change after the hold is handed out.
 	token     int64
 	handedOut bool
+	blocks    map[*block]struct{}
+	unwanted  bool        // it is dropped when its last block ends
+	overdue   *time.Timer // drops it one TTL after its signal
 }
 
-// A HoldOption changes how a lock or a leadership is requested.
-type HoldOption func(*pb.HoldRequest_Hold)
-
-// Wait limits the time in the queue; 0 tries once. After that, the error is [ErrLockTimeout]. Without this
-// option, only the context limits the wait. If the sidecar does not answer, the call fails after d and the
-// [Timeout] of the client, which counts as at least 1 s.
-func Wait(d time.Duration) HoldOption {
-	return func(h *pb.HoldRequest_Hold) { h.Wait = durationpb.New(max(d, 0)) }
-}
-
-// Shared holds a lock together with other shared holders, but never with an exclusive one.
-func Shared() HoldOption { return func(h *pb.HoldRequest_Hold) { h.Shared = true } }
-
-// Permits makes the lock a semaphore with 1 to 65,536 permits, and holds one of them.
-func Permits(count int) HoldOption {
-	if count < 1 || count > math.MaxInt32 {
-		count = -1 // the sidecar refuses it, and would treat 0 as an exclusive lock
+func newHold(ctx context.Context, s *session, request *pb.HoldRequest_Hold) *Hold {
+	h := &Hold{session: s, kind: pb.ClaimKind_CLAIM_KIND_LOCK, name: nameOf(request), blocks: map[*block]struct{}{},
+		granted: make(chan struct{}), dropped: make(chan struct{}), gone: make(chan struct{})}
+	if request.GetElection() != "" {
+		h.kind = pb.ClaimKind_CLAIM_KIND_ELECTION
 	}
-	return func(h *pb.HoldRequest_Hold) { h.Permits = int32(count) }
-}
-
-// Proclaim sets the value of a leader, such as its address, which [Client.Leader] returns; at most 4 KiB.
-func Proclaim(value []byte) HoldOption { return func(h *pb.HoldRequest_Hold) { h.Value = value } }
-
-// Lock waits for a lock. The context only limits the wait: the hold lasts until it is released or lost.
-// Locks are not reentrant, so two calls of one client exclude each other.
-func (c *Client) Lock(ctx context.Context, name string, options ...HoldOption) (*Hold, error) {
-	request := &pb.HoldRequest_Hold{Target: &pb.HoldRequest_Hold_Lock{Lock: name}}
-	return c.hold(ctx, &Hold{kind: pb.ClaimKind_CLAIM_KIND_LOCK, name: name}, request, options)
-}
-
-// Lead waits until this client leads an election. The context only limits the wait.
-func (c *Client) Lead(ctx context.Context, name string, options ...HoldOption) (*Hold, error) {
-	request := &pb.HoldRequest_Hold{Target: &pb.HoldRequest_Hold_Election{Election: name}}
-	return c.hold(ctx, &Hold{kind: pb.ClaimKind_CLAIM_KIND_ELECTION, name: name}, request, options)
-}
-
-// WithLock runs work under a lock, and releases the lock when work has returned. A loss cancels the context
-// of work, and the error then is [ErrLockLost], joined with the error of work.
-func (c *Client) WithLock(ctx context.Context, name string, work func(context.Context, *Hold) error,
-	options ...HoldOption) (err error) {
-	h, err := c.Lock(ctx, name, options...)
-	if err != nil {
-		return err
-	}
-	defer func() {
-		if loss := h.Release(); loss != nil && !errors.Is(err, loss) {
-			err = errors.Join(err, loss)
-		}
-	}()
-	workCtx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	defer context.AfterFunc(h.ctx, func() { cancel(context.Cause(h.ctx)) })()
-	return work(workCtx, h)
-}
-
-func (c *Client) hold(ctx context.Context, h *Hold, request *pb.HoldRequest_Hold, options []HoldOption) (*Hold, error) {
-	for _, option := range options {
-		option(request)
-	}
-	// gRPC would end the whole stream for such a message.
-	if !utf8.ValidString(h.name) || len(h.name)+len(request.Value) > 1<<20 {
-		return nil, &Error{Code: codes.InvalidArgument, Reason: "ARGUMENT_INVALID",
-			Message: "the name or value is invalid; use a name of at most 256 characters of [A-Za-z0-9._/-], and a value of at most 4 KiB"}
-	}
-	if ctx.Err() != nil {
-		return nil, c.failure(ctx, ctx.Err())
-	}
-	s, err := c.open(ctx)
-	if err != nil {
-		return nil, err
-	}
-	if request.BearerToken, err = c.token(); err != nil {
-		return nil, err
-	}
-	request.BearerToken = strings.ToValidUTF8(request.BearerToken, "?")
-	h.session, h.granted, h.gone = s, make(chan struct{}), make(chan struct{})
 	h.ctx, h.cancel = context.WithCancelCause(context.WithoutCancel(ctx))
-	s.locked(func() {
-		if s.err != nil {
-			h.cancel(s.err)
-			return
-		}
-		s.lastID++
-		h.id, request.Id, s.holds[s.lastID] = s.lastID, s.lastID, h
-		s.send(&pb.HoldRequest{Message: &pb.HoldRequest_Hold_{Hold: request}})
-	})
-	var silence <-chan time.Time
-	// The sum is negative if it overflows.
-	if limit := request.Wait.AsDuration() + max(c.timeout, time.Second); request.Wait != nil && limit > 0 {
-		silence = time.After(limit)
-	}
-	select {
-	case <-h.granted:
-		return h, nil
-	case <-silence:
-		s.locked(func() { s.drop(h, ErrReleased) })
-		return nil, c.silent()
-	case <-h.ctx.Done():
-		return nil, context.Cause(h.ctx)
-	case <-ctx.Done():
-		s.locked(func() { s.drop(h, ErrReleased) })
-		return nil, c.failure(ctx, ctx.Err())
-	}
+	return h
 }
 
 // Token returns the fencing token, which is greater than that of every earlier holder. Send it with each
@@ -155,31 +57,78 @@ func (h *Hold) EnsureHeld() error {
 	return context.Cause(h.ctx)
 }
 
-// Release frees the hold for others. It returns [ErrLockLost] if the hold was lost before, and otherwise nil,
-// also when it is called again. If the cluster does not confirm the release within seconds, the sidecar
-// completes it later.
-func (h *Hold) Release() error {
-	s := h.session
-	var guaranteed time.Duration
-	s.locked(func() {
-		s.check()
-		s.drop(h, ErrReleased)
-		guaranteed = time.Until(s.until)
+// GuaranteedFor returns how long the hold lasts if the sidecar answers no more; 0 after its end. Use it as the
+// timeout of a write that cannot be fenced. It reads the clocks and makes no call.
+func (h *Hold) GuaranteedFor() (left time.Duration) {
+	h.session.locked(func() {
+		left = h.session.guaranteedFor()
+		if h.session.check(); h.ctx.Err() != nil {
+			left = 0
+		}
 	})
+	return left
+}
+
+// Release cancels the context of the hold, and frees it for others. Call it also after a loss, when the work has
+// stopped: until then, the client keeps others out if it can, for at most one [TTL]. The leadership of a
+// [Candidate] is freed when its running functions have returned.
+//
+// It returns [ErrLockLost] if the hold was lost before, and otherwise nil, also when it is called again. If the
+// cluster does not confirm the release within seconds, the sidecar completes it later.
+func (h *Hold) Release() error {
+	if s := h.session; h.kind == pb.ClaimKind_CLAIM_KIND_LOCK {
+		s.locked(func() { s.check(); s.drop(h) })
+	} else {
+		h.resign()
+	}
 	if cause := context.Cause(h.ctx); cause != ErrReleased {
 		return cause
 	}
-	select {
-	case <-h.gone:
-	case <-time.After(min(guaranteed, patience)):
+	if h.isDropped() {
+		h.awaitConfirmation()
 	}
 	return nil
 }
 
-func (h *Hold) loss(why *Error) *Error {
-	message := why.Message
-	if !strings.Contains(message, h.name+" was lost") {
-		message = fmt.Sprintf("%s was lost (%s), so stop its work: %s", h.name, why.Reason, message)
+// resign gives the hold up when its blocks have ended, and reports whether that has happened already.
+func (h *Hold) resign() bool {
+	s := h.session
+	s.locked(func() { s.check(); s.dropAfterBlocks(h) })
+	return h.isDropped()
+}
+
+func (h *Hold) awaitConfirmation() {
+	s := h.session
+	var guaranteed time.Duration
+	s.locked(func() { guaranteed = s.guaranteedFor() })
+	select {
+	case <-h.gone:
+	case <-s.life.Done():
+	case <-time.After(min(guaranteed, s.client.callLimit(), patience)):
 	}
-	return &Error{Code: why.Code, Reason: why.Reason, Message: message, cause: errors.Join(ErrLockLost, why.cause)}
+}
+
+// signal cancels all contexts of the hold before it returns. The first cause stays. It needs the mutex.
+func (h *Hold) signal(cause error) {
+	h.cancel(cause)
+	for b := range h.blocks {
+		b.cancel(cause)
+	}
+}
+
+func (h *Hold) isDropped() bool { return isClosed(h.dropped) }
+
+func isClosed(event <-chan struct{}) bool {
+	select {
+	case <-event:
+		return true
+	default:
+		return false
+	}
+}
+
+// loss returns the error for a hold that was lost with its session or its guarantee.
+func (h *Hold) loss(why *Error) *Error {
+	return &Error{Code: why.Code, Reason: why.Reason, cause: errors.Join(ErrLockLost, why.cause), temporary: why.temporary,
+		Message: fmt.Sprintf("%s was lost (%s), so stop its work: %s", h.name, why.Reason, why.Message)}
 }

@@ -2,28 +2,33 @@ package synod
 
 import (
 	"context"
+	"errors"
 	"sync"
 	"time"
 
 	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/peer"
-	"google.golang.org/protobuf/types/known/durationpb"
 
 	pb "synod.dev/synod.git/clients/go/coordinationv1"
 )
 
-// patience is how long the client waits for an answer that the sidecar gives within 5 s.
-const patience = 10 * time.Second
+// pongDelayMax is the delay of a pong after which an error blames the sidecar, and not its cluster.
+const pongDelayMax = 400 * time.Millisecond
 
-// session is one stream of Hold. When it ends, all its holds are lost.
+// session is the state of one stream of Hold. When it ends, all its holds are lost.
 type session struct {
-	client *Client
-	stream pb.HoldService_HoldClient
-	socket *socket
-	cancel context.CancelFunc
-	wake   chan struct{} // has an element when the outbox may have one
+	client  *Client
+	stream  pb.HoldService_HoldClient
+	wake    chan struct{} // has an element when the outbox may have one
+	opened  chan struct{}
+	life    context.Context // ends with the reason why the client has given the stream up
+	stop    context.CancelCauseFunc
+	idle    context.Context // ends when no work runs under its holds, and none can start
+	setIdle context.CancelFunc
 
 	mu       sync.Mutex
+	socket   *socket
+	number   int64
+	key      int64 // secret
 	outbox   []*pb.HoldRequest
 	holds    map[int64]*Hold
 	lastID   int64
@@ -31,46 +36,15 @@ type session struct {
 	answered int64       // the sequence number before that of pings[0]
 	until    time.Time   // the end of the guarantee
 	expiry   *time.Timer
-	err      *Error // why the session has ended
+	closing  bool // whether the client is closed
 }
 
-func openSession(ctx context.Context, c *Client, token string) (*session, error) {
-	streamCtx, cancel := context.WithCancel(withToken(context.Background(), token))
-	stop := context.AfterFunc(ctx, cancel)
-	s := &session{client: c, cancel: cancel, wake: make(chan struct{}, 1), holds: map[int64]*Hold{}}
-	err := s.handshake(streamCtx)
-	if !stop() {
-		err = ctx.Err()
-	}
-	if err != nil {
-		cancel()
-		failure := *c.failure(ctx, err)
-		failure.MaybeApplied = false // a session without holds harms nobody
-		return nil, &failure
-	}
-	s.expiry = time.AfterFunc(c.ttl, func() { s.locked(s.check) })
-	s.locked(s.ping)
-	go s.keepAlive()
-	go s.write()
-	go s.read()
-	return s, nil
-}
-
-func (s *session) handshake(ctx context.Context) (err error) {
-	c := s.client
-	if s.stream, err = pb.NewHoldServiceClient(c.conn).Hold(ctx); err != nil {
-		return err
-	}
-	if connection, ok := peer.FromContext(s.stream.Context()); ok {
-		s.socket, _ = connection.LocalAddr.(*socket)
-	}
-	open := &pb.HoldRequest_Open{Ttl: durationpb.New(c.ttl), Identity: c.identity, Namespace: c.namespace}
-	if s.socket != nil {
-		open.Socket = s.socket.describe()
-	}
-	_ = s.stream.Send(&pb.HoldRequest{Message: &pb.HoldRequest_Open_{Open: open}}) // Recv has the error
-	_, err = s.stream.Recv()
-	return err
+func newSession(c *Client) *session {
+	s := &session{client: c, wake: make(chan struct{}, 1), opened: make(chan struct{}), holds: map[int64]*Hold{}}
+	s.life, s.stop = context.WithCancelCause(context.Background())
+	s.idle, s.setIdle = context.WithCancel(context.Background())
+	s.expiry = time.AfterFunc(unlimited, func() { s.locked(s.check) })
+	return s
 }
 
 func (s *session) locked(step func()) {
@@ -79,56 +53,12 @@ func (s *session) locked(step func()) {
 	step()
 }
 
-func (s *session) isOpen() bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.err == nil && !s.isCut()
-}
-
-// keepAlive pings, and ends the session of a silent sidecar. It never sends, because Send may block.
-func (s *session) keepAlive() {
-	for pause(s.stream.Context(), s.pingInterval()) {
-		s.locked(s.ping)
-	}
-}
-
 func (s *session) pingInterval() time.Duration { return min(s.client.ttl/10, time.Second) }
 
-// write is the only sender, so that no caller waits for a sidecar that does not read.
-func (s *session) write() {
-	for {
-		select {
-		case <-s.stream.Context().Done():
-			return
-		case <-s.wake:
-		}
-		var requests []*pb.HoldRequest
-		s.locked(func() { requests, s.outbox = s.outbox, nil })
-		for _, request := range requests {
-			_ = s.stream.Send(request) // Recv has the error
-		}
-	}
-}
-
-func (s *session) read() {
-	defer s.cancel()
-	for {
-		response, err := s.stream.Recv()
-		if err != nil {
-			failure := s.client.failure(context.Background(), err)
-			s.locked(func() { s.end(failure) })
-			return
-		}
-		s.locked(func() { s.handle(response) })
-	}
-}
-
-func (s *session) close() {
-	s.locked(func() {
-		s.end(closed())
-		s.send(&pb.HoldRequest{Message: &pb.HoldRequest_Close_{Close: &pb.HoldRequest_Close{}}})
-	})
-	pause(s.stream.Context(), min(s.client.ttl, patience))
+func (s *session) isSilent() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.answered == 0 || len(s.pings) > 0 && time.Since(s.pings[0]) > pongDelayMax
 }
 
 // The following methods need the mutex.
@@ -141,14 +71,27 @@ func (s *session) send(request *pb.HoldRequest) {
 	}
 }
 
+// claim asks for a hold, unless the session accepts no more.
+func (s *session) claim(h *Hold, request *pb.HoldRequest_Hold) error {
+	if s.closing {
+		return closed()
+	}
+	if s.life.Err() != nil {
+		return context.Cause(s.life)
+	}
+	s.lastID++
+	h.id, request.Id, s.holds[s.lastID] = s.lastID, s.lastID, h
+	s.send(&pb.HoldRequest{Message: &pb.HoldRequest_Hold_{Hold: request}})
+	return nil
+}
+
 func (s *session) ping() {
 	s.check() // the timer does not count the time in which the machine slept
-	if s.err != nil {
+	if s.life.Err() != nil {
 		return
 	}
 	if time.Duration(len(s.pings))*s.pingInterval() > s.client.ttl+patience {
 		s.end(s.client.silent())
-		s.cancel()
 		return
 	}
 	s.pings = append(s.pings, time.Now())
@@ -157,12 +100,15 @@ func (s *session) ping() {
 }
 
 func (s *session) handle(response *pb.HoldResponse) {
+	if s.life.Err() != nil {
+		return
+	}
 	if pong := response.GetPong(); pong != nil {
 		s.pong(pong)
 	} else if h := s.holds[response.GetGranted().GetId()]; h != nil {
 		h.token = response.GetGranted().GetFencingToken()
 		s.handOut(h)
-	} else if h := s.holds[response.GetEnded().GetId()]; h != nil {
+	} else if h := s.holds[response.GetEnded().GetId()]; h != nil && !isClosed(h.gone) {
 		ended := response.GetEnded()
 		failure := &Error{Reason: ended.Reason, Message: ended.Message, cause: causes[ended.Reason]}
 		if failure.Code.UnmarshalJSON([]byte(`"`+ended.Code+`"`)) != nil {
@@ -190,16 +136,17 @@ func (s *session) pong(pong *pb.HoldResponse_Pong) {
 	}
 }
 
-func (s *session) isCut() bool { return s.socket != nil && s.socket.closed.Load() }
-
-// isGuaranteed also reads the time of day, because the monotonic clock may stop while the machine sleeps.
-func (s *session) isGuaranteed() bool {
+// guaranteedFor also reads the time of day, because the monotonic clock may stop while the machine sleeps.
+func (s *session) guaranteedFor() time.Duration {
+	if s.socket != nil && s.socket.closed.Load() {
+		return 0
+	}
 	now := time.Now()
-	return now.Before(s.until) && now.Round(0).Before(s.until.Round(0)) && !s.isCut()
+	return max(0, min(s.until.Sub(now), s.until.Round(0).Sub(now.Round(0))))
 }
 
 func (s *session) handOut(h *Hold) {
-	if h.token != 0 && !h.handedOut && h.ctx.Err() == nil && s.isGuaranteed() {
+	if h.token != 0 && !h.handedOut && h.ctx.Err() == nil && s.guaranteedFor() > 0 {
 		h.handedOut = true
 		close(h.granted)
 	}
@@ -207,41 +154,115 @@ func (s *session) handOut(h *Hold) {
 
 // check ends the granted holds if the guarantee has ended. Waiting holds keep their places.
 func (s *session) check() {
-	if s.isGuaranteed() {
+	if s.guaranteedFor() > 0 {
 		return
 	}
 	for _, h := range s.holds {
 		if h.handedOut && h.ctx.Err() == nil {
-			s.drop(h, h.loss(&Error{Code: codes.Unavailable, Reason: "GUARANTEE_ENDED",
+			s.lose(h, h.loss(&Error{Code: codes.Unavailable, Reason: "GUARANTEE_ENDED",
 				Message: "the sidecar has not confirmed the session in time"}))
 		}
 	}
 }
 
-// drop ends a hold here first, and then asks the sidecar to free it.
-func (s *session) drop(h *Hold, cause error) {
+// lose signals a loss. The claim stays, so that no rival starts while the work is stopping.
+func (s *session) lose(h *Hold, loss *Error) {
 	if h.ctx.Err() == nil {
-		h.cancel(cause)
-		s.send(&pb.HoldRequest{Message: &pb.HoldRequest_Drop_{Drop: &pb.HoldRequest_Drop{Id: h.id}}})
-	}
-}
-
-// forget removes a hold of which the sidecar says nothing more.
-func (s *session) forget(h *Hold, why *Error) {
-	if h.handedOut && h.ctx.Err() == nil {
-		why = h.loss(why)
-	}
-	h.cancel(why)
-	delete(s.holds, h.id)
-	close(h.gone)
-}
-
-func (s *session) end(why *Error) {
-	if s.err == nil {
-		s.err = why
-		s.expiry.Stop()
-		for _, h := range s.holds {
-			s.forget(h, why)
+		h.signal(loss)
+		s.dropAfterTTL(h)
+		if !s.closing {
+			go s.client.log().Warn("synod: a hold was lost", "name", h.name, "fencing_token", h.token, "error", loss)
 		}
 	}
+}
+
+// dropAfterTTL limits how long work that ignores its signal keeps others out.
+func (s *session) dropAfterTTL(h *Hold) {
+	if h.overdue == nil {
+		h.overdue = time.AfterFunc(s.client.ttl, func() { s.locked(func() { s.drop(h) }) })
+	}
+}
+
+func (s *session) dropAfterBlocks(h *Hold) {
+	h.signal(ErrReleased)
+	h.unwanted = true
+	if len(h.blocks) == 0 {
+		s.drop(h)
+	} else {
+		s.dropAfterTTL(h)
+	}
+}
+
+// drop ends a hold here first, and then asks the sidecar to free it.
+func (s *session) drop(h *Hold) {
+	if h.isDropped() {
+		return
+	}
+	h.signal(ErrReleased)
+	close(h.dropped)
+	if h.overdue != nil {
+		h.overdue.Stop()
+	}
+	if s.life.Err() != nil || isClosed(h.gone) {
+		delete(s.holds, h.id)
+	} else {
+		s.send(&pb.HoldRequest{Message: &pb.HoldRequest_Drop_{Drop: &pb.HoldRequest_Drop{Id: h.id}}})
+	}
+	s.checkIdle()
+}
+
+// forget handles the last message about a hold, which explains a loss itself.
+func (s *session) forget(h *Hold, why *Error) {
+	close(h.gone)
+	switch {
+	case h.isDropped():
+		delete(s.holds, h.id)
+	case h.handedOut:
+		why.cause = errors.Join(ErrLockLost, why.cause)
+		s.lose(h, why)
+	default:
+		h.signal(why)
+	}
+}
+
+// end gives the stream up.
+func (s *session) end(why *Error) {
+	if s.life.Err() == nil {
+		if why.isTemporary() && !s.closing {
+			s.client.noteOutage(why)
+		}
+		s.stop(why)
+		s.expiry.Stop()
+		s.signalAll(why)
+	}
+}
+
+// shutDown begins to close the session, which is renewed until it is idle.
+func (s *session) shutDown() {
+	s.closing = true
+	s.signalAll(closed())
+}
+
+func (s *session) signalAll(why *Error) {
+	for _, h := range s.holds {
+		if h.handedOut {
+			s.lose(h, h.loss(why))
+		} else {
+			h.signal(why)
+		}
+	}
+	s.checkIdle()
+}
+
+// checkIdle lets the session be closed when its work has ended. A closed client waits only for blocks.
+func (s *session) checkIdle() {
+	if s.idle.Err() != nil || !s.closing && s.life.Err() == nil {
+		return
+	}
+	for _, h := range s.holds {
+		if h.handedOut && !h.isDropped() && (!s.closing || len(h.blocks) > 0) {
+			return
+		}
+	}
+	s.setIdle()
 }

@@ -15,10 +15,10 @@ import (
 
 // granted returns a hold whose grant has arrived, in a session without a stream and without a guarantee.
 func granted(t *testing.T) (*session, *Hold) {
-	s := &session{client: &Client{ttl: time.Hour}, socket: &socket{}, expiry: time.NewTimer(time.Hour)}
-	h := &Hold{session: s, id: 1, granted: make(chan struct{})}
-	h.ctx, h.cancel = context.WithCancelCause(t.Context())
-	s.holds = map[int64]*Hold{1: h}
+	s := newSession(&Client{ttl: time.Hour})
+	s.socket = &socket{}
+	h := newHold(t.Context(), s, &pb.HoldRequest_Hold{})
+	h.id, s.holds[1] = 1, h
 	s.handle(&pb.HoldResponse{Message: &pb.HoldResponse_Granted_{Granted: &pb.HoldResponse_Granted{Id: 1, FencingToken: 7}}})
 	return s, h
 }
@@ -44,16 +44,44 @@ func TestALaterPongDoesNotUndoALoss(t *testing.T) {
 	answer(s, 0)
 	s.until = time.Now()
 	answer(s, 0)
-	if err := h.EnsureHeld(); !errors.Is(err, ErrLockLost) || s.outbox[0].GetDrop().GetId() != 1 {
+	if err := h.EnsureHeld(); !errors.Is(err, ErrLockLost) || h.GuaranteedFor() != 0 {
+		t.Fatalf("got %v, want a loss", err)
+	}
+}
+
+func TestALostHoldIsDroppedOnlyWhenItIsReleased(t *testing.T) {
+	s, h := granted(t)
+	answer(s, 0)
+	if s.until = time.Now(); h.Held() || len(s.outbox) > 0 {
+		t.Fatalf("got %v, want a loss without a drop", s.outbox)
+	}
+	if err := h.Release(); !errors.Is(err, ErrLockLost) || s.outbox[0].GetDrop().GetId() != 1 {
 		t.Fatalf("got %v and %v, want a loss and a drop", err, s.outbox)
 	}
 }
 
-func TestAClosedSocketEndsTheGuaranteeAtOnce(t *testing.T) {
+func TestWorkThatIgnoresItsSignalKeepsTheSessionForOneTTL(t *testing.T) {
 	s, h := granted(t)
 	answer(s, 0)
-	if s.socket.closed.Store(true); h.Held() {
+	s.client.ttl = time.Millisecond
+	_ = h.run(t.Context(), func(context.Context, *Hold) error {
+		s.locked(s.shutDown)
+		<-s.idle.Done()
+		return nil
+	})
+}
+
+func TestASocketThatGRPCClosesEndsTheGuaranteeButStaysOpen(t *testing.T) {
+	s, h := granted(t)
+	answer(s, 0)
+	var sidecar net.Conn
+	s.socket.Conn, sidecar = net.Pipe()
+	defer s.socket.keepOpen()()
+	if _ = s.socket.Close(); h.Held() {
 		t.Fatal("the hold is still held")
+	}
+	if err := sidecar.SetDeadline(time.Time{}); err != nil {
+		t.Fatalf("the sidecar got %v", err)
 	}
 }
 
@@ -72,7 +100,7 @@ func hungClient(t *testing.T, ttl time.Duration) (*Client, *session) {
 	go func() { _ = server.Serve(listener) }()
 	c := New(Endpoint(listener.Addr().String()), TokenFile(""), TTL(ttl), Timeout(time.Second))
 	t.Cleanup(func() { server.Stop(); _ = c.Close() })
-	s, err := c.open(t.Context())
+	s, err := c.open(t.Context(), "")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -87,12 +115,25 @@ func TestASilentSidecarEndsTheSessionWhileSendBlocks(t *testing.T) {
 		s.send(large)
 		s.pings = make([]time.Time, (c.ttl+patience)/s.pingInterval()) // skips most of the silence
 	})
-	if pause(s.stream.Context(), time.Minute) || s.isOpen() {
+	if pause(s.life, time.Minute) {
 		t.Fatal("the session has not ended")
+	}
+	if next, err := c.open(t.Context(), ""); err != nil || next.socket == s.socket {
+		t.Fatalf("got %v, want a session with a new connection", err)
+	}
+}
+
+func TestAWaitWithALimitDoesNotDependOnTheTimeout(t *testing.T) {
+	t.Parallel()
+	c, _ := hungClient(t, time.Hour)
+	c.timeout = time.Hour
+	if _, err := c.Lock(t.Context(), "a", Wait(time.Millisecond)); !errors.Is(err, errLate) {
+		t.Fatalf("got %v, want the error for a silent sidecar", err)
 	}
 }
 
 func TestAWaitAtASilentSidecarEndsAndDropsItsHold(t *testing.T) {
+	t.Parallel()
 	c, s := hungClient(t, time.Hour)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()

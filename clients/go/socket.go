@@ -6,17 +6,26 @@ import (
 	"os"
 	"strings"
 	"sync/atomic"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/backoff"
+	"google.golang.org/grpc/credentials/insecure"
 
 	pb "synod.dev/synod.git/clients/go/coordinationv1"
 )
 
+// The deletion of many keys is one message of a watch.
+const messageBytesMax = 20 << 20
+
 // socket is a connection to the sidecar, and also its local address, by which a stream finds it.
 //
-// The sidecar frees the locks of a client that closes its socket, and gRPC closes sockets by itself. So the
-// holds must be lost before that, however long the process is paused in between.
+// The sidecar frees the locks of a client that closes its socket, and gRPC closes sockets by itself. So that
+// only makes the holds lost, and the socket stays open until their work has ended.
 type socket struct {
 	net.Conn
-	closed atomic.Bool
+	closed atomic.Bool // by gRPC
+	kept   atomic.Bool
 }
 
 func (s *socket) LocalAddr() net.Addr { return s }
@@ -25,7 +34,30 @@ func (s *socket) String() string      { return s.Conn.LocalAddr().String() }
 
 func (s *socket) Close() error {
 	s.closed.Store(true)
+	if s.kept.Load() {
+		return s.SetDeadline(time.Unix(1, 0)) // ends the reads and writes of gRPC
+	}
 	return s.Conn.Close()
+}
+
+// keepOpen keeps the socket open until its result is called.
+func (s *socket) keepOpen() func() {
+	s.kept.Store(true)
+	return func() { _ = s.Conn.Close() } // it only fails if it is closed already
+}
+
+// connect returns a new connection, which is opened at its first call.
+func (c *Client) connect(options ...grpc.DialOption) (*grpc.ClientConn, error) {
+	return grpc.NewClient("passthrough:///localhost", append(options,
+		grpc.WithTransportCredentials(insecure.NewCredentials()),
+		grpc.WithContextDialer(c.dial), grpc.WithNoProxy(), // a proxy would see the token
+		grpc.WithConnectParams(grpc.ConnectParams{
+			Backoff:           backoff.Config{BaseDelay: retryDelay, Multiplier: 1.5, MaxDelay: retryDelayMax},
+			MinConnectTimeout: patience,
+		}),
+		// With a fixed window, gRPC sends no pings to measure the bandwidth.
+		grpc.WithInitialWindowSize(1<<20), grpc.WithInitialConnWindowSize(1<<20),
+		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(messageBytesMax)))...)
 }
 
 func (c *Client) dial(ctx context.Context, _ string) (net.Conn, error) {

@@ -5,11 +5,7 @@ import (
 	"fmt"
 	"iter"
 	"maps"
-	"time"
-
-	"google.golang.org/grpc"
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/peer"
+	"slices"
 
 	pb "synod.dev/synod.git/clients/go/coordinationv1"
 )
@@ -78,82 +74,66 @@ func (c *Client) Delete(ctx context.Context, key string, conditions ...Condition
 // connection it continues with the current values, so it may skip states in between. It ends with an error,
 // such as that of the context.
 func (c *Client) Watch(ctx context.Context, prefix string) iter.Seq2[map[string]Value, error] {
-	keys := &pb.KeyRange{Range: &pb.KeyRange_Prefix{Prefix: prefix}}
 	return func(yield func(map[string]Value, error) bool) {
-		ctx, cancel := c.bound(ctx)
-		defer cancel(nil)
-		for {
-			view, revision, err := c.list(ctx, keys)
+		for resume := true; resume; {
+			view, revision, err := c.list(ctx, &pb.ListValuesRequest{Namespace: c.namespace, Range: under(prefix)})
 			if err == nil {
 				if !yield(maps.Clone(view), nil) {
 					return
 				}
-				if err = c.follow(ctx, keys, view, revision, yield); err == nil {
-					return
-				}
-				if c.failure(ctx, err).Code == codes.Unavailable || errorInfo(err) == nil && ctx.Err() == nil {
-					pause(ctx, retryDelay)
-					continue // the next list reports a lasting failure
-				}
+				request := &pb.WatchValuesRequest{Namespace: c.namespace, Range: under(prefix), StartRevision: revision + 1}
+				resume, err = follow(ctx, c, c.values().WatchValues, request, func(message *pb.WatchValuesResponse) bool {
+					update(view, message)
+					return message.GetChanges() == nil || yield(maps.Clone(view), nil)
+				})
 			}
-			failure := c.failure(ctx, err)
-			if failure.Reason != "SLOW_CONSUMER" && failure.Reason != "REVISION_COMPACTED" {
-				yield(nil, failure)
+			if err != nil {
+				yield(nil, err)
 				return
 			}
 		}
 	}
 }
 
-func (c *Client) list(ctx context.Context, keys *pb.KeyRange) (map[string]Value, int64, error) {
-	view := map[string]Value{}
-	request := &pb.ListValuesRequest{Namespace: c.namespace, Range: keys}
-	for {
-		page, err := read(ctx, c, c.values().ListValues, request)
-		if err != nil {
-			return nil, 0, err
-		}
-		for _, value := range page.Values {
-			view[value.Key] = valueOf(value)
-		}
-		if request.PageToken = page.NextPageToken; request.PageToken == "" {
-			return view, page.Revision, nil
-		}
+// Keys returns all keys with a prefix, sorted, at one revision.
+func (c *Client) Keys(ctx context.Context, prefix string) ([]string, error) {
+	view, _, err := c.list(ctx, &pb.ListValuesRequest{Namespace: c.namespace, Range: under(prefix), KeysOnly: true})
+	if err != nil {
+		return nil, err
 	}
+	return slices.Sorted(maps.Keys(view)), nil
 }
 
-// follow applies the changes after a revision. It returns nil if the loop of the caller has ended.
-func (c *Client) follow(ctx context.Context, keys *pb.KeyRange, view map[string]Value, revision int64,
-	yield func(map[string]Value, error) bool) error {
-	token, err := c.token()
-	if err != nil {
-		return err
-	}
-	ctx, cancel := context.WithCancel(withToken(ctx, token))
-	defer cancel()
-	silence := time.AfterFunc(patience, cancel) // a bookmark comes every second
-	defer silence.Stop()
-	stream, err := c.values().WatchValues(ctx,
-		&pb.WatchValuesRequest{Namespace: c.namespace, Range: keys, StartRevision: revision + 1})
-	if err != nil {
-		return err
-	}
-	for {
-		silence.Reset(patience)
-		message, err := stream.Recv()
-		if err != nil {
-			return err
-		}
-		silence.Stop()
-		for _, event := range message.GetChanges().GetEvents() {
-			if put := event.GetPut(); put != nil {
-				view[put.Key] = valueOf(put)
-			} else {
-				delete(view, event.GetDeletion().GetKey())
+func under(prefix string) *pb.KeyRange {
+	return &pb.KeyRange{Range: &pb.KeyRange_Prefix{Prefix: prefix}}
+}
+
+// list reads all pages. Each attempt starts with the first one, because its revision may have been compacted.
+func (c *Client) list(ctx context.Context, request *pb.ListValuesRequest) (view map[string]Value, revision int64, err error) {
+	err = c.call(ctx, func(ctx context.Context) error {
+		view, request.PageToken = map[string]Value{}, ""
+		for {
+			page, err := c.values().ListValues(ctx, request)
+			if err != nil {
+				return err
+			}
+			for _, value := range page.Values {
+				view[value.Key] = valueOf(value)
+			}
+			if revision, request.PageToken = page.Revision, page.NextPageToken; request.PageToken == "" {
+				return nil
 			}
 		}
-		if message.GetChanges() != nil && !yield(maps.Clone(view), nil) {
-			return nil
+	})
+	return view, revision, err
+}
+
+func update(view map[string]Value, message *pb.WatchValuesResponse) {
+	for _, event := range message.GetChanges().GetEvents() {
+		if put := event.GetPut(); put != nil {
+			view[put.Key] = valueOf(put)
+		} else {
+			delete(view, event.GetDeletion().GetKey())
 		}
 	}
 }
@@ -162,30 +142,4 @@ func (c *Client) values() pb.ValueServiceClient { return pb.NewValueServiceClien
 
 func valueOf(stored *pb.KeyValue) Value {
 	return Value{Data: stored.Value, Revision: stored.ModRevision}
-}
-
-type method[Q, R any] func(context.Context, Q, ...grpc.CallOption) (R, error)
-
-func read[Q, R any](ctx context.Context, c *Client, call method[Q, R], request Q) (response R, err error) {
-	err = c.repeat(ctx, func(ctx context.Context, token string) (err error) {
-		response, err = call(withToken(ctx, token), request)
-		return err
-	})
-	return response, err
-}
-
-// write is not repeated once it may have reached the sidecar, unless the sidecar says that it had no effect.
-func write[Q, R any](ctx context.Context, c *Client, call method[Q, R], request Q) (response R, err error) {
-	err = c.repeat(ctx, func(ctx context.Context, token string) (err error) {
-		var reached peer.Peer
-		response, err = call(withToken(ctx, token), request, grpc.Peer(&reached))
-		if err == nil || reached.Addr == nil || errorInfo(err) != nil {
-			return err
-		}
-		failure := *c.failure(ctx, err)
-		// gRPC refuses a message above its limit before the sidecar reads it.
-		failure.MaybeApplied = failure.Code != codes.ResourceExhausted
-		return &failure
-	})
-	return response, err
 }

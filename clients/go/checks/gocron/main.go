@@ -2,6 +2,7 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"log"
 	"os"
@@ -22,13 +23,12 @@ func main() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	_, err = scheduler.NewJob(gocron.CronJob("* * * * * *", true), gocron.NewTask(func() error {
+	_, err = scheduler.NewJob(gocron.CronJob("* * * * * *", true), gocron.NewTask(func(ctx context.Context) error {
 		tick := time.Now().Unix()
-		hold, err := candidate.Hold()
-		if err == nil {
-			_, err = fmt.Fprintln(ticks, tick, os.Getpid(), hold.Token())
-		}
-		return err
+		return candidate.IfLeader(ctx, func(_ context.Context, h *synod.Hold) error {
+			_, err := fmt.Fprintln(ticks, tick, os.Getpid(), h.Token())
+			return err
+		})
 	}))
 	if err != nil {
 		log.Fatal(err)

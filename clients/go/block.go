@@ -1,0 +1,70 @@
+package synod
+
+import (
+	"context"
+	"errors"
+	"reflect"
+	"runtime"
+)
+
+// block is a function that runs under a hold. The client knows when its work ends, and waits for that.
+type block struct{ cancel context.CancelCauseFunc }
+
+// WithLock runs work under a lock, and releases the lock when work has returned or panicked. The context of
+// work ends before that. A loss or [Client.Close] cancels it, and the error then is [ErrLockLost], joined with
+// the error of work.
+func (c *Client) WithLock(ctx context.Context, name string, work func(context.Context, *Hold) error,
+	options ...HoldOption) (err error) {
+	h, err := c.Lock(ctx, name, options...)
+	if err != nil {
+		return err
+	}
+	defer func() { err = withLoss(err, h.Release()) }()
+	return h.run(ctx, work)
+}
+
+// run runs work as a block, unless the hold has ended.
+func (h *Hold) run(ctx context.Context, work func(context.Context, *Hold) error) (err error) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	s, b := h.session, &block{cancel}
+	defer s.locked(func() {
+		cancel(nil) // for goroutines that work has left behind
+		delete(h.blocks, b)
+		if h.unwanted {
+			s.dropAfterBlocks(h)
+		}
+		s.checkIdle()
+	})
+	s.locked(func() {
+		s.check()
+		if err = context.Cause(h.ctx); err == nil {
+			h.blocks[b] = struct{}{}
+		}
+	})
+	if err != nil {
+		return err
+	}
+	err = work(ctx, h)
+	return withLoss(err, h.EnsureHeld())
+}
+
+// withLoss adds the end of a hold to the error of its work, if it is a loss.
+func withLoss(err, end error) error {
+	if errors.Is(end, ErrLockLost) && !errors.Is(err, end) {
+		return errors.Join(err, end)
+	}
+	return err
+}
+
+// isInBlock reports whether this goroutine runs a block, so that Close does not wait for its own caller. Close
+// has no context, and goroutines have no identity, so only the stack can tell.
+func isInBlock() bool {
+	run := runtime.FuncForPC(reflect.ValueOf((*Hold).run).Pointer()).Name()
+	callers := make([]uintptr, 1024)
+	frames := runtime.CallersFrames(callers[:runtime.Callers(0, callers)])
+	for {
+		if frame, more := frames.Next(); frame.Function == run || !more {
+			return frame.Function == run
+		}
+	}
+}

@@ -1,0 +1,78 @@
+package synod
+
+import (
+	"context"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/peer"
+)
+
+// call makes a call that needs no session, when it is its turn.
+func (c *Client) call(ctx context.Context, attempt func(context.Context) error) error {
+	ctx, cancel := c.limited(ctx, 0)
+	defer cancel()
+	if !c.calls.take(ctx, unlimited) {
+		return c.failure(ctx, ctx.Err())
+	}
+	defer c.calls.free()
+	return c.retry(ctx, 0, func(token string) error { return attempt(withToken(ctx, token)) })
+}
+
+type method[Q, R any] func(context.Context, Q, ...grpc.CallOption) (R, error)
+
+func read[Q, R any](ctx context.Context, c *Client, call method[Q, R], request Q) (response R, err error) {
+	err = c.call(ctx, func(ctx context.Context) (err error) {
+		response, err = call(ctx, request)
+		return err
+	})
+	return response, err
+}
+
+// write is not repeated once it may have reached the sidecar, unless the sidecar says that it had no effect.
+func write[Q, R any](ctx context.Context, c *Client, call method[Q, R], request Q) (response R, err error) {
+	err = c.call(ctx, func(ctx context.Context) (err error) {
+		var reached peer.Peer
+		response, err = call(ctx, request, grpc.Peer(&reached))
+		if err == nil || reached.Addr == nil || errorInfo(err) != nil {
+			return err
+		}
+		failure := *c.failure(ctx, err)
+		// gRPC refuses a message above its limit before the sidecar reads it.
+		failure.MaybeApplied = failure.Code != codes.ResourceExhausted
+		return &failure
+	})
+	return response, err
+}
+
+// follow passes the messages of a stream to apply, until that returns false or the stream fails. If it asks to
+// resume, the caller reads the state again, which reports a lasting failure.
+func follow[Q, R any](ctx context.Context, c *Client, open method[Q, grpc.ServerStreamingClient[R]], request Q,
+	apply func(*R) bool) (resume bool, err error) {
+	token, err := c.token()
+	if err != nil {
+		return false, err
+	}
+	streamCtx, cancel := context.WithCancel(withToken(ctx, token))
+	defer cancel()
+	silence := time.AfterFunc(patience, cancel) // a bookmark comes every second
+	defer silence.Stop()
+	stream, err := open(streamCtx, request)
+	for err == nil {
+		var message *R
+		silence.Reset(patience)
+		message, err = stream.Recv()
+		silence.Stop()
+		if err == nil && !apply(message) {
+			return false, nil
+		}
+	}
+	failure := c.failure(ctx, err)
+	if errorInfo(err) != nil && failure.Code != codes.Unavailable && failure.Reason != "SLOW_CONSUMER" &&
+		failure.Reason != "REVISION_COMPACTED" {
+		return false, failure
+	}
+	pause(ctx, retryDelay)
+	return true, nil
+}

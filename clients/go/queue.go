@@ -1,0 +1,90 @@
+package synod
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	pb "synod.dev/synod.git/clients/go/coordinationv1"
+)
+
+// The limits for what waits at the sidecar. Further calls wait in the client, in the order of their arrival.
+const (
+	callsMax        = 256
+	claimsMax       = 4096
+	claimsOfNameMax = 16
+)
+
+// places is a semaphore.
+type places chan struct{}
+
+// take returns false if the context ends or the wait is over first.
+func (p places) take(ctx context.Context, wait time.Duration) bool {
+	select {
+	case p <- struct{}{}:
+		return true
+	default:
+	}
+	select {
+	case p <- struct{}{}:
+		return true
+	case <-ctx.Done():
+	case <-time.After(wait):
+	}
+	return false
+}
+
+func (p places) free() { <-p }
+
+// claimQueues keeps a crowd at one lock from using up the limits of the stream. Only a claim that waits has a
+// place, so any number of shared holders can work at the same time.
+type claimQueues struct {
+	all    places
+	mu     sync.Mutex
+	byKind map[claimKind]*claimQueue
+}
+
+// claimKind is equal for claims of which a later one would wait at least as long as an earlier one.
+type claimKind struct {
+	lock, election    string
+	permits           int32
+	shared, triesOnce bool
+}
+
+type claimQueue struct {
+	places
+	users int
+}
+
+// inTurn runs claim when it has a place. It returns false if the context ends or the wait is over first.
+func (q *claimQueues) inTurn(ctx context.Context, request *pb.HoldRequest_Hold, wait time.Duration, claim func()) bool {
+	kind := claimKind{request.GetLock(), request.GetElection(), request.Permits, request.Shared, wait == 0}
+	if kind.triesOnce {
+		wait = unlimited // only the sidecar knows whether the lock is free
+	}
+	began, queue := time.Now(), q.count(kind, 1)
+	defer q.count(kind, -1)
+	for _, needed := range []places{queue.places, q.all} {
+		if !needed.take(ctx, wait-time.Since(began)) {
+			return false
+		}
+		defer needed.free()
+	}
+	claim()
+	return true
+}
+
+// count changes the number of users of a queue, which exists only while it has any.
+func (q *claimQueues) count(kind claimKind, change int) *claimQueue {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	queue := q.byKind[kind]
+	if queue == nil {
+		queue = &claimQueue{places: make(places, claimsOfNameMax)}
+		q.byKind[kind] = queue
+	}
+	if queue.users += change; queue.users == 0 {
+		delete(q.byKind, kind)
+	}
+	return queue
+}
