@@ -35,8 +35,9 @@ import org.junit.jupiter.params.provider.FieldSource;
 /** This build opens the volumes and backups of each release. */
 final class ReleasedVolumesTest {
     static final List<String> SAMPLES = List.of("a1d1031/volumes", "54ddacb3/volumes",
-            "54ddacb3/volumes-encrypted", "54ddacb3/volumes-level-2", "54ddacb3/volumes-level-3",
-            "ac45f682/volumes", "ac45f682/volumes-encrypted");
+            "54ddacb3/volumes-level-3", "ac45f682/volumes", "ac45f682/volumes-encrypted");
+    static final List<String> MORE_SAMPLES =
+            List.of("54ddacb3/volumes-encrypted", "54ddacb3/volumes-level-2");
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @TempDir private Path folder = Path.of("");
@@ -49,7 +50,7 @@ final class ReleasedVolumesTest {
     }
 
     @ParameterizedTest
-    @FieldSource("SAMPLES")
+    @FieldSource({"SAMPLES", "MORE_SAMPLES"})
     void everyVolumeContainsTheStateOfItsMember(String sample) throws Exception {
         ReleasedVolumes volumes = ReleasedVolumes.of(sample, folder);
         assertThat(volumes.states()).hasSize(4);
@@ -63,7 +64,7 @@ final class ReleasedVolumesTest {
     }
 
     @ParameterizedTest
-    @FieldSource("SAMPLES")
+    @FieldSource({"SAMPLES", "MORE_SAMPLES"})
     void theBackupIsRestoredAndItsTokensAreNotIssuedAgain(String sample) throws Exception {
         ReleasedVolumes volumes = ReleasedVolumes.of(sample, folder);
         Run run = volumes.volumeCommand("restore", folder.resolve("backup"), "--into", folder.resolve("new"),
@@ -84,6 +85,18 @@ final class ReleasedVolumesTest {
     @ParameterizedTest
     @FieldSource("SAMPLES")
     void theClusterKeepsRunningWithAllDataWhenItsLevelIsRaised(String sample) throws Exception {
+        runAndRaise(sample);
+    }
+
+    @Tag("whole")
+    @Tag("long")
+    @ParameterizedTest
+    @FieldSource("MORE_SAMPLES")
+    void theOtherClustersAlsoKeepRunning(String sample) throws Exception {
+        runAndRaise(sample);
+    }
+
+    private void runAndRaise(String sample) throws Exception {
         ReleasedVolumes volumes = ReleasedVolumes.of(sample, folder);
 
         start(Map.of()); // the level is raised after ten minutes
