@@ -27,7 +27,7 @@ final class ModuleDependenciesTest {
                     "net.javacrumbs.shedlock.core", "net.javacrumbs.shedlock.support", "org.slf4j"),
             new Rule("dev.synod.spring", "dev.synod.client", "dev.synod.shedlock", "net.javacrumbs.shedlock",
                     "org.springframework", "io.micrometer", "org.slf4j", "org.aopalliance", "reactor.core",
-                    "org.reactivestreams"),
+                    "org.reactivestreams", "dev.synod.coordination.v1"),
             new Rule("dev.synod.junit", "dev.synod.client", "org.junit.jupiter.api", "org.springframework"),
             new Rule("dev.synod.cli", "dev.synod.client", "dev.synod.api", "dev.synod.spec",
                     "dev.synod.coordination.v1", "dev.synod.admin.v1", "dev.synod.paxos", "dev.synod.state",
