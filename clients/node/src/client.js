@@ -1,15 +1,17 @@
 import { hostname } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
-import { check, closed } from "./errors.js";
-import { Candidate, Hold } from "./hold.js";
-import { Claim, Session } from "./session.js";
-import { messages, RETRY_MS, Sidecar } from "./sidecar.js";
+import { checkWork, runBlock } from "./block.js";
+import { Candidate } from "./candidate.js";
+import { Claim } from "./claim.js";
+import { Claims } from "./claims.js";
+import { check, closed, isTemporary } from "./errors.js";
+import { Hold } from "./hold.js";
+import { RETRY_MS, Sidecar } from "./sidecar.js";
+import { checkWait } from "./waiting.js";
 
 // The sidecar ends the whole stream after a line that it cannot read, so such requests must not be sent.
 const NAME_BYTES_MAX = 256;
 const CANDIDATE_BYTES_MAX = 4096;
-const WAIT_MS_MAX = 1e12;
-const WATCH_SILENCE_MS = 10_000;
 
 /**
  * @typedef {object} ClientOptions
@@ -17,8 +19,9 @@ const WATCH_SILENCE_MS = 10_000;
  * @property {string} [namespace] default SYNOD_NAMESPACE
  * @property {string} [tokenFile] default SYNOD_TOKEN_FILE
  * @property {string} [identity] the name that others see; default POD_NAME, else the host name
- * @property {number} [ttlMs] a process that hangs loses its holds after this time; default 10,000
- * @property {number} [timeoutMs] how long a call waits for a sidecar that does not answer; default 30,000
+ * @property {number} [ttlMs] a process that is paused or cut off loses its holds after this time; default 10,000
+ * @property {number} [timeoutMs] the limit of each call that does not wait for a grant; default 30,000
+ * @property {(message: string) => void} [log] gets losses and outages; by default they are warnings of the process
  */
 /**
  * @typedef {object} WaitOptions
@@ -32,17 +35,19 @@ const WATCH_SILENCE_MS = 10_000;
  * @property {Hold} [whileHeld] the cluster checks the token of this hold, or the error is a LockLost
  */
 /** @typedef {{ data: Buffer, revision: bigint }} Value */
+/** @typedef {{ identity: string, value: Buffer, token: bigint }} Leader */
 
 /** A client of one sidecar. It connects at its first use. */
 export class Client {
   #sidecar;
-  #session;
+  #claims;
   #namespace;
   /** @type {Set<AbortController>} */
   #watches = new Set();
 
   /** @param {ClientOptions} [options] */
-  constructor({ endpoint, namespace, tokenFile, identity, ttlMs = 10_000, timeoutMs = 30_000 } = {}) {
+  constructor({ endpoint, namespace, tokenFile, identity, ttlMs = 10_000, timeoutMs = 30_000, log = warn } = {}) {
+    check(typeof log === "function", `log has the type ${typeof log}; use a function that takes a message`);
     check(ttlMs >= 1000 && ttlMs <= 3_600_000, `ttlMs is ${ttlMs}; allowed: 1000 to 3600000`);
     check(timeoutMs >= 1 && timeoutMs <= 3_600_000, `timeoutMs is ${timeoutMs}; allowed: 1 to 3600000`);
     const { SYNOD_HTTP_ENDPOINT, SYNOD_NAMESPACE, SYNOD_TOKEN_FILE, POD_NAME } = process.env;
@@ -50,7 +55,13 @@ export class Client {
     identity ||= POD_NAME || hostname();
     this.#namespace = namespace || SYNOD_NAMESPACE || "";
     this.#sidecar = new Sidecar(endpoint, tokenFile || SYNOD_TOKEN_FILE, Number(timeoutMs));
-    this.#session = new Session(this.#sidecar, { ttlMs, identity, namespace: this.#namespace });
+    this.#claims = new Claims(this.#sidecar, {
+      ttlMs: Number(ttlMs),
+      identity,
+      namespace: this.#namespace,
+      // Later, so that a logger that throws cannot keep a signal from other holds.
+      log: (message) => void Promise.resolve(message).then(log),
+    });
   }
 
   /**
@@ -59,15 +70,13 @@ export class Client {
    * @param {string} name
    * @param {LockOptions} [options]
    */
-  async lock(name, { waitMs, signal, shared, permits } = {}) {
-    const allowed = permits === undefined || (Number.isInteger(permits) && permits >= 1 && permits <= 65536);
-    check(allowed, `permits is ${permits}; allowed: 1 to 65536`);
-    return this.#acquire(newClaim(name, { lock: name, shared: Boolean(shared), permits }, waitMs), signal);
+  async lock(name, options = {}) {
+    return this.#acquire(newLock(name, options), options.signal);
   }
 
   /**
    * Runs `work` under a lock, and then releases it. If the lock was lost meanwhile, this rejects with a LockLost,
-   * unless `work` has an error of its own.
+   * unless `work` has an error of its own. If `work` fails, the signal of the hold aborts before the release.
    * @template T
    * @param {string} name
    * @param {LockOptions} options
@@ -75,16 +84,11 @@ export class Client {
    * @returns {Promise<T>}
    */
   async withLock(name, options, work) {
-    check(typeof work === "function", "The work is not a function. Call withLock(name, options, work).");
-    const hold = await this.lock(name, options);
+    checkWork(work);
+    const claim = newLock(name, options);
+    const hold = await this.#acquire(claim, options?.signal);
     try {
-      const result = await work(hold);
-      if (!hold.held) hold.signal.throwIfAborted();
-      return result;
-    } catch (error) {
-      // Node's own functions wrap the reason of a signal in an AbortError.
-      const aborted = error instanceof Error && error.name === "AbortError" && hold.signal.aborted;
-      throw aborted ? hold.signal.reason : error;
+      return await runBlock(claim, hold, work);
     } finally {
       await hold.release();
     }
@@ -100,24 +104,50 @@ export class Client {
   }
 
   /**
-   * Starts to campaign in the background. `onError` gets losses and errors, which by default are warnings.
+   * Starts to campaign in the background. `onError` gets losses and errors, which are also logged.
    * @param {string} name
    * @param {{ value?: string | Uint8Array, onError?: (error: Error) => void }} [options]
    */
-  candidate(name, { value, onError = (error) => process.emitWarning(error) } = {}) {
-    return new Candidate(this.#session, () => newCampaign(name, value), onError);
+  candidate(name, { value, onError } = {}) {
+    return new Candidate(this.#claims, () => newCampaign(name, value), onError);
   }
 
   /**
    * Returns the leader of an election, or undefined if it has no candidate.
    * @param {string} name
-   * @returns {Promise<{ identity: string, value: Buffer, token: bigint } | undefined>}
+   * @returns {Promise<Leader | undefined>}
    */
   async leader(name) {
-    const { leader } = await this.#call("ElectionService/GetLeader", { name });
-    if (!leader) return undefined;
-    const value = Buffer.from(leader.value, "base64");
-    return { identity: leader.claimant.identity, value, token: BigInt(leader.fencingToken) };
+    return toLeader((await this.#call("ElectionService/GetLeader", { name })).leader);
+  }
+
+  /**
+   * Yields the leader of an election, or undefined if there is none: at once, and after each change. It ends and
+   * continues like `watch`.
+   * @param {string} name
+   * @param {{ signal?: AbortSignal }} [options]
+   * @returns {AsyncGenerator<Leader | undefined, void>}
+   */
+  async *observe(name, { signal } = {}) {
+    checkName(name);
+    yield* this.#follow(`observe/${encodeURIComponent(name)}`, leaders, signal);
+  }
+
+  /**
+   * Returns all keys with a prefix, sorted, at one revision.
+   * @param {string} [prefix]
+   * @returns {Promise<string[]>}
+   */
+  async keys(prefix = "") {
+    const request = { range: prefix ? { prefix } : undefined, keysOnly: true, pageSize: 1000, pageToken: "" };
+    const deadline = performance.now() + this.#sidecar.timeoutMs;
+    const keys = [];
+    do {
+      const page = await this.#call("ValueService/ListValues", request, { deadline });
+      for (const { key } of page.values) keys.push(key);
+      request.pageToken = page.nextPageToken;
+    } while (request.pageToken);
+    return keys;
   }
 
   /**
@@ -137,7 +167,7 @@ export class Client {
    */
   async put(key, value, conditions = {}) {
     const request = { key, value: Buffer.from(value).toString("base64"), ...toFields(conditions) };
-    return BigInt((await this.#call("ValueService/PutValue", request, true)).revision);
+    return BigInt((await this.#call("ValueService/PutValue", request, { writes: true })).revision);
   }
 
   /**
@@ -147,7 +177,7 @@ export class Client {
    * @returns {Promise<boolean>}
    */
   async delete(key, conditions = {}) {
-    return (await this.#call("ValueService/DeleteValue", { key, ...toFields(conditions) }, true)).deleted;
+    return (await this.#call("ValueService/DeleteValue", { key, ...toFields(conditions) }, { writes: true })).deleted;
   }
 
   /**
@@ -158,26 +188,50 @@ export class Client {
    * @returns {AsyncGenerator<Map<string, Value>, void>}
    */
   async *watch(prefix = "", { signal } = {}) {
-    const path = `/v1/watch/${encodeURIComponent(prefix)}?namespace=${encodeURIComponent(this.#namespace)}`;
+    yield* this.#follow(`watch/${encodeURIComponent(prefix)}`, views, signal);
+  }
+
+  /**
+   * Aborts the signals of all holds, and ends waits, candidates and watches. A hold with a running callback is released
+   * when that ends, or after one TTL; the others at once. Inside such a callback, this resolves without waiting.
+   */
+  close() {
+    for (const watch of this.#watches) watch.abort();
+    return this.#claims.close();
+  }
+
+  [Symbol.asyncDispose]() {
+    return this.close();
+  }
+
+  /**
+   * Yields the states that `read` finds in a stream, and opens the stream again when it breaks.
+   * @template T
+   * @param {string} route
+   * @param {(messages: AsyncIterable<any>) => AsyncIterable<T>} read
+   * @param {AbortSignal} [signal]
+   */
+  async *#follow(route, read, signal) {
+    const path = `/v1/${route}?namespace=${encodeURIComponent(this.#namespace)}`;
     const ending = new AbortController();
     const end = () => ending.abort();
     signal?.addEventListener("abort", end);
     this.#watches.add(ending);
-    let deadline = 0;
+    let deadline = performance.now() + this.#sidecar.timeoutMs;
     try {
-      while (!signal?.aborted && !this.#session.closed) {
+      while (!signal?.aborted && !this.#claims.closed) {
         try {
-          const response = await this.#sidecar.request(path, { signal: ending.signal });
-          for await (const view of views(response.setTimeout(WATCH_SILENCE_MS))) {
+          const leftMs = Math.max(1, deadline - performance.now());
+          for await (const state of read(this.#sidecar.stream(path, leftMs, ending.signal))) {
             deadline = 0;
-            yield view;
+            yield state;
           }
         } catch (cause) {
           if (ending.signal.aborted) return;
           const error = this.#sidecar.failure(cause);
           deadline ||= performance.now() + this.#sidecar.timeoutMs;
-          const passing = error.unavailable || ["SLOW_CONSUMER", "REVISION_COMPACTED"].includes(error.reason);
-          if (!passing || performance.now() >= deadline) throw error;
+          const passing = isTemporary(error) || ["SLOW_CONSUMER", "REVISION_COMPACTED"].includes(error.reason);
+          if (!passing || performance.now() + 2 * RETRY_MS >= deadline) throw error;
           await sleep(RETRY_MS);
         }
       }
@@ -187,40 +241,43 @@ export class Client {
     }
   }
 
-  /** Frees all holds at once, and ends candidates and watches. */
-  close() {
-    for (const watch of this.#watches) watch.abort();
-    return this.#session.close();
-  }
-
-  [Symbol.asyncDispose]() {
-    return this.close();
-  }
-
   /**
    * @param {Claim} claim
    * @param {AbortSignal} [signal]
    */
   async #acquire(claim, signal) {
     signal?.throwIfAborted();
-    this.#session.add(claim);
-    const cancel = () => this.#session.drop(claim);
+    this.#claims.add(claim);
+    const cancel = () => this.#claims.cancel(claim);
     signal?.addEventListener("abort", cancel);
     await claim.decided.fired;
     signal?.removeEventListener("abort", cancel);
     signal?.throwIfAborted();
     if (!claim.granted) throw claim.error;
-    return new Hold(this.#session, claim);
+    return new Hold(claim);
   }
 
   /**
    * @param {string} method
    * @param {object} request
+   * @param {{ writes?: boolean, deadline?: number }} [options]
    */
-  #call(method, request, writes = false) {
-    if (this.#session.closed) throw closed();
-    return this.#sidecar.call(method, { namespace: this.#namespace, ...request }, writes);
+  #call(method, request, options) {
+    // Callbacks may still save their progress while the client waits for them.
+    if (this.#claims.closed && !this.#claims.working) throw closed();
+    return this.#sidecar.call(method, { namespace: this.#namespace, ...request }, options);
   }
+}
+
+/** @param {string} message */
+function warn(message) {
+  process.emitWarning(message, "SynodWarning");
+}
+
+/** @param {string} name */
+function checkName(name) {
+  const short = typeof name === "string" && name !== "" && Buffer.byteLength(name) <= NAME_BYTES_MAX;
+  check(short, `the name is "${String(name).slice(0, 80)}"; use a string of 1 to 256 characters`, "NAME_INVALID");
 }
 
 /**
@@ -228,11 +285,19 @@ export class Client {
  * @param {object} request
  */
 function newClaim(name, request, waitMs = Infinity) {
-  const short = typeof name === "string" && name !== "" && Buffer.byteLength(name) <= NAME_BYTES_MAX;
-  check(short, `the name is "${String(name).slice(0, 80)}"; use a string of 1 to 256 characters`, "NAME_INVALID");
-  const allowed = typeof waitMs === "number" && waitMs >= 0 && (waitMs <= WAIT_MS_MAX || waitMs === Infinity);
-  check(allowed, `waitMs is ${waitMs}; use a number of milliseconds, or leave it out for no limit`);
+  checkName(name);
+  checkWait(waitMs);
   return new Claim(name, request, waitMs);
+}
+
+/**
+ * @param {string} name
+ * @param {LockOptions} [options]
+ */
+function newLock(name, { waitMs, shared, permits } = {}) {
+  const allowed = permits === undefined || (Number.isInteger(permits) && permits >= 1 && permits <= 65536);
+  check(allowed, `permits is ${permits}; allowed: 1 to 65536`);
+  return newClaim(name, { lock: name, shared: Boolean(shared), permits }, waitMs);
 }
 
 /**
@@ -262,11 +327,35 @@ function toValue({ value, modRevision }) {
   return { data: Buffer.from(value, "base64"), revision: BigInt(modRevision) };
 }
 
-/** @param {import("node:stream").Readable} response */
-async function* views(response) {
+/**
+ * @param {{ claimant: { identity: string }, value: string, fencingToken: string }} [leader]
+ * @returns {Leader | undefined}
+ */
+function toLeader(leader) {
+  if (!leader) return undefined;
+  const value = Buffer.from(leader.value, "base64");
+  return { identity: leader.claimant.identity, value, token: BigInt(leader.fencingToken) };
+}
+
+/** @param {AsyncIterable<any>} messages */
+async function* leaders(messages) {
+  /** @type {any} */
+  let leader;
+  for await (const { state, events = [] } of messages) {
+    const previous = leader;
+    if (state) leader = state.leader;
+    for (const { elected, proclaimed, left } of events) {
+      leader = left && left.fencingToken === leader?.fencingToken ? undefined : (elected ?? proclaimed ?? leader);
+    }
+    if (state || leader !== previous) yield toLeader(leader);
+  }
+}
+
+/** @param {AsyncIterable<any>} messages */
+async function* views(messages) {
   /** @type {Map<string, Value>} */
   const view = new Map();
-  for await (const { snapshot, changes } of messages(response)) {
+  for await (const { snapshot, changes } of messages) {
     for (const stored of snapshot?.values ?? []) view.set(stored.key, toValue(stored));
     for (const { put, deletion } of changes?.events ?? []) {
       if (put) view.set(put.key, toValue(put));

@@ -34,15 +34,35 @@ const KINDS = { LOCK_WAIT_TIMEOUT: LockTimeout, FENCING_TOKEN_STALE: LockLost };
 const MESSAGES = {
   UNAUTHENTICATED: "The token is missing or wrong. Set SYNOD_TOKEN_FILE or tokenFile to the sidecar's token file.",
   NO_LEADER: "The cluster has no leader. Try again later, and check with `synodctl members` that most voters run.",
-  NO_SUCH_PATH: "The sidecar is too old for this client. Upgrade it to 0.3.0 or later.",
+  NO_SUCH_PATH: "The sidecar is too old for this call. Upgrade it to the version of the client.",
 };
 
 /** @param {{ code: string, reason: string, message: string, metadata?: Record<string, string> }} error */
 export function fromSidecar({ code, reason, message, metadata }) {
   return new (KINDS[reason] ?? SynodError)(MESSAGES[reason] ?? message, reason, {
     maybeApplied: metadata?.maybe_applied === "true",
-    unavailable: code === "UNAVAILABLE" || code === "DEADLINE_EXCEEDED",
+    unavailable: code === "UNAVAILABLE" || (code === "DEADLINE_EXCEEDED" && reason !== "LOCK_WAIT_TIMEOUT"),
   });
+}
+
+/**
+ * Whether the same request may succeed later, without anybody's help.
+ * @param {SynodError} error
+ */
+export function isTemporary({ unavailable, reason }) {
+  return unavailable || ["CONNECTION_LIMIT", "OVERLOADED", "TOO_MANY_OUTSTANDING"].includes(reason);
+}
+
+/**
+ * The error of a wait that has reached its limit.
+ * @param {string} name
+ * @param {number} waitMs
+ * @param {SynodError} [obstacle] what prevented the grant, other than a holder
+ */
+export function notGranted(name, waitMs, obstacle) {
+  if (obstacle?.unavailable) return obstacle;
+  const message = `"${name}" was not granted within ${waitMs} ms; ${obstacle?.message ?? "wait longer, or try again later"}`;
+  return new LockTimeout(message, "LOCK_WAIT_TIMEOUT", obstacle && { cause: obstacle });
 }
 
 export function closed() {

@@ -33,8 +33,11 @@ export class Guarantee {
     const sent = this.#sent.get(sequence);
     if (!sent) return;
     this.#sent.delete(sequence);
-    this.#until = Math.max(this.#until, sent.steady + guaranteedMs - this.#marginMs);
-    this.#untilWall = Math.max(this.#untilWall, sent.wall + guaranteedMs - this.#marginMs);
+    const lastsMs = guaranteedMs - this.#marginMs;
+    if (sent.steady + lastsMs < this.#until) return;
+    // Both are replaced, because a deadline from before the clock was set back would hide a sleep.
+    this.#until = sent.steady + lastsMs;
+    this.#untilWall = sent.wall + lastsMs;
   }
 
   leftMs() {

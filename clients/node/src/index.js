@@ -1,3 +1,5 @@
+export { Candidate } from "./candidate.js";
 export * from "./client.js";
 export { LockLost, LockTimeout, SynodError } from "./errors.js";
-export { Candidate, Hold } from "./hold.js";
+export { Hold } from "./hold.js";
+export { escape } from "./names.js";

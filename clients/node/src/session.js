@@ -1,265 +1,290 @@
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { closed, fromSidecar, LockLost, SynodError } from "./errors.js";
+import { closed, fromSidecar, isTemporary, SynodError } from "./errors.js";
 import { Guarantee } from "./guarantee.js";
-import { messages, RETRY_MS } from "./sidecar.js";
+import { lineParser, RETRY_MS, SILENCE_MS } from "./sidecar.js";
+import { Alarm, atMost, event } from "./waiting.js";
 
-const SILENCE_MS = 10_000;
+/** @import { Claim } from "./claim.js" */
+/** @typedef {{ ttlMs: number, identity: string, namespace: string, log: (message: string) => void }} Settings */
+/**
+ * @typedef {object} Listener
+ * @property {() => boolean} hasWaits
+ * @property {() => void} ready the session accepts more claims
+ * @property {(count: number) => void} space the sidecar may have space for this number of refused claims
+ * @property {(claim: Claim) => void} granted
+ * @property {(claim: Claim, error: SynodError) => void} refused
+ * @property {(error: SynodError, waits: Claim[]) => void} givenUp
+ */
 
-function event() {
-  let fire = () => {};
-  /** @type {Promise<void>} */
-  const fired = new Promise((resolve) => (fire = resolve));
-  return { fire, fired };
-}
+/** More claims are sent only after a pong, so that no ping waits behind thousands of them. */
+const BURST = 128;
+const CLOSE_MS = 2000;
 
-/** The state of one hold. Only its session changes it. */
-export class Claim {
-  id = 0;
-  token = 0n;
-  deadline = 0;
-  /** Whether the application got the token. */
-  granted = false;
-  ended = false;
-  /** @type {SynodError | undefined} */
-  error;
-  /** @type {AbortController} */
-  lost = new AbortController();
-  /** It was granted or has ended. */
-  decided = event();
-  /** The sidecar confirmed the end, or is not expected to. */
-  freed = event();
-
-  /**
-   * @param {string} name
-   * @param {object} request
-   * @param {number} waitMs
-   */
-  constructor(name, request, waitMs) {
-    this.name = name;
-    this.request = request;
-    this.waitsUntil = performance.now() + waitMs;
-  }
-
-  /** @param {SynodError} [error] */
-  end(error) {
-    if (this.ended) return;
-    this.ended = true;
-    this.error = error;
-    this.decided.fire();
-    if (error && this.granted) {
-      const message = `"${this.name}" was lost, so stop the work that depends on it. ${error.message}`;
-      this.error = new LockLost(message, error.reason);
-      this.lost.abort(this.error);
-    }
-  }
-}
-
-/** The stream Hold: one connection with all holds of a client. It keeps the process alive only while it has holds. */
+/**
+ * One session on one stream Hold. When the stream fails, the session is given up: its holds are lost, and it is closed
+ * when the last one is dropped. The socket stays open until then, because its end would free the locks.
+ */
 export class Session {
   #sidecar;
-  #ttlMs;
-  #pingMs;
-  #open;
-  #guarantee;
-  #lastId = 0;
-  /** @type {Map<number, Claim>} */
-  #claims = new Map();
-  /** @type {import("node:net").Socket | undefined} */
+  #listener;
+  #log;
   #socket;
-  #opened = false;
-  /** @type {Promise<void> | undefined} */
-  #running;
-  /** @type {NodeJS.Timeout | undefined} */
-  #expiry;
-  /** Ends a connection that is not yet upgraded. */
-  #connecting = new AbortController();
-  closed = false;
+  #guarantee;
+  #pings;
+  #expiry = new Alarm();
+  /** The secret key, while the session needs to be closed. Sidecars before 0.4.0 send none. */
+  #key = "0";
+  #lastId = 0;
+  #credit = BURST;
+  /** Counted in pings, so that a blocked event loop is not mistaken for a silent sidecar. */
+  #silentMs = 0;
+  #closing = false;
+  #guaranteed = false;
+  /** @type {SynodError | undefined} */
+  #failure;
+  #emptied = event();
+  /** @type {Map<number, Claim>} */
+  claims = new Map();
+  opened = false;
+  number = "";
+  /**
+   * Why the guarantee last ended.
+   * @type {SynodError | undefined}
+   */
+  loss;
 
   /**
    * @param {import("./sidecar.js").Sidecar} sidecar
-   * @param {{ ttlMs: number, identity: string, namespace: string }} settings
+   * @param {Settings} settings
+   * @param {Listener} listener
    */
-  constructor(sidecar, { ttlMs, identity, namespace }) {
+  constructor(sidecar, { ttlMs, identity, namespace, log }, listener) {
+    this.ttlMs = ttlMs;
     this.#sidecar = sidecar;
-    this.#ttlMs = ttlMs;
-    this.#pingMs = Math.min(ttlMs / 10, 1000);
-    this.#open = { ttl: duration(ttlMs), identity, namespace };
+    this.#listener = listener;
+    this.#log = log;
     this.#guarantee = new Guarantee(ttlMs);
+    this.#socket = sidecar.connect();
+    const pingMs = Math.min(ttlMs / 10, 1000);
+    this.#pings = setInterval(() => this.#tick(pingMs), pingMs).unref();
+    this.#open({ ttl: duration(ttlMs), identity, namespace }).catch((cause) => this.#giveUp(cause));
+    /** Resolves when nothing is left of the session. */
+    this.retired = this.#emptied.fired.then(() => this.#retire());
+  }
+
+  get acceptsClaims() {
+    return this.opened && !this.#failure && this.#credit > 0;
+  }
+
+  /** The reason why an answer is overdue. */
+  delay() {
+    if (!this.opened || this.#silentMs > 1000) return this.#sidecar.failure("timed out");
+    const message = "The cluster did not answer in time. Try again later, and check with `synodctl members` that it has a quorum.";
+    return new SynodError(message, "NO_LEADER", { unavailable: true });
   }
 
   /** @param {Claim} claim */
-  add(claim) {
-    if (this.closed) throw closed();
+  ask(claim) {
+    const bearerToken = this.#sidecar.token();
+    const leftMs = Math.max(0, claim.waitsUntil - performance.now());
+    const wait = leftMs === Infinity ? undefined : duration(leftMs);
+    claim.session = this;
     claim.id = ++this.#lastId;
-    claim.deadline = performance.now() + this.#sidecar.timeoutMs;
-    this.#claims.set(claim.id, claim);
-    this.#socket?.ref();
-    if (this.#opened) this.#ask(claim);
-    this.#running ??= this.#run();
+    this.claims.set(claim.id, claim);
+    this.#send({ hold: { id: claim.id, ...claim.request, wait, bearerToken } });
+    if (!--this.#credit) this.#ping();
   }
 
   /** @param {Claim} claim */
-  holds(claim) {
-    this.#checkGuarantee();
-    return claim.granted && !claim.ended;
+  drop(claim) {
+    if (!claim.revoked) this.#send({ drop: { id: claim.id } });
+    if (!claim.granted || claim.revoked || !this.#guaranteed) return this.#forget(claim);
+    claim.alarm.set(this.#sidecar.timeoutMs, () => this.#forget(claim));
   }
 
-  /**
-   * Releases a hold or ends its wait.
-   * @param {Claim} claim
-   * @param {SynodError} [error]
-   */
-  drop(claim, error) {
-    this.#checkGuarantee();
-    if (claim.ended) return;
-    claim.end(error);
-    if (!claim.granted) this.#forget(claim);
-    if (this.#opened) this.#send({ drop: { id: claim.id } });
+  /** Returns the remaining guarantee. If it has ended, all holds are lost before this returns. */
+  leftMs() {
+    if (!this.#guaranteed) return 0;
+    const leftMs = this.#guarantee.leftMs();
+    if (leftMs) return leftMs;
+    const message = "The session was not renewed in time: the sidecar or its quorum did not answer, the clock jumped, or the event loop was blocked, which needs a longer ttlMs.";
+    this.#loseAll(new SynodError(message, "GUARANTEE_ENDED"));
+    return 0;
   }
 
+  /** Keeps the process alive only while the application holds or waits. */
+  adjustRef() {
+    let needed = !this.#failure && this.#listener.hasWaits();
+    for (const claim of this.claims.values()) if ((needed ||= !claim.ended || claim.dropped)) break;
+    if (needed) this.#socket.ref();
+    else this.#socket.unref();
+  }
+
+  /** Call this only when all claims are dropped. */
   async close() {
-    this.closed = true;
-    for (const claim of this.#claims.values()) this.#forget(claim, closed());
-    if (!this.#socket) this.#connecting.abort();
     this.#send({ close: {} });
-    const impatient = setTimeout(() => this.#socket?.destroy(), this.#pingMs + 1000);
-    await this.#running; // until the sidecar has closed the connection
-    clearTimeout(impatient);
+    this.#closing = true;
+    if (this.opened) await atMost(CLOSE_MS, this.retired);
+    this.#giveUp(closed());
   }
 
-  async #run() {
-    do {
-      await this.#serve().catch((cause) => this.#disconnect(this.#sidecar.failure(cause)));
-      if (this.#claims.size) await sleep(RETRY_MS);
-    } while (this.#claims.size);
-    this.#running = undefined;
-  }
-
-  async #serve() {
-    const headers = { connection: "Upgrade", upgrade: "synod-hold" };
-    const { socket } = await this.#sidecar.request("/v1/hold", { headers, signal: this.#connecting.signal });
-    this.#socket = socket.setTimeout(0).setNoDelay();
-    if (!this.#claims.size) socket.unref();
-    this.#send({ open: { ...this.#open, socket: describe(socket) } });
-    this.#ping();
-    // Counted in pings, so that a blocked event loop is not mistaken for a silent sidecar.
-    let silentMs = 0;
-    const pings = setInterval(() => {
-      silentMs += this.#pingMs;
-      if (silentMs > this.#ttlMs + SILENCE_MS) socket.destroy(new Error("timed out"));
-      else this.#ping();
-    }, this.#pingMs).unref();
-    try {
-      for await (const message of messages(socket)) {
-        silentMs = 0;
-        this.#receive(message);
+  /** @param {object} open */
+  async #open(open) {
+    const socket = this.#socket;
+    await this.#sidecar.request(socket, "/v1/hold", { headers: { connection: "Upgrade", upgrade: "synod-hold" } });
+    const parse = lineParser();
+    socket.setEncoding("utf8").on("data", (text) => {
+      try {
+        for (const message of parse(`${text}`)) this.#receive(message);
+      } catch (cause) {
+        this.#giveUp(cause);
       }
-    } finally {
-      clearInterval(pings);
+    });
+    socket.on("error", (cause) => this.#giveUp(cause)).on("end", () => {
+      if (this.#closing && !this.#failure) this.#key = "0";
+      this.#giveUp("the connection was closed");
+    });
+    const first = [{ open: { ...open, socket: describe(socket) } }, { ping: { sequence: this.#guarantee.ping() } }];
+    socket.write(first.map(line).join(""));
+  }
+
+  /** @param {number} pingMs */
+  #tick(pingMs) {
+    this.leftMs();
+    this.#silentMs += pingMs;
+    if (this.#silentMs > SILENCE_MS && ![...this.claims.values()].some((claim) => claim.leftMs())) {
+      return this.#giveUp("timed out");
     }
+    this.#ping();
+    this.#listener.space(BURST);
   }
 
   #ping() {
-    this.#checkGuarantee();
-    if (!this.closed) this.#send({ ping: { sequence: this.#guarantee.ping() } });
-    for (const claim of this.#claims.values()) {
-      if (!claim.granted && performance.now() >= claim.deadline) this.drop(claim, this.#sidecar.failure("timed out"));
-    }
+    if (this.opened) this.#send({ ping: { sequence: this.#guarantee.ping() } });
   }
 
   /** @param {any} message */
   #receive({ opened, pong, granted, ended }) {
-    this.#checkGuarantee(); // first, so that a late pong cannot revive a hold
-    const known = this.#claims.get(Number((granted ?? ended)?.id));
+    if (this.#failure) return;
+    this.#silentMs = 0;
+    this.leftMs(); // first, so that a late pong cannot revive a hold
+    const known = this.claims.get(Number((granted ?? ended)?.id));
     if (opened) {
-      this.#opened = true;
-      for (const claim of this.#claims.values()) this.#ask(claim);
+      this.opened = true;
+      this.number = opened.sessionNumber;
+      this.#key = opened.sessionId ?? "0";
+      this.#listener.ready();
     } else if (pong) {
       this.#guarantee.pong(Number(pong.sequence), parseFloat(pong.guaranteedFor) * 1000);
+      this.#guaranteed = true;
       this.#awaitExpiry();
-      for (const claim of this.#claims.values()) this.#handOut(claim);
+      for (const claim of this.claims.values()) this.#handOut(claim);
+      this.#credit = BURST;
+      this.#listener.ready();
     } else if (granted && known) {
       known.token = BigInt(granted.fencingToken);
       this.#handOut(known);
+    } else if (ended && known?.dropped) {
+      this.#forget(known);
+      this.#listener.space(1);
+    } else if (ended && known?.granted) {
+      known.revoked = true;
+      this.#lose(known, fromSidecar(ended));
+      this.adjustRef();
     } else if (ended && known) {
-      this.#forget(known, known.ended ? undefined : fromSidecar(ended));
-    }
-  }
-
-  /** @param {Claim} claim */
-  #ask(claim) {
-    const now = performance.now();
-    const leftMs = Math.max(0, claim.waitsUntil - now);
-    claim.deadline = now + leftMs + this.#sidecar.timeoutMs;
-    const wait = leftMs === Infinity ? undefined : duration(leftMs);
-    try {
-      this.#send({ hold: { id: claim.id, ...claim.request, wait, bearerToken: this.#sidecar.token() } });
-    } catch (cause) {
-      this.#forget(claim, this.#sidecar.failure(cause));
+      this.#detach(known);
+      this.#listener.refused(known, fromSidecar(ended));
     }
   }
 
   /** @param {Claim} claim */
   #handOut(claim) {
-    if (!claim.token || claim.ended || !this.#guarantee.leftMs()) return;
+    if (!claim.token || claim.granted || !this.leftMs() || claim.ended) return;
     claim.granted = true;
+    claim.alarm.clear();
     claim.decided.fire();
+    this.#listener.granted(claim);
   }
 
   /** A timer may fire early, so it is set again until the guarantee has ended. */
   #awaitExpiry() {
-    clearTimeout(this.#expiry);
-    const leftMs = this.#guarantee.leftMs();
-    if (leftMs) this.#expiry = setTimeout(() => this.#awaitExpiry(), leftMs).unref();
-    else this.#checkGuarantee();
+    const leftMs = this.leftMs();
+    if (leftMs) this.#expiry.set(leftMs, () => this.#awaitExpiry(), false);
   }
 
-  #checkGuarantee() {
-    if (this.#guarantee.leftMs()) return;
-    for (const claim of this.#claims.values()) {
-      if (!claim.granted) continue;
-      const message = "The session was not renewed in time. If the event loop was blocked, use a longer ttlMs.";
-      this.#forget(claim, new SynodError(message, "GUARANTEE_ENDED"));
-      this.#send({ drop: { id: claim.id } });
+  /** @param {SynodError} error */
+  #loseAll(error) {
+    this.#guaranteed = false;
+    this.loss = error;
+    for (const claim of [...this.claims.values()]) {
+      if (claim.dropped) this.#forget(claim);
+      else if (claim.granted) this.#lose(claim, error);
     }
+    this.adjustRef();
   }
 
   /**
    * @param {Claim} claim
-   * @param {SynodError} [error]
+   * @param {SynodError} error
    */
-  #forget(claim, error) {
-    this.#claims.delete(claim.id);
-    if (!this.#claims.size) this.#socket?.unref();
+  #lose(claim, error) {
+    if (claim.ended) return;
     claim.end(error);
-    claim.freed.fire();
+    this.#log(claim.lost.signal.reason.message);
+  }
+
+  /** @param {Claim} claim a wait, which may be sent again */
+  #detach(claim) {
+    this.claims.delete(claim.id);
+    claim.session = undefined;
+    claim.token = 0n;
+  }
+
+  /** @param {Claim} claim */
+  #forget(claim) {
+    this.claims.delete(claim.id);
+    claim.free();
+    this.adjustRef();
+    if (this.#failure && !this.claims.size) this.#emptied.fire();
   }
 
   /** @param {object} message */
   #send(message) {
-    if (this.#socket?.writable) this.#socket.write(`${JSON.stringify(message)}\n`);
+    if (this.opened && !this.#closing && !this.#failure) this.#socket.write(line(message));
   }
 
-  /**
-   * Runs in the same turn of the event loop in which the connection ends, so no work relies on a hold in between.
-   * @param {SynodError} error
-   */
-  #disconnect(error) {
-    const now = performance.now();
-    const passing = error.unavailable || error.reason === "SESSION_EXPIRED";
-    const wasOpen = this.#opened;
-    this.#socket?.destroy();
-    this.#socket = undefined;
-    this.#opened = false;
-    for (const claim of [...this.#claims.values()]) {
-      if (wasOpen) claim.deadline = now >= claim.waitsUntil ? now : now + this.#sidecar.timeoutMs;
-      if (claim.granted || !passing || now >= claim.deadline) this.#forget(claim, error);
-      else claim.token = 0n; // the wait continues on the next connection
-    }
-    this.#guarantee = new Guarantee(this.#ttlMs);
-    clearTimeout(this.#expiry);
+  /** @param {unknown} cause */
+  #giveUp(cause) {
+    if (this.#failure) return;
+    this.#failure = this.#sidecar.failure(cause);
+    clearInterval(this.#pings);
+    this.#expiry.clear();
+    const waits = [...this.claims.values()].filter((claim) => !claim.granted);
+    for (const claim of waits) this.#detach(claim);
+    this.#listener.givenUp(this.#failure, waits);
+    this.#loseAll(this.#failure);
+    if (!this.claims.size) this.#emptied.fire();
   }
+
+  /** No time limit applies, because a session does not expire while the cluster has no leader. */
+  async #retire() {
+    this.#socket.destroy();
+    while (this.#key !== "0") {
+      try {
+        await this.#sidecar.callOnce("SessionService/CloseSession", { sessionId: this.#key }, CLOSE_MS);
+        return;
+      } catch (cause) {
+        if (this.#closing || !isTemporary(this.#sidecar.failure(cause))) return; // the session ends after its TTL
+      }
+      await sleep(RETRY_MS, undefined, { ref: false });
+    }
+  }
+}
+
+/** @param {object} message */
+function line(message) {
+  return `${JSON.stringify(message)}\n`;
 }
 
 /** @param {number} ms */

@@ -1,57 +1,22 @@
 import assert from "node:assert/strict";
-import { execFile } from "node:child_process";
-import { randomUUID } from "node:crypto";
 import { once } from "node:events";
-import { createServer } from "node:net";
-import { after, beforeEach, test } from "node:test";
+import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
-import { promisify } from "node:util";
-import { Client, LockLost, LockTimeout, SynodError } from "@synod/client";
-import { startSidecar } from "@synod/client/testing";
-
-const PATIENCE_MS = 60_000;
-const sidecar = await startSidecar();
-let namespace, synod;
-
-after(() => sidecar.stop());
-beforeEach(() => {
-  namespace = randomUUID();
-  synod = sidecar.client({ namespace });
-});
-
-async function until(condition) {
-  const deadline = performance.now() + PATIENCE_MS;
-  while (!(await condition())) {
-    assert.ok(performance.now() < deadline, `${condition}`);
-    await sleep(10);
-  }
-}
-
-async function call(method, request) {
-  const body = JSON.stringify({ namespace, ...request });
-  const response = await fetch(`http://${sidecar.httpEndpoint}/v1/${method}`, { method: "POST", body });
-  assert.ok(response.ok);
-  return response.json();
-}
-
-const breakLock = (name) => call("LockService/BreakLock", { name, reason: "a test" });
-const queued = async (name) => (await call("LockService/GetLock", { name })).lock.queue.length;
-
-async function listen(t, onConnection) {
-  const server = createServer(onConnection).listen(0, "127.0.0.1");
-  await once(server, "listening");
-  t.after(() => server.close());
-  return { server, endpoint: `127.0.0.1:${server.address().port}` };
-}
+import { Client, escape, LockLost, LockTimeout, SynodError } from "@synod/client";
+import { breakLock, call, isLate, listen, namespace, PATIENCE_MS, queued, run, sidecar, synod, until } from "./fixture.js";
+import "./waits.js"; // in this process, so that all tests share one member
+import "./work.js";
 
 test("a lock excludes others until its work ends", async () => {
   const first = await synod.withLock("a", {}, async (hold) => {
     hold.ensureHeld();
     await assert.rejects(synod.lock("a", { waitMs: 0 }), LockTimeout);
-    await assert.rejects(synod.lock("a", { waitMs: 50 }), LockTimeout);
+    await assert.rejects(synod.lock("a", { waitMs: 50 }), isLate);
+    assert.ok(hold.guaranteedForMs > 0 && hold.guaranteedForMs < 10_000);
     return hold;
   });
   assert.throws(() => first.ensureHeld(), LockLost);
+  assert.equal(first.guaranteedForMs, 0);
   assert.equal(first.signal.aborted, false);
   const second = await synod.lock("a", { waitMs: 0 });
   assert.ok(second.token > first.token);
@@ -109,10 +74,7 @@ test("a program ends without close() when it holds nothing", async () => {
   const program = `import { Client } from "@synod/client";
     const synod = new Client();
     for (const name of ["a", "b"]) await synod.withLock(name, {}, () => console.log(name));`;
-  const env = { SYNOD_HTTP_ENDPOINT: sidecar.httpEndpoint, SYNOD_NAMESPACE: namespace };
-  const options = { env, cwd: new URL(".", import.meta.url), timeout: PATIENCE_MS };
-  const { stdout } = await promisify(execFile)(process.execPath, ["--input-type=module", "-e", program], options);
-  assert.equal(stdout, "a\nb\n");
+  assert.equal(await run("module", program), "a\nb\n");
 });
 
 test("a candidate follows the leader and campaigns again after a loss", async () => {
@@ -188,9 +150,9 @@ test("a bad argument is refused and costs no other lock", async () => {
 
 test("no sidecar is an error that says what to do", async (t) => {
   const { server, endpoint } = await listen(t, (socket) => socket.resume());
-  const client = new Client({ endpoint, timeoutMs: 50 });
-  const expected = { code: "SIDECAR_UNAVAILABLE", unavailable: true, message: /synodctl dev/ };
-  for (let round = 0; round < 2; round++) {
+  for (const message of [/timed out/, /synodctl dev/]) {
+    const client = new Client({ endpoint, timeoutMs: 300 });
+    const expected = { code: "SIDECAR_UNAVAILABLE", unavailable: true, message };
     await assert.rejects(client.lock("a"), expected);
     await assert.rejects(client.get("k"), expected);
     await assert.rejects(client.watch().next(), expected);
@@ -199,7 +161,7 @@ test("no sidecar is an error that says what to do", async (t) => {
 });
 
 test("a write without an answer may have been applied", async (t) => {
-  const { endpoint } = await listen(t, (socket) => socket.destroy());
+  const { endpoint } = await listen(t, (socket) => socket.once("data", () => socket.destroy()));
   await assert.rejects(new Client({ endpoint }).put("k", "v"), { maybeApplied: true });
 });
 
@@ -221,4 +183,53 @@ test("a connection that stays silent is closed", async (t) => {
 
 test("a missing token file is named", async () => {
   await assert.rejects(sidecar.client({ tokenFile: "/dev/null/none" }).lock("a"), { message: /SYNOD_TOKEN_FILE/ });
+});
+
+test("an observer sees each leader, and no waiting candidate", async () => {
+  const leaders = synod.observe("e/1");
+  const next = async () => (await leaders.next()).value?.token;
+  assert.equal(await next(), undefined);
+  const first = await synod.lead("e/1");
+  assert.equal(await next(), first.token);
+  await assert.rejects(synod.lead("e/1", { waitMs: 0 }), LockTimeout);
+  await first.release();
+  assert.equal(await next(), undefined);
+  const second = await synod.lead("e/1");
+  assert.equal(await next(), second.token);
+  await leaders.return();
+});
+
+test("names are escaped as in Java", () => {
+  for (const name of ["orders/a_b-4.2", "x".repeat(160)]) assert.equal(escape(name), name);
+  assert.equal(escape("order:42"), "order_42.da68380de022bac727782efee3c495d4");
+  assert.equal(escape(""), ".e3b0c44298fc1c149afbf4c8996fb924");
+  assert.equal(escape("größe🔒"), "gr__e_.50ce96f8c81608010035fd96082d38c5");
+  assert.equal(escape("x".repeat(161)), `${"x".repeat(64)}.fdb7f3c40645e79ca4c5d1638753243c`);
+  assert.equal(escape("\ud800"), escape("?"));
+});
+
+test("require and import give the same classes", async () => {
+  const program = `const { LockLost } = require("@synod/client");
+    const { startSidecar } = require("@synod/client/testing");
+    import("@synod/client").then((imported) => console.log(imported.LockLost === LockLost, typeof startSidecar));`;
+  // Like Jest and Node before 20.19.
+  const NODE_OPTIONS = process.features.require_module ? "--no-experimental-require-module" : "";
+  assert.equal(await run("commonjs", program, { NODE_OPTIONS }), "true function\n");
+});
+
+test("no request goes to an HTTP proxy", async (t) => {
+  const paths = [];
+  const { endpoint } = await listen(t, (socket) => {
+    socket.on("error", () => {}).once("data", (data) => {
+      paths.push(new URL(`${data}`.split(" ")[1]).pathname);
+      socket.end("HTTP/1.1 204 OK\r\n\r\n");
+    });
+  });
+  const program = `require("global-agent").bootstrap();
+    require("http").get("http://${sidecar.httpEndpoint}/control", (response) => response.resume());
+    const synod = new (require("@synod/client").Client)();
+    synod.withLock("a", {}, async () => { await synod.put("k", "v"); for await (const _ of synod.watch()) break; });`;
+  const url = `http://${endpoint}`;
+  await run("commonjs", program, { GLOBAL_AGENT_HTTP_PROXY: url, HTTP_PROXY: url, NODE_USE_ENV_PROXY: "1" });
+  assert.deepEqual(paths, ["/control"]);
 });

@@ -42,3 +42,12 @@ test("a clock that is set back does not extend it", () => {
   steady += 9000;
   assert.equal(guarantee.leftMs(), 0);
 });
+
+test("a sleep also ends it after the clock was set back", () => {
+  guarantee.pong(guarantee.ping(), 9000);
+  wall -= 3_600_000;
+  steady += 1000;
+  guarantee.pong(guarantee.ping(), 9000);
+  wall += 60_000;
+  assert.equal(guarantee.leftMs(), 0);
+});

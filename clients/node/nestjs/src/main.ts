@@ -1,0 +1,17 @@
+// The real program for the part "restarts" of clients/check (docs/internals/clients.md).
+import { Module, type OnApplicationShutdown } from "@nestjs/common";
+import { NestFactory } from "@nestjs/core";
+import { setTimeout as sleep } from "node:timers/promises";
+import { ReportsModule, Steps } from "./reports";
+
+@Module({ imports: [ReportsModule] })
+class Application implements OnApplicationShutdown {
+  /** The process outlives its client, so that an early release would show as an overlap. */
+  onApplicationShutdown() {
+    return sleep(500);
+  }
+}
+
+void NestFactory.createApplicationContext(Application).then((application) => {
+  application.enableShutdownHooks().get(Steps).write(0n, "ready");
+});

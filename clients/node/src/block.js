@@ -1,0 +1,63 @@
+import { AsyncLocalStorage } from "node:async_hooks";
+import { isGeneratorFunction } from "node:util/types";
+import { check, SynodError } from "./errors.js";
+
+/** @import { Claim } from "./claim.js" */
+/** @import { Hold } from "./hold.js" */
+
+const GENERATOR = "A generator runs after the callback has returned, and so without the lock. Iterate it inside an async callback.";
+const OBSERVABLE = "An Observable runs after the callback has returned, and so without the lock. Return lastValueFrom(observable).";
+
+/** @type {AsyncLocalStorage<{ claim: Claim }[]>} */
+const enclosing = new AsyncLocalStorage();
+/** @type {Set<{ claim: Claim }>} */
+const running = new Set();
+
+/** The blocks from which the current code was called. Waiting for the end of one of them would be a deadlock. */
+export function enclosingBlocks() {
+  return enclosing.getStore()?.filter((block) => running.has(block)) ?? [];
+}
+
+/** @param {unknown} work */
+export function checkWork(work) {
+  check(typeof work === "function", "The work is not a function. Pass a callback as the last argument.");
+  check(!isGeneratorFunction(work), GENERATOR);
+}
+
+/**
+ * Runs a block: a callback for which the client waits before it gives the claim away.
+ * @template T
+ * @param {Claim} claim
+ * @param {Hold} hold
+ * @param {(hold: Hold) => T | Promise<T>} work
+ * @returns {Promise<T>}
+ */
+export async function runBlock(claim, hold, work, { failureEndsHold = true } = {}) {
+  hold.ensureHeld();
+  const block = { claim };
+  running.add(block);
+  claim.blocks++;
+  try {
+    const result = await enclosing.run([...enclosingBlocks(), block], work, hold);
+    checkFinished(result);
+    if (!hold.held) hold.signal.throwIfAborted();
+    return result;
+  } catch (error) {
+    // Node's own functions wrap the reason of a signal in an AbortError. Under Jest, it is no instance of Error.
+    if (hold.signal.aborted && /** @type {Error} */ (error)?.name === "AbortError") throw hold.signal.reason;
+    // Other tasks of the callback may still run, as after Promise.all.
+    if (failureEndsHold && hold.held) claim.end(new SynodError("Its callback has failed.", "WORK_FAILED"));
+    throw error;
+  } finally {
+    running.delete(block);
+    if (!running.size) enclosing.disable(); // before Node 24, it slows down all promises of the process
+    claim.leaveBlock();
+  }
+}
+
+/** @param {any} result */
+function checkFinished(result) {
+  const has = (/** @type {PropertyKey} */ method) => method in Object(result) && typeof result[method] === "function";
+  check(!(has("next") && has("throw")), GENERATOR);
+  check(!has("@@observable") && !has(Reflect.get(Symbol, "observable") ?? "@@observable"), OBSERVABLE);
+}

@@ -1,0 +1,167 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { checkWork, runBlock } from "./block.js";
+import { closed, notGranted, SynodError } from "./errors.js";
+import { Hold } from "./hold.js";
+import { atMost, checkWait, event } from "./waiting.js";
+
+/** @import { Claim } from "./claim.js" */
+/** @import { WaitOptions } from "./client.js" */
+
+const PAUSE_MS = 1000;
+
+/** Campaigns in the background until it is closed, and again after each loss or error. */
+export class Candidate {
+  #claims;
+  #claim;
+  /** @type {Hold | undefined} */
+  #hold;
+  #closing = new AbortController();
+  /** @type {Promise<void> | undefined} */
+  #firstOutcome;
+  /** @type {Set<(refusal?: SynodError) => void>} */
+  #waiters = new Set();
+
+  /**
+   * Only the client creates candidates.
+   * @param {import("./claims.js").Claims} claims
+   * @param {() => Claim} newClaim
+   * @param {(error: Error) => void} [onError]
+   */
+  constructor(claims, newClaim, onError) {
+    this.#claims = claims;
+    this.#claim = newClaim();
+    claims.add(this.#claim);
+    claims.onClose.add(this.#stop);
+    void this.#run(newClaim, onError).finally(this.#stop);
+  }
+
+  /** The leadership with its token and signal, or undefined while this candidate does not lead. */
+  get hold() {
+    return this.#hold?.held ? this.#hold : undefined;
+  }
+
+  /** Whether this candidate leads at this moment. It is false until the first campaign has an answer. */
+  get isLeader() {
+    return this.hold !== undefined;
+  }
+
+  /**
+   * Resolves to the leadership. It rejects with a LockTimeout, or if the campaign is refused or the candidate is
+   * closed. The end of this wait does not end the campaign.
+   * @param {WaitOptions} [options]
+   * @returns {Promise<Hold>}
+   */
+  async waitUntilElected({ waitMs = Infinity, signal } = {}) {
+    checkWait(waitMs);
+    if (!waitMs && !signal?.aborted) await this.#awaitFirstOutcome();
+    const deadline = performance.now() + waitMs;
+    /** @type {SynodError | undefined} */
+    let refusal;
+    for (;;) {
+      signal?.throwIfAborted();
+      this.#closing.signal.throwIfAborted();
+      const { hold } = this;
+      if (hold) return hold;
+      if (refusal) throw refusal;
+      const leftMs = deadline - performance.now();
+      if (leftMs <= 0) throw notGranted(this.#claim.name, waitMs, (this.#hold ? undefined : this.#claim.error) ?? this.#claims.obstacle);
+      const change = event();
+      const waiter = (/** @type {SynodError | undefined} */ error) => {
+        refusal = error;
+        change.fire();
+      };
+      this.#waiters.add(waiter);
+      signal?.addEventListener("abort", change.fire);
+      await atMost(leftMs, change.fired);
+      signal?.removeEventListener("abort", change.fire);
+      this.#waiters.delete(waiter);
+    }
+  }
+
+  /**
+   * Waits until this candidate leads, and runs `work` once, as `withLock` does. The candidate still leads afterwards.
+   * But if `work` fails, it resigns, and campaigns again later.
+   * @template T
+   * @param {WaitOptions} options
+   * @param {(hold: Hold) => T | Promise<T>} work
+   * @returns {Promise<T>}
+   */
+  async whileLeading(options, work) {
+    checkWork(work);
+    const hold = await this.waitUntilElected(options);
+    return runBlock(this.#claim, hold, work);
+  }
+
+  /**
+   * Runs a scheduled job if this candidate leads, and otherwise resolves to undefined. At the start, it waits for the
+   * outcome of the first campaign. An error of the job does not end the leadership, which other jobs may be using.
+   * @template T
+   * @param {(hold: Hold) => T | Promise<T>} work
+   * @returns {Promise<T | undefined>}
+   */
+  async ifLeader(work) {
+    checkWork(work);
+    await this.#awaitFirstOutcome();
+    const { hold } = this;
+    return hold && runBlock(this.#claim, hold, work, { failureEndsHold: false });
+  }
+
+  /**
+   * Leaves the queue, or aborts the signal and resigns when running callbacks have ended, at the latest after one TTL.
+   * Inside such a callback, this resolves without waiting.
+   */
+  async close() {
+    this.#stop();
+    const { reason } = this.#closing.signal;
+    if (!this.#hold) return this.#claims.cancel(this.#claim, reason);
+    this.#claim.end(reason);
+    await this.#hold.release();
+  }
+
+  [Symbol.asyncDispose]() {
+    return this.close();
+  }
+
+  #awaitFirstOutcome() {
+    return (this.#firstOutcome ??= this.#claims.outcome(this.#claim));
+  }
+
+  #stop = () => {
+    this.#claims.onClose.delete(this.#stop);
+    this.#closing.abort(this.#claims.closed ? closed() : new SynodError("The candidate is closed.", "CANDIDATE_CLOSED"));
+    for (const waiter of this.#waiters) waiter();
+  };
+
+  /**
+   * @param {() => Claim} newClaim
+   * @param {(error: Error) => void} [onError]
+   */
+  async #run(newClaim, onError) {
+    const { signal } = this.#closing;
+    const { ttlMs, log } = this.#claims.settings;
+    const pause = (/** @type {number} */ ms) => sleep(ms, undefined, { signal }).catch(() => {});
+    let reported = "";
+    for (;;) {
+      const claim = this.#claim;
+      await claim.decided.fired;
+      if (claim.granted) this.#hold = new Hold(claim);
+      for (const waiter of this.#waiters) waiter(claim.granted ? undefined : claim.error);
+      await claim.over.fired;
+      const { error, granted } = claim;
+      if (!error || error.reason === "LOCK_NOT_HELD" || signal.aborted) return; // released or closed
+      if (granted || error.reason !== reported) {
+        if (!granted) log(`The candidate for "${claim.name}" does not lead, and keeps trying. ${error.message}`);
+        void Promise.resolve(error).then(onError); // its failure must not end the campaign
+      }
+      reported = error.reason;
+      if (granted) await pause(Math.min(ttlMs / 10, PAUSE_MS)); // for work outside of callbacks
+      claim.dropAfterBlocks();
+      await claim.freed.fired;
+      if (!granted || error.reason === "WORK_FAILED") await pause(PAUSE_MS);
+      if (signal.aborted) return;
+      this.#hold = undefined;
+      this.#claim = newClaim();
+      this.#claims.add(this.#claim);
+    }
+  }
+}

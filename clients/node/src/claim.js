@@ -1,0 +1,102 @@
+import { LockLost } from "./errors.js";
+import { Alarm, event } from "./waiting.js";
+
+/**
+ * One request for a lock or a leadership. It waits, is granted, ends, is dropped, and is freed, in this order. Between
+ * its end and its drop, the application may no longer rely on it, but it keeps others out while the work stops.
+ */
+export class Claim {
+  /**
+   * The session in which the sidecar was asked for it.
+   * @type {import("./session.js").Session | undefined}
+   */
+  session;
+  id = 0;
+  token = 0n;
+  /** Whether the application got the token. */
+  granted = false;
+  ended = false;
+  dropped = false;
+  /** Whether the sidecar has taken the grant away, so that it would not answer a drop. */
+  revoked = false;
+  /** The number of callbacks that run under it. */
+  blocks = 0;
+  /** @type {import("./errors.js").SynodError | undefined} */
+  error;
+  /** @type {AbortController} */
+  lost = new AbortController();
+  /** The time limit of the current step. */
+  alarm = new Alarm();
+  /** It was granted or has ended. */
+  decided = event();
+  /** It has ended. */
+  over = event();
+  /** It was dropped. */
+  left = event();
+  /** The sidecar confirmed the drop, or is not expected to. */
+  freed = event();
+  #dropsAfterBlocks = false;
+
+  /**
+   * @param {string} name
+   * @param {object} request
+   * @param {number} waitMs
+   */
+  constructor(name, request, waitMs) {
+    this.name = name;
+    /** @type {"lock" | "election"} */
+    this.kind = "lock" in request ? "lock" : "election";
+    this.request = request;
+    this.waitMs = waitMs;
+    this.waitsUntil = performance.now() + waitMs;
+  }
+
+  /** Returns the remaining guarantee, and notices if it has ended. */
+  leftMs() {
+    const leftMs = this.session?.leftMs() ?? 0;
+    // The listener of another hold may ask before the session has notified this one.
+    if (this.granted && !leftMs) this.end(this.session?.loss);
+    return this.granted && !this.ended ? leftMs : 0;
+  }
+
+  /**
+   * With an error, the work gets its signal, and one TTL to stop. Listeners may call the client before this returns.
+   * @param {import("./errors.js").SynodError} [error]
+   */
+  end(error) {
+    if (this.ended) return;
+    this.ended = true;
+    this.error = error;
+    this.decided.fire();
+    this.over.fire();
+    if (!error || !this.granted || !this.session) return;
+    this.alarm.set(this.session.ttlMs, () => this.drop(), this.blocks > 0);
+    const message = `"${this.name}" was lost, so stop the work that depends on it. ${error.message}`;
+    this.error = new LockLost(message, error.reason);
+    this.lost.abort(this.error);
+  }
+
+  drop() {
+    this.leftMs(); // a loss that nobody has noticed yet is still a loss
+    if (this.dropped) return;
+    this.dropped = true;
+    this.left.fire();
+    this.end();
+    if (this.session) this.session.drop(this);
+    else this.free();
+  }
+
+  dropAfterBlocks() {
+    this.#dropsAfterBlocks = true;
+    if (!this.blocks) this.drop();
+  }
+
+  leaveBlock() {
+    if (!--this.blocks && this.#dropsAfterBlocks) this.drop();
+  }
+
+  free() {
+    this.alarm.clear();
+    this.freed.fire();
+  }
+}

@@ -1,0 +1,284 @@
+import { enclosingBlocks } from "./block.js";
+import { closed, isTemporary, LockTimeout, notGranted } from "./errors.js";
+import { Session } from "./session.js";
+import { RETRY_MS } from "./sidecar.js";
+import { Alarm, atMost, CALLS_MAX, tooManyCalls, Turns } from "./waiting.js";
+
+/** @import { Claim } from "./claim.js" */
+/** @import { SynodError } from "./errors.js" */
+
+/** Further waits for a name stay in the client. Grants do not count, so readers and semaphores are not limited. */
+const WAITS_PER_NAME = 8;
+/** How long the answer of the sidecar may take after the limit of a wait. */
+const ANSWER_MS = 1800;
+/** The reasons with which a wait ends together with its session. */
+const SESSION_ENDED = ["SESSION_EXPIRED", "SESSION_CLOSED", "SESSION_NOT_FOUND", "CLAIM_LOST"];
+
+/** All claims of a client. It queues the waits, enforces their limits, and moves them from one session to the next. */
+export class Claims {
+  #sidecar;
+  /** @type {Session | undefined} */
+  #session;
+  /**
+   * Includes those that were given up and are not closed yet.
+   * @type {Set<Session>}
+   */
+  #sessions = new Set();
+  /** @type {Alarm | undefined} */
+  #reconnection;
+  /**
+   * Each claim that waits, with the latest reason for which the sidecar refused it.
+   * @type {Map<Claim, SynodError | undefined>}
+   */
+  #waits = new Map();
+  /** @type {Map<string, Turns<Claim>>} */
+  #queues = new Map();
+  /**
+   * Waits that have their turn, and are sent as soon as a session accepts them.
+   * @type {Set<Claim>}
+   */
+  #unsent = new Set();
+  /**
+   * Waits that have their turn, and are sent again when the sidecar may have space.
+   * @type {Set<Claim>}
+   */
+  #postponed = new Set();
+  /**
+   * Why the latest session failed, until another one is open.
+   * @type {SynodError | undefined}
+   */
+  #outage;
+  #outageLogged = false;
+  /** @type {Promise<void> | undefined} */
+  #closing;
+  closed = false;
+  /** @type {Set<() => void>} */
+  onClose = new Set();
+
+  /**
+   * @param {import("./sidecar.js").Sidecar} sidecar
+   * @param {import("./session.js").Settings} settings
+   */
+  constructor(sidecar, settings) {
+    this.#sidecar = sidecar;
+    this.settings = settings;
+  }
+
+  /** Whether a callback runs under a claim. */
+  get working() {
+    return this.#granted().some((claim) => claim.blocks);
+  }
+
+  /** Why nothing can be granted at this moment, if that is known. */
+  get obstacle() {
+    return this.#outage ?? (this.#session?.leftMs() ? undefined : this.#session?.delay());
+  }
+
+  /** @param {Claim} claim */
+  add(claim) {
+    if (this.closed) throw closed();
+    if (this.#waits.size >= CALLS_MAX) return this.#end(claim, tooManyCalls());
+    this.#waits.set(claim, undefined);
+    const queue = this.#queues.get(queueOf(claim)) ?? new Turns(WAITS_PER_NAME, (next) => this.#unsent.add(next));
+    this.#queues.set(queueOf(claim), queue);
+    queue.enter(claim);
+    this.#limit(claim, queue);
+    this.#proceed();
+  }
+
+  /**
+   * Ends a wait, or a grant whose work is not waited for.
+   * @param {Claim} claim
+   * @param {SynodError} [error]
+   */
+  cancel(claim, error) {
+    this.#end(claim, error);
+    this.#proceed();
+  }
+
+  /**
+   * Waits until a campaign is decided or another candidate leads. The stream does not report a place in the queue, so
+   * this asks for the leader.
+   * @param {Claim} claim
+   */
+  async outcome(claim) {
+    const { namespace, log } = this.settings;
+    const deadline = performance.now() + this.#sidecar.timeoutMs;
+    while (this.#waits.has(claim)) {
+      const leftMs = deadline - performance.now();
+      if (leftMs <= 0) return log(`The campaign for "${claim.name}" has no answer yet, so its jobs are skipped.`);
+      if (claim.session) {
+        const call = this.#sidecar.callOnce("ElectionService/GetLeader", { namespace, name: claim.name }, leftMs);
+        const answer = call.catch(() => {}); // the campaign itself reports refusals and outages
+        const leader = (await Promise.race([answer, claim.decided.fired]))?.leader;
+        const own = [...this.#sessions].some(({ number }) => number === leader?.claimant.sessionId);
+        if (leader && (!own || this.#granted().some(({ token }) => `${token}` === leader.fencingToken))) return;
+      }
+      await atMost(RETRY_MS, claim.decided.fired);
+    }
+  }
+
+  async close() {
+    const inside = enclosingBlocks().some(({ claim }) => claim.session && this.#sessions.has(claim.session));
+    if (!this.closed) {
+      this.closed = true;
+      this.#closing = this.#close();
+    }
+    await undefined; // a listener of a signal may call this before #closing is set
+    if (!inside) await this.#closing;
+  }
+
+  async #close() {
+    this.#reconnection?.clear();
+    for (const claim of [...this.#waits.keys()]) this.#end(claim, closed());
+    const granted = this.#granted();
+    for (const claim of granted) claim.end(closed());
+    for (const listener of this.onClose) listener();
+    for (const claim of granted) claim.dropAfterBlocks();
+    await Promise.all(granted.map((claim) => claim.left.fired));
+    await Promise.all([...this.#sessions].map((session) => session.close()));
+  }
+
+  #granted() {
+    return [...this.#sessions].flatMap((session) => [...session.claims.values()]).filter((claim) => claim.granted);
+  }
+
+  /**
+   * @param {Claim} claim
+   * @param {Turns<Claim>} queue
+   */
+  #limit(claim, queue) {
+    const fail = () => {
+      const obstacle = this.obstacle ?? this.#waits.get(claim) ?? claim.session?.delay();
+      this.cancel(claim, notGranted(claim.name, claim.waitMs, obstacle));
+    };
+    const atLimit = () => {
+      if (queue.queued.has(claim) && !this.obstacle) fail();
+      else claim.alarm.set(ANSWER_MS, fail);
+    };
+    const wait = () => claim.alarm.set(claim.waitsUntil - performance.now(), atLimit);
+    const { timeoutMs, reached } = this.#sidecar;
+    if (!claim.waitMs) claim.alarm.set(timeoutMs, fail);
+    else if (reached || claim.waitMs < timeoutMs) wait();
+    else claim.alarm.set(timeoutMs, () => (this.#sidecar.reached ? wait() : fail()));
+  }
+
+  /**
+   * @param {Claim} claim
+   * @param {SynodError} [error]
+   */
+  #end(claim, error) {
+    this.#dequeue(claim);
+    claim.end(error);
+    claim.drop();
+  }
+
+  /** @param {Claim} claim */
+  #dequeue(claim) {
+    if (!this.#waits.delete(claim)) return;
+    this.#unsent.delete(claim);
+    this.#postponed.delete(claim);
+    const queue = this.#queues.get(queueOf(claim));
+    queue?.leave(claim);
+    if (queue?.idle) this.#queues.delete(queueOf(claim));
+  }
+
+  /** Connects if necessary, and sends the waits that have their turn. */
+  #proceed() {
+    if (this.#waits.size && !this.#reconnection) this.#session ??= this.#connect();
+    for (const claim of this.#unsent) {
+      if (!this.#session?.acceptsClaims) break;
+      this.#unsent.delete(claim);
+      try {
+        this.#session.ask(claim);
+      } catch (cause) {
+        this.#end(claim, this.#sidecar.failure(cause));
+      }
+    }
+    this.#session?.adjustRef();
+  }
+
+  #connect() {
+    /** @type {Session} */
+    const session = new Session(this.#sidecar, this.settings, {
+      hasWaits: () => this.#waits.size > 0,
+      ready: () => {
+        if (this.#outageLogged) this.settings.log("The client is connected to its sidecar again.");
+        this.#outageLogged = false;
+        this.#outage = undefined;
+        this.#proceed();
+      },
+      space: (count) => this.#resume(count),
+      granted: (claim) => {
+        this.#dequeue(claim);
+        this.#proceed();
+      },
+      refused: (claim, error) => this.#refused(claim, error),
+      givenUp: (error, waits) => this.#givenUp(session, error, waits),
+    });
+    this.#sessions.add(session);
+    void session.retired.then(() => this.#sessions.delete(session));
+    return session;
+  }
+
+  /**
+   * @param {Claim} claim
+   * @param {SynodError} error
+   */
+  #refused(claim, error) {
+    if (error instanceof LockTimeout) return this.cancel(claim, notGranted(claim.name, claim.waitMs));
+    const late = error.unavailable && performance.now() >= claim.waitsUntil;
+    if (late || !isPassing(error)) return this.cancel(claim, error);
+    this.#waits.set(claim, error);
+    this.#postponed.add(claim);
+  }
+
+  /** @param {number} count */
+  #resume(count) {
+    for (const claim of this.#postponed) {
+      if (!count--) break;
+      this.#postponed.delete(claim);
+      this.#unsent.add(claim);
+    }
+    this.#proceed();
+  }
+
+  /**
+   * @param {Session} session
+   * @param {SynodError} error
+   * @param {Claim[]} waits
+   */
+  #givenUp(session, error, waits) {
+    this.#session = undefined;
+    if (this.closed) return;
+    // The error of an open stream may concern a single claim. If it concerns all, the next session fails to open.
+    if (session.opened ? error.reason === "MALFORMED" : !isPassing(error)) {
+      for (const claim of [...this.#waits.keys()]) this.#end(claim, error);
+      return;
+    }
+    this.#outage = error;
+    if (!this.#outageLogged && this.#sidecar.reached && (this.#waits.size || session.claims.size)) {
+      this.#outageLogged = true;
+      this.settings.log(`The client has no session. Calls that wait continue in the next one. ${error.message}`);
+    }
+    this.#unsent = new Set([...waits, ...this.#postponed, ...this.#unsent]);
+    this.#postponed.clear();
+    this.#reconnection = new Alarm().set(RETRY_MS, () => {
+      this.#reconnection = undefined;
+      this.#proceed();
+    });
+  }
+}
+
+/** @param {SynodError} error */
+function isPassing(error) {
+  return isTemporary(error) || SESSION_ENDED.includes(error.reason);
+}
+
+/**
+ * A claim that tries once must not queue behind those that wait.
+ * @param {Claim} claim
+ */
+function queueOf({ kind, name, waitMs }) {
+  return `${waitMs ? "wait" : "try"} ${kind} ${name}`;
+}

@@ -1,0 +1,15 @@
+import { createHash } from "node:crypto";
+import { check } from "./errors.js";
+
+/**
+ * Returns a valid name for any text, such as `order:42`. All clients of Synod return the same name for the same text.
+ * A valid name of at most 160 characters is returned as it is.
+ * @param {string} text
+ */
+export function escape(text) {
+  check(typeof text === "string", `the text has the type ${typeof text}; use a string`);
+  if (/^[\w./-]{1,160}$/.test(text)) return text;
+  // Java encodes half of a surrogate pair as a question mark.
+  const hash = createHash("sha256").update(text.replace(/\p{Surrogate}/gu, "?")).digest("hex");
+  return `${text.replace(/[^\w./-]/gu, "_").slice(0, 64)}.${hash.slice(0, 32)}`;
+}
