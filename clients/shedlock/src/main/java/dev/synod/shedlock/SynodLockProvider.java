@@ -53,7 +53,9 @@ public final class SynodLockProvider implements ExtensibleLockProvider {
      * @throws IllegalStateException if this thread runs no such job
      */
     public static LockHandle currentLock() {
-        return Run.current().handle();
+        return JobRun.current().orElseThrow(() -> new IllegalStateException("""
+                this thread runs no job that Synod has locked; call this method in a job with \
+                @SchedulerLock, and pass the result to other threads""")).lock();
     }
 
     /** Returns the fencing token of the {@link #currentLock}. */
@@ -80,7 +82,7 @@ public final class SynodLockProvider implements ExtensibleLockProvider {
                 return Optional.empty();
             }
             return coordination.lock(name).tryAcquire()
-                    .flatMap(handle -> Run.start(handle, next, job, limited));
+                    .flatMap(handle -> JobRun.start(handle, next, job, limited));
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             return Optional.empty();

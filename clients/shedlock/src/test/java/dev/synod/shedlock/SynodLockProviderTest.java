@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.synod.client.Coordination;
 import dev.synod.client.LockHandle;
+import dev.synod.client.Loss;
 import dev.synod.client.SessionState;
 import dev.synod.client.Value;
 import dev.synod.testkit.SynodTest;
@@ -51,11 +52,11 @@ final class SynodLockProviderTest {
     }
 
     @Test
-    void theEndOfASessionFreesAJobButNotBeforeItsLockAtLeastFor() {
+    void theEndOfASessionFreesAJobButNotBeforeItsLockAtLeastFor(TestCluster cluster) {
         SimpleLock often = first.lock(job("often", HOUR, ZERO)).orElseThrow();
         SimpleLock hourly = first.lock(job("hourly", HOUR, HOUR)).orElseThrow();
 
-        a.close();
+        cluster.expireSession(a.session());
 
         second.lock(job("often", HOUR, ZERO)).orElseThrow().unlock();
         assertThat(second.lock(job("hourly", HOUR, HOUR))).isEmpty();
@@ -69,7 +70,7 @@ final class SynodLockProviderTest {
         second.lock(job("job", HOUR, Duration.ofNanos(1))).orElseThrow().unlock();
         LockHandle late = a.lock("shedlock/job").acquire();
 
-        assertThat(Run.start(late, read, job("job", HOUR, ZERO), true)).isEmpty();
+        assertThat(JobRun.start(late, read, job("job", HOUR, ZERO), true)).isEmpty();
         assertThat(a.lock("shedlock/job").view().holders()).isEmpty();
     }
 
@@ -83,6 +84,33 @@ final class SynodLockProviderTest {
         assertThat(second.lock(job("slow", HOUR, ZERO))).isEmpty();
         limited.unlock();
         slow.unlock();
+    }
+
+    @Test
+    void aJobGetsItsSignalBeforeLockAtMostForReleasesItsLock() throws Exception {
+        SimpleLock lock = first.lock(job("job", HOUR, ZERO)).orElseThrow();
+        CompletableFuture<Loss> signal = new CompletableFuture<>();
+        SynodLockProvider.currentLock().onLost(signal::complete);
+
+        SimpleLock brief = lock.extend(Duration.ofMillis(1), ZERO).orElseThrow();
+
+        b.lock("shedlock/job").acquire(PATIENCE).close();
+        assertThat(signal).isDone();
+        brief.unlock();
+    }
+
+    @Test
+    void closingTheClientSignalsAJobAndWaitsForIt() {
+        SimpleLock lock = first.lock(job("job", HOUR, ZERO)).orElseThrow();
+        CompletableFuture<Loss> signal = new CompletableFuture<>();
+        SynodLockProvider.currentLock().onLost(signal::complete);
+
+        var closed = CompletableFuture.runAsync(a::close, Thread::startVirtualThread);
+
+        assertThat(signal).succeedsWithin(PATIENCE);
+        assertThat(second.lock(job("job", HOUR, ZERO))).isEmpty();
+        lock.unlock();
+        assertThat(closed).succeedsWithin(PATIENCE);
     }
 
     @Test

@@ -2,14 +2,17 @@ package dev.synod.shedlock;
 
 import dev.synod.client.CoordinationException;
 import dev.synod.client.LockHandle;
+import dev.synod.client.Loss;
 import dev.synod.client.Values;
 import dev.synod.coordination.v1.ErrorReason;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
@@ -17,21 +20,27 @@ import net.javacrumbs.shedlock.support.LockException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One run of a job, from the grant of its lock to the release. */
-final class Run {
+/** One run of a job, from the grant of its lock to the release. Any thread may use an instance. */
+public final class JobRun {
     private static final Logger LOG = LoggerFactory.getLogger(SynodLockProvider.class);
     private static final int NESTED_MAX = 16;
+    private static final int RELEASE_SECONDS_MAX = 5;
 
     /** The runs that each thread has started, innermost first. Any thread may end a run. */
-    private static final ThreadLocal<Deque<Run>> STARTED =
+    private static final ThreadLocal<Deque<JobRun>> STARTED =
             ThreadLocal.withInitial(ConcurrentLinkedDeque::new);
 
     private final LockHandle handle;
     private final Values values;
     private final boolean limited;
-    private final Deque<Run> started = STARTED.get();
+    private final Deque<JobRun> started = STARTED.get();
+    /** The call of the job until it is unlocked, and the stages of {@link #holdUntil}. */
+    private final AtomicInteger parts = new AtomicInteger(1);
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    /** The timer of the current term. */
+    private volatile CompletableFuture<Boolean> timer = new CompletableFuture<>();
 
-    private Run(LockHandle handle, Values values, boolean limited) {
+    private JobRun(LockHandle handle, Values values, boolean limited) {
         this.handle = handle;
         this.values = values;
         this.limited = limited;
@@ -52,21 +61,56 @@ final class Run {
                 handle.close();
             }
         }
-        return stored ? Optional.of(new Run(handle, next.values(), limited).begin(job)) : Optional.empty();
+        return stored ? Optional.of(new JobRun(handle, next.values(), limited).begin(job)) : Optional.empty();
     }
 
-    static Run current() {
-        Run run = STARTED.get().peekFirst();
-        if (run == null) {
-            throw new IllegalStateException("""
-                    this thread runs no job that Synod has locked; call this method in a job with \
-                    @SchedulerLock, and pass the result to other threads""");
-        }
-        return run;
+    /** Returns the run of the job on this thread. If jobs are nested, it is the innermost one. */
+    public static Optional<JobRun> current() {
+        return Optional.ofNullable(STARTED.get().peekFirst());
     }
 
-    LockHandle handle() {
+    /** Returns the lock of this run. Do not close it. */
+    public LockHandle lock() {
         return handle;
+    }
+
+    /**
+     * Keeps the lock after the job has returned, until {@code work} is completed. {@code lockAtMostFor} still
+     * applies. If the work fails, the listeners of {@link LockHandle#onLost} are called before the release.
+     *
+     * @throws IllegalStateException if this run has ended
+     */
+    public void holdUntil(CompletionStage<?> work) {
+        if (parts.getAndUpdate(count -> count == 0 ? 0 : count + 1) == 0) {
+            throw new IllegalStateException(
+                    "the run with %s has ended; call holdUntil before the job returns".formatted(handle));
+        }
+        work.whenComplete((result, failure) -> {
+            if (failure != null) {
+                handle.revoke("its job failed or was cancelled");
+            }
+            if (endPart()) { // without blocking, because this may be the thread of an event loop
+                handle.closeAsync().orTimeout(RELEASE_SECONDS_MAX, TimeUnit.SECONDS)
+                        .whenComplete((nothing, late) -> ended.complete(null));
+            }
+        });
+    }
+
+    /**
+     * Returns a stage that is completed when all work has ended and the lock is released. During an outage,
+     * it is completed after some seconds, and the release continues in the background.
+     */
+    public CompletionStage<Void> ended() {
+        return ended.minimalCompletionStage();
+    }
+
+    /** Returns whether that was the last part. */
+    private boolean endPart() {
+        if (parts.decrementAndGet() > 0) {
+            return false;
+        }
+        timer.complete(false);
+        return true;
     }
 
     private SimpleLock begin(LockConfiguration job) {
@@ -74,14 +118,17 @@ final class Run {
             started.removeIf(run -> !run.handle.isHeld());
         }
         started.addFirst(this);
-        handle.onLost(loss -> LOG.warn("the job {} has lost its lock, and may now also run elsewhere: {}",
-                job.getName(), loss.text()));
+        handle.asBlock().onLost(loss -> {
+            if (loss.kind() != Loss.Kind.RELEASED) {
+                LOG.warn("the job {} has lost its lock, and must stop: {}", job.getName(), loss.text());
+            }
+        });
         return new Term(job);
     }
 
     /**
      * The part of a run until it ends or is extended. ShedLock wants a new object for each extension. Its
-     * {@code AbstractSimpleLock} would refuse the unlock after a failed extension, which ends the run.
+     * {@code AbstractSimpleLock} would refuse the unlock after a failed extension.
      */
     private final class Term implements SimpleLock {
         private final LockConfiguration job;
@@ -92,6 +139,7 @@ final class Run {
 
         Term(LockConfiguration job) {
             this.job = job;
+            timer = timedOut;
             if (limited) {
                 Duration limit = job.getLockAtMostFor();
                 timedOut.completeOnTimeout(true, TimeUnit.NANOSECONDS.convert(limit), TimeUnit.NANOSECONDS)
@@ -101,6 +149,7 @@ final class Run {
                                         the job {} still runs after its lockAtMostFor of {}, so its lock is \
                                         released; raise that limit, or use holdUntilDone""",
                                         job.getName(), limit);
+                                handle.revoke("the lockAtMostFor of its job has passed");
                                 handle.closeAsync();
                             }
                         });
@@ -111,9 +160,11 @@ final class Run {
         public void unlock() {
             checkNotEnded();
             hasEnded = true;
-            timedOut.complete(false);
-            started.remove(Run.this);
-            handle.close();
+            started.remove(JobRun.this);
+            if (endPart()) {
+                handle.close();
+                ended.complete(null);
+            }
         }
 
         @Override
@@ -125,9 +176,8 @@ final class Run {
                 hasEnded = true;
                 return Optional.of(new Term(extended));
             }
-            // The job still runs. So the run stays current, and its ensureHeld fails.
-            timedOut.complete(false);
-            handle.close();
+            // The job still runs. So the run stays current and keeps its claim, but its ensureHeld fails.
+            handle.revoke("its job could not extend it");
             return Optional.empty();
         }
 
