@@ -25,6 +25,7 @@ import org.springframework.integration.leader.event.OnRevokedEvent;
 final class Role implements Context {
     private static final Logger LOG = LoggerFactory.getLogger(SynodLeaders.class);
     private static final int AGAIN_SECONDS = 1;
+    private static final int AGAIN_SECONDS_MAX = 30;
     private static final int AFTER_REFUSAL_SECONDS = 10;
 
     private final Coordination coordination;
@@ -38,6 +39,8 @@ final class Role implements Context {
     private @Nullable Candidacy candidacy;
     /** The leadership whose grant was published last, until it is revoked. */
     private volatile @Nullable Leadership granted;
+    /** The pause before the next campaign. It doubles with each grant in a row whose listener fails. */
+    private volatile int againSeconds = AGAIN_SECONDS;
 
     Role(Coordination coordination, String name, ApplicationEventPublisher events) {
         this.coordination = coordination;
@@ -65,11 +68,7 @@ final class Role implements Context {
                     revoke(granted);
                 }
             }
-        }, task -> {
-            Thread thread = new Thread(task, "synod-resignation");
-            thread.setDaemon(true);
-            thread.start();
-        });
+        }, Daemons.named("synod-resignation"));
     }
 
     private void enter() {
@@ -80,7 +79,7 @@ final class Role implements Context {
             // A session that has expired is replaced by SessionRenewal.
             boolean refused = failure != null && !(failure instanceof SessionExpiredException)
                     && !(failure instanceof LockLostException);
-            int seconds = refused ? AFTER_REFUSAL_SECONDS : AGAIN_SECONDS;
+            int seconds = refused ? AFTER_REFUSAL_SECONDS : againSeconds;
             if (refused && campaign == next) {
                 LOG.warn("this application is no candidate for the role {}; trying again in {} s: {}", name,
                         seconds, String.valueOf(failure));
@@ -105,12 +104,15 @@ final class Role implements Context {
         }
     }
 
-    private void publish(AbstractLeaderEvent event) {
+    /** Returns false if a listener has failed. */
+    private boolean publish(AbstractLeaderEvent event) {
         try {
             events.publishEvent(event);
-        } catch (RuntimeException failure) {
+            return true;
+        } catch (Throwable failure) {
             LOG.error("a listener of {} for the role {} failed", event.getClass().getSimpleName(), name,
                     failure);
+            return false;
         }
     }
 
@@ -154,7 +156,14 @@ final class Role implements Context {
                 granted = leadership;
                 LOG.info("this application leads the role {}, with the fencing token {}", name,
                         leadership.fencingToken());
-                publish(new OnGrantedEvent(Role.this, Role.this, name));
+                if (publish(new OnGrantedEvent(Role.this, Role.this, name))) {
+                    againSeconds = AGAIN_SECONDS;
+                    return;
+                }
+                int seconds = Math.min(2 * againSeconds, AGAIN_SECONDS_MAX);
+                againSeconds = seconds;
+                LOG.warn("this application resigns from the role {}, and tries again in {} s", name, seconds);
+                leadership.resign();
             }
         }
 

@@ -14,20 +14,31 @@ import org.slf4j.LoggerFactory;
 final class SessionRenewal implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SessionRenewal.class);
     private static final Duration RETRY = Duration.ofSeconds(1);
+    private static final Duration POLL = Duration.ofMillis(100);
 
     private final Coordination coordination;
     private final Thread thread = new Thread(this::run, "synod-renewal");
 
-    private SessionRenewal(Coordination coordination) {
+    SessionRenewal(Coordination coordination) {
         this.coordination = coordination;
     }
 
-    static SessionRenewal start(Coordination coordination) {
+    void start() {
         coordination.session(); // a client without a session fails here, and not later on the thread
-        SessionRenewal renewal = new SessionRenewal(coordination);
-        renewal.thread.setDaemon(true);
-        renewal.thread.start();
-        return renewal;
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    /** Waits until {@code expired} is replaced. Returns false if the time is over or the client is closed. */
+    boolean awaitNext(Session expired, long timeoutNanos) throws InterruptedException {
+        long startNanos = System.nanoTime();
+        while (coordination.session() == expired) {
+            if (!thread.isAlive() || System.nanoTime() - startNanos >= timeoutNanos) {
+                return false;
+            }
+            Thread.sleep(POLL.toMillis()); // a job or the application may also renew the session
+        }
+        return true;
     }
 
     private void run() {

@@ -15,14 +15,19 @@ final class StartFailure extends RuntimeException {
         action = actionFor(cause);
     }
 
+    StartFailure(String description, String action) {
+        super(description);
+        this.action = action;
+    }
+
     private static String actionFor(RuntimeException cause) {
         if (!(cause instanceof CoordinationException refused)) {
             return "Correct the properties synod.* or the variables SYNOD_*.";
         }
         return switch (refused.reason()) {
             case ERROR_REASON_SIDECAR_UNAVAILABLE -> """
-                    Start a sidecar, or set synod.endpoint to its address. In a test, use @WithSidecar from \
-                    synod-junit, or set synod.enabled=false.""";
+                    Check the sidecar and its log, or set synod.endpoint to its address. In a test, use \
+                    @WithSidecar from synod-junit, or set synod.enabled=false.""";
             case ERROR_REASON_UNAUTHENTICATED ->
                     "Set synod.token-file or SYNOD_TOKEN_FILE to the token file of this application.";
             case ERROR_REASON_PERMISSION_DENIED ->

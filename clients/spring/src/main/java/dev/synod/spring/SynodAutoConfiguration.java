@@ -11,20 +11,21 @@ import net.javacrumbs.shedlock.spring.ExtendedLockConfigurationExtractor;
 import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
-import org.springframework.boot.autoconfigure.AbstractDependsOnBeanFactoryPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.context.support.DefaultLifecycleProcessor;
+import org.springframework.core.SpringProperties;
 import org.springframework.integration.support.locks.LockRegistry;
-import org.springframework.scheduling.TaskScheduler;
 
 /**
  * Connects to the sidecar, and provides locks for ShedLock and Spring Integration, and leader events. A bean
@@ -50,10 +51,16 @@ public final class SynodAutoConfiguration {
         ifSet(set.callTimeout(), builder::callTimeout);
         ifSet(set.connectTimeout(), builder::connectTimeout);
         try {
-            return builder.connect();
+            return isTrainingRun() ? builder.connectLazily() : builder.connect();
         } catch (RuntimeException failure) {
             throw new StartFailure(failure);
         }
+    }
+
+    /** Returns whether Spring ends the JVM as soon as the beans exist, as in the build of an image. */
+    private static boolean isTrainingRun() {
+        return DefaultLifecycleProcessor.ON_REFRESH_VALUE
+                .equalsIgnoreCase(SpringProperties.getProperty(DefaultLifecycleProcessor.EXIT_PROPERTY_NAME));
     }
 
     /** An empty text counts as not set, as it does in the environment of the client. */
@@ -66,13 +73,16 @@ public final class SynodAutoConfiguration {
     @Bean
     @Lazy(false)
     SessionRenewal synodSessionRenewal(Coordination coordination) {
-        return SessionRenewal.start(coordination);
+        SessionRenewal renewal = new SessionRenewal(coordination);
+        if (!isTrainingRun()) {
+            renewal.start();
+        }
+        return renewal;
     }
 
-    /** Closes the client after the schedulers, so that a job keeps its lock while they wait for it. */
     @Bean
-    static BeanFactoryPostProcessor synodOutlivesSchedulers() {
-        return new AbstractDependsOnBeanFactoryPostProcessor(TaskScheduler.class, Coordination.class) {};
+    LockedWork synodLockedWork(ConfigurableApplicationContext context) {
+        return new LockedWork(context);
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -81,16 +91,27 @@ public final class SynodAutoConfiguration {
         @Bean
         @ConditionalOnMissingBean(LockProvider.class)
         ExtensibleLockProvider synodLockProvider(Coordination coordination, SynodProperties set,
-                ObjectProvider<ObservationRegistry> observations) {
+                ObjectProvider<ObservationRegistry> observations, LockedWork work) {
             SynodLockProvider provider = new SynodLockProvider(coordination);
-            return new ObservedLockProvider(
+            return new StarterLockProvider(
                     set.shedlock().holdUntilDone() ? provider.holdUntilDone() : provider,
-                    new LockObservations(observations, "shedlock"));
+                    new LockObservations(observations, "shedlock"), work);
+        }
+
+        @Bean
+        static JobInterceptor.Installer synodJobInterceptor(ConfigurableListableBeanFactory beans) {
+            return new JobInterceptor.Installer(beans);
+        }
+
+        @Bean
+        static JobChecks synodJobChecks(ConfigurableListableBeanFactory beans) {
+            return new JobChecks(beans);
         }
 
         /**
          * Without this, {@code @SchedulerLock} would be ignored silently. The limit is long, because a
-         * process that dies frees its locks in any case.
+         * process that dies frees its locks in any case. {@link JobChecks} keeps this limit from other
+         * providers.
          */
         @Configuration(proxyBeanMethods = false)
         @ConditionalOnMissingBean(ExtendedLockConfigurationExtractor.class)
@@ -103,9 +124,15 @@ public final class SynodAutoConfiguration {
     static final class Integration {
         @Bean
         @ConditionalOnMissingBean(LockRegistry.class)
-        LockRegistry synodLockRegistry(
-                Coordination coordination, ObjectProvider<ObservationRegistry> observations) {
-            return new SynodLockRegistry(coordination, new LockObservations(observations, "registry"));
+        LockRegistry synodLockRegistry(Coordination coordination, SessionRenewal renewal, LockedWork work,
+                ObjectProvider<ObservationRegistry> observations) {
+            return new SynodLockRegistry(
+                    coordination, renewal, work, new LockObservations(observations, "registry"));
+        }
+
+        @Bean
+        static IntegrationScheduler synodIntegrationScheduler() {
+            return new IntegrationScheduler();
         }
 
         @Bean

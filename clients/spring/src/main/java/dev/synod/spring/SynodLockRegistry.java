@@ -7,6 +7,9 @@ import dev.synod.client.LockLostException;
 import dev.synod.client.LockTimeoutException;
 import dev.synod.client.NamedLock;
 import dev.synod.client.Names;
+import dev.synod.client.Session;
+import dev.synod.client.SessionExpiredException;
+import dev.synod.coordination.v1.ErrorReason;
 import dev.synod.spring.LockObservations.Attempt;
 import io.micrometer.observation.Observation;
 import java.time.Duration;
@@ -16,24 +19,30 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
+import java.util.function.LongSupplier;
 import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.integration.support.locks.LockRegistry;
+import org.springframework.integration.util.CheckedCallable;
 
 /**
  * Synod's locks for Spring Integration. A lock belongs to the thread that has acquired it, and is reentrant.
  * It has no time limit: it lasts until it is unlocked, or lost with the session.
  *
- * <p>If the sidecar does not answer or refuses, acquiring throws {@link CannotAcquireLockException}. If the
- * lock was lost, {@link Lock#unlock} throws {@link ConcurrentModificationException}, as with the other
- * registries of Spring Integration. There are no conditions.
+ * <p>If the sidecar refuses, or does not answer within the limit of a wait, acquiring throws
+ * {@link CannotAcquireLockException}. If the lock was lost, {@link Lock#unlock} throws
+ * {@link ConcurrentModificationException}, as with the other registries of Spring Integration. There are no
+ * conditions.
  *
  * <p>The interface has a type parameter only from Spring Integration 7 on, and the raw type works with both
  * versions. This class is not public, because its inherited methods would be raw in version 7.
  */
 final class SynodLockRegistry implements LockRegistry {
     private final Coordination coordination;
+    private final SessionRenewal renewal;
+    private final LockedWork work;
     private final LockObservations observations;
     /** Only the locks that are held, so that any number of keys can be used. */
     private final Map<Holder, Hold> holds = new ConcurrentHashMap<>();
@@ -41,14 +50,21 @@ final class SynodLockRegistry implements LockRegistry {
     private record Holder(Thread thread, String name) {}
 
     /** A lock that was acquired {@code count} times. */
-    private record Hold(LockHandle handle, Observation observation, int count) {
+    private record Hold(LockHandle handle, Observation observation, Runnable end, int count, boolean failed) {
         Hold plus(int more) {
-            return new Hold(handle, observation, count + more);
+            return new Hold(handle, observation, end, count + more, failed);
+        }
+
+        Hold afterFailure() {
+            return new Hold(handle, observation, end, count, true);
         }
     }
 
-    SynodLockRegistry(Coordination coordination, LockObservations observations) {
+    SynodLockRegistry(Coordination coordination, SessionRenewal renewal, LockedWork work,
+            LockObservations observations) {
         this.coordination = coordination;
+        this.renewal = renewal;
+        this.work = work;
         this.observations = observations;
     }
 
@@ -61,6 +77,32 @@ final class SynodLockRegistry implements LockRegistry {
     @Override
     public Lock obtain(Object key) {
         return new View(nameOf(key));
+    }
+
+    @Override
+    public <T, E extends Throwable> T executeLocked(Object key, CheckedCallable<T, E> block)
+            throws E, InterruptedException {
+        return LockRegistry.super.executeLocked(key, signalling(key, block));
+    }
+
+    @Override
+    public <T, E extends Throwable> T executeLocked(Object key, Duration wait, CheckedCallable<T, E> block)
+            throws E, InterruptedException, TimeoutException {
+        return LockRegistry.super.executeLocked(key, wait, signalling(key, block));
+    }
+
+    /** Notes a failure of the outermost block, so that the unlock signals the work that it has started. */
+    private <T, E extends Throwable> CheckedCallable<T, E> signalling(
+            Object key, CheckedCallable<T, E> block) {
+        return () -> {
+            try {
+                return block.call();
+            } catch (Throwable failure) {
+                holds.computeIfPresent(new Holder(Thread.currentThread(), nameOf(key)),
+                        (holder, hold) -> hold.count == 1 ? hold.afterFailure() : hold);
+                throw failure;
+            }
+        };
     }
 
     private static String nameOf(Object key) {
@@ -119,12 +161,12 @@ final class SynodLockRegistry implements LockRegistry {
 
         @Override
         public void lock() {
-            uninterruptibly(() -> acquire(() -> Optional.of(lock.acquire())));
+            uninterruptibly(() -> acquire(() -> await(Long.MAX_VALUE)));
         }
 
         @Override
         public void lockInterruptibly() throws InterruptedException {
-            acquire(() -> Optional.of(lock.acquire()));
+            acquire(() -> await(Long.MAX_VALUE));
         }
 
         @Override
@@ -134,16 +176,33 @@ final class SynodLockRegistry implements LockRegistry {
 
         @Override
         public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
-            return acquire(() -> {
+            return acquire(() -> await(Math.max(0, unit.toNanos(time))));
+        }
+
+        /** Continues in the next session if this one expires. The largest timeout means no limit. */
+        private Optional<LockHandle> await(long timeoutNanos) throws InterruptedException {
+            long startNanos = System.nanoTime();
+            LongSupplier leftNanos = () -> timeoutNanos - (System.nanoTime() - startNanos);
+            while (true) {
+                Session session = coordination.session();
                 try {
-                    return Optional.of(lock.acquire(Duration.ofNanos(unit.toNanos(time))));
+                    return Optional.of(lock.acquire(Duration.ofNanos(leftNanos.getAsLong())));
+                } catch (SessionExpiredException expired) {
+                    if (!renewal.awaitNext(session, leftNanos.getAsLong())) {
+                        throw expired;
+                    }
                 } catch (LockTimeoutException late) {
                     if (late.isUnconfirmed()) {
                         throw late;
                     }
                     return Optional.empty();
+                } catch (CoordinationException failure) {
+                    // The end of the claim can be reported before the end of its session.
+                    if (failure.reason() != ErrorReason.ERROR_REASON_CLAIM_LOST) {
+                        throw failure;
+                    }
                 }
-            });
+            }
         }
 
         private boolean acquire(Attempt<LockHandle, InterruptedException> attempt)
@@ -160,7 +219,8 @@ final class SynodLockRegistry implements LockRegistry {
                     return true;
                 }
                 Optional<LockHandle> granted = observations.waiting(attempt);
-                granted.ifPresent(handle -> holds.put(holder, new Hold(handle, observations.holding(), 1)));
+                granted.ifPresent(handle -> holds.put(holder, new Hold(handle.asBlock(),
+                        observations.holding(), work.begin("the lock " + name), 1, false)));
                 return granted.isPresent();
             } catch (CoordinationException failure) {
                 throw new CannotAcquireLockException(
@@ -185,7 +245,11 @@ final class SynodLockRegistry implements LockRegistry {
                     holds.put(holder, hold.plus(-1));
                 } else {
                     holds.remove(holder);
+                    if (hold.failed) {
+                        hold.handle.revoke("its block failed");
+                    }
                     hold.handle.close();
+                    hold.end.run();
                     hold.observation.stop();
                 }
             }

@@ -15,7 +15,8 @@ final class Applications {
     private final String namespace = UUID.randomUUID().toString();
 
     @Configuration(proxyBeanMethods = false)
-    @ImportAutoConfiguration({SynodAutoConfiguration.class, AopAutoConfiguration.class})
+    @ImportAutoConfiguration({SynodAutoConfiguration.class, DisabledAutoConfiguration.class,
+        AopAutoConfiguration.class})
     static final class Starter {}
 
     SpringApplicationBuilder at(String endpoint, Class<?>... beans) {

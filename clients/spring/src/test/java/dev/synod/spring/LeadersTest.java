@@ -13,6 +13,7 @@ import dev.synod.testkit.TestCluster;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.context.ApplicationListener;
@@ -26,6 +27,7 @@ import org.springframework.integration.leader.event.OnGrantedEvent;
 final class LeadersTest {
     private final Applications applications = new Applications();
     private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
+    private final AtomicBoolean failsOnce = new AtomicBoolean();
 
     private record Event(String text, Context context) {}
 
@@ -34,6 +36,9 @@ final class LeadersTest {
             if (event instanceof AbstractLeaderEvent change) {
                 events.add(new Event(name + (change instanceof OnGrantedEvent ? " granted" : " revoked"),
                         change.getContext()));
+                if (failsOnce.getAndSet(false)) {
+                    throw new IllegalStateException("the database is not there yet");
+                }
             }
         };
         return applications.at(endpoint).listeners(listener)
@@ -74,6 +79,16 @@ final class LeadersTest {
             expect("a granted");
         }
         expect("a revoked");
+    }
+
+    @Test
+    void aLeaderWhoseListenerFailsResignsAndTriesAgain(TestCluster cluster) throws Exception {
+        failsOnce.set(true);
+        try (var _ = start("a", cluster.member(0).endpoint())) {
+            expect("a granted");
+            expect("a revoked");
+            assertThat(expect("a granted").isLeader()).isTrue();
+        }
     }
 
     @Test

@@ -23,6 +23,7 @@ import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.autoconfigure.context.LifecycleAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.context.annotation.Bean;
@@ -122,6 +123,40 @@ final class StartTest {
     }
 
     @Test
+    void anotherProviderNeedsLockAtMostFor() {
+        assertThat(report(applications.at(endpoint, Job.class)
+                .initializers((GenericApplicationContext context) -> context
+                        .registerBean(LockProvider.class, () -> job -> Optional.empty()))))
+                .contains("Job.run has no lockAtMostFor", "defaultLockAtMostFor");
+    }
+
+    static class FinalJob {
+        @SchedulerLock(name = "job")
+        public final void run() {}
+    }
+
+    static class PrivateJob {
+        @SchedulerLock(name = "job")
+        @SuppressWarnings("UnusedMethod") // Spring finds it
+        private void run() {}
+    }
+
+    @Test
+    void aJobThatCannotBeInterceptedIsReported() {
+        assertThat(report(applications.at(endpoint, FinalJob.class))).contains("Job.run", "a final method");
+        assertThat(report(applications.at(endpoint, PrivateJob.class))).contains("a private method");
+    }
+
+    /** As with AOT, the property changes after the conditions were evaluated. */
+    @Test
+    void anApplicationThatWasBuiltWithoutTheStarterDoesNotRunAsIfItHadIt() {
+        assertThat(report(applications.at(endpoint).initializers(context -> context
+                .addBeanFactoryPostProcessor(
+                        beans -> context.getEnvironment().getPropertySources().remove("commandLineArgs"))),
+                "--synod.enabled=false")).contains("built with AOT");
+    }
+
+    @Test
     void connectionDetailsOverrideTheProperty() {
         try (var application = applications.at("not an address")
                 .initializers((GenericApplicationContext context) -> context
@@ -156,7 +191,8 @@ final class StartTest {
         try (var application = applications.at(endpoint, Job.class)
                 .initializers((GenericApplicationContext context) -> context
                         .registerBean(PatientScheduler.class, PatientScheduler::new))
-                .run()) {
+                .sources(LifecycleAutoConfiguration.class)
+                .run("--spring.lifecycle.timeout-per-shutdown-phase=1ms")) {
             PatientScheduler scheduler = application.getBean(PatientScheduler.class);
             scheduler.schedule(() -> application.getBean(Job.class).run(() -> {
                 started.complete(SynodLockProvider.currentLock());

@@ -7,37 +7,46 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.synod.client.Coordination;
+import dev.synod.client.Loss;
 import dev.synod.testkit.SynodTest;
 import dev.synod.testkit.TestCluster;
 import io.micrometer.observation.ObservationRegistry;
+import java.time.Duration;
 import java.util.ConcurrentModificationException;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.Lock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.support.StaticListableBeanFactory;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.dao.CannotAcquireLockException;
 
 @SynodTest
 @SuppressWarnings("LockNotBeforeTry") // the locks end with the client of each test
 final class SynodLockRegistryTest {
     private final Coordination client;
+    private final SessionRenewal renewal;
     private final SynodLockRegistry locks;
     private final Lock lock;
 
     SynodLockRegistryTest(TestCluster cluster) {
         client = cluster.member(0).client().namespace(UUID.randomUUID().toString()).ttl(PATIENCE)
                 .callTimeout(PATIENCE).connect();
-        locks = new SynodLockRegistry(client, new LockObservations(
+        renewal = new SessionRenewal(client);
+        renewal.start();
+        LockedWork work = new LockedWork(new GenericApplicationContext());
+        locks = new SynodLockRegistry(client, renewal, work, new LockObservations(
                 new StaticListableBeanFactory().getBeanProvider(ObservationRegistry.class), "registry"));
         lock = locks.obtain("a");
     }
 
     @AfterEach
     void close() {
+        renewal.close();
         client.close();
     }
 
@@ -63,7 +72,7 @@ final class SynodLockRegistryTest {
         assertThat(elsewhere(() -> assertThatThrownBy(lock::unlock).actual()))
                 .isInstanceOf(IllegalMonitorStateException.class);
         lock.unlock();
-        assertThat(elsewhere(() -> lock.tryLock(PATIENCE.toMillis(), MILLISECONDS))).isTrue();
+        assertThat(elsewhere(() -> locks.executeLocked("a", PATIENCE, () -> "ran"))).isEqualTo("ran");
     }
 
     @Test
@@ -76,6 +85,7 @@ final class SynodLockRegistryTest {
         assertThatThrownBy(lock::unlock).isInstanceOf(ConcurrentModificationException.class)
                 .hasMessageContaining("maintenance");
         assertThat(lock.tryLock()).isTrue();
+        lock.unlock();
     }
 
     @Test
@@ -88,6 +98,7 @@ final class SynodLockRegistryTest {
         assertThatThrownBy(waiting::get).isInstanceOf(ExecutionException.class)
                 .hasCauseInstanceOf(InterruptedException.class);
         await().atMost(PATIENCE).until(() -> client.lock("a").view().queue().isEmpty());
+        lock.unlock();
     }
 
     @Test
@@ -95,7 +106,9 @@ final class SynodLockRegistryTest {
         lock.lock();
         FutureTask<Boolean> waiting = new FutureTask<>(() -> {
             lock.lock();
-            return Thread.interrupted() && SynodLocks.handle(lock).isHeld();
+            boolean interrupted = Thread.interrupted();
+            lock.unlock();
+            return interrupted;
         });
 
         queued(waiting).interrupt();
@@ -105,9 +118,33 @@ final class SynodLockRegistryTest {
     }
 
     @Test
+    void aWaitContinuesInTheNextSession(TestCluster cluster) throws Exception {
+        client.lock("a").acquire();
+        FutureTask<String> waiting = new FutureTask<>(() -> locks.executeLocked("a", () -> "ran"));
+        queued(waiting);
+
+        cluster.expireSession(client.session());
+
+        assertThat(waiting).succeedsWithin(PATIENCE);
+    }
+
+    @Test
+    void aBlockThatFailsSignalsItsWorkAndKeepsItsException() {
+        CompletableFuture<Loss> signal = new CompletableFuture<>();
+
+        assertThatThrownBy(() -> locks.executeLocked("a", () -> {
+            SynodLocks.handle(lock).onLost(signal::complete);
+            return Integer.parseInt("none");
+        })).isInstanceOf(NumberFormatException.class);
+
+        assertThat(signal).isDone();
+    }
+
+    @Test
     void anyTextIsAKeyButAnObjectWithoutAStableTextIsNot() throws Exception {
-        assertThat(locks.executeLocked("order:42", () -> elsewhere(locks.obtain("order 42")::tryLock))
-                .booleanValue()).isTrue();
+        String result = locks.executeLocked("order:42",
+                () -> elsewhere(() -> locks.executeLocked("order 42", Duration.ZERO, () -> "ran")));
+        assertThat(result).isEqualTo("ran");
         assertThatThrownBy(() -> locks.obtain(new Object())).isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("allowed: a String");
     }
