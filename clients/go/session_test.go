@@ -25,6 +25,8 @@ func granted(t *testing.T) (*session, *Hold) {
 
 // answer handles the pong of a ping that was sent some time ago.
 func answer(s *session, ago time.Duration) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	s.pings = append(s.pings, time.Now().Add(-ago))
 	s.pong(&pb.HoldResponse_Pong{Sequence: s.answered + 1, GuaranteedFor: durationpb.New(time.Hour)})
 }
