@@ -2,37 +2,13 @@ import asyncio
 import os
 import pickle
 import socket
-import subprocess
-import sys
 import threading
-import time
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
+from support import PATIENCE, break_lock, holders, queued, run, until
 
-from synod_client import Client, LockLost, LockTimeout, SynodError, Value
-
-PATIENCE = 60
-
-
-def until(condition):
-    deadline = time.monotonic() + PATIENCE
-    while not condition():
-        assert time.monotonic() < deadline
-        time.sleep(0.01)
-
-
-def break_lock(synod, name):
-    synod._call("LockService/BreakLock", {"name": name, "reason": "a test"})
-
-
-def queued(synod, name):
-    return len(synod._call("LockService/GetLock", {"name": name})["lock"]["queue"])
-
-
-def run(program):
-    """Runs a program in a new interpreter, because a fork or a monkey patch would change the one of pytest."""
-    subprocess.run([sys.executable, "-c", program], check=True, timeout=PATIENCE)
+from synod_client import Client, LockLost, LockTimeout, SynodError, Value, _client, current_hold, escape
 
 
 def test_a_lock_excludes_others_until_its_block_ends(synod):
@@ -203,8 +179,8 @@ def test_no_sidecar_is_a_connection_error_that_says_what_to_do(call, listens):
         silent.bind(("127.0.0.1", 0))
         if listens:
             silent.listen()
-        with pytest.raises(ConnectionError, match="synodctl dev") as failed:
-            call(Client(f"127.0.0.1:{silent.getsockname()[1]}", timeout=0.05))
+        with pytest.raises(ConnectionError, match="no valid answer" if listens else "synodctl dev") as failed:
+            call(Client(f"127.0.0.1:{silent.getsockname()[1]}", timeout=0.05 if listens else 0.5))
     assert pickle.loads(pickle.dumps(failed.value)).reason == "SIDECAR_UNAVAILABLE"
 
 
@@ -230,9 +206,9 @@ def test_a_client_that_is_not_closed_ends_its_session_after_its_last_hold(synod)
     until(lambda: "forgotten" not in sessions())
 
 
-def test_a_signal_handler_can_release_while_it_interrupts_a_check(synod):
+def test_a_signal_handler_can_release_while_it_interrupts_a_call(synod):
     hold = synod.lock("a").acquire()
-    with synod._session._mutex:  # as inside `held`
+    with synod._session()._mutex:  # as while a message is sent
         hold.release()
     synod.lock("a", wait=PATIENCE).acquire()
 
@@ -294,3 +270,135 @@ def work():
 gevent.joinall([gevent.spawn(work) for _ in range(10)], raise_error=True)
 synod.lock("a").acquire()
 """)
+
+
+@pytest.mark.parametrize("first", ["", "os.register_at_fork = lambda **_: None"], ids=["hooks", "no hooks"])
+def test_a_child_is_warned_of_an_inherited_candidate_and_takes_its_own_locks(synod, first):
+    run(f"""
+import io, logging, os
+{first}
+from synod_client import Client
+logging.basicConfig(stream=(log := io.StringIO()))
+synod = Client()
+candidate = synod.candidate("e")
+hold = candidate.wait_until_elected()
+if os.fork() == 0:
+    assert hold.lost.is_set() and not candidate.is_leader and "before a fork" in log.getvalue()
+    synod.lock("a", wait=0).acquire().release()
+    candidate.close()
+    synod.close()
+    os._exit(0)
+assert os.wait()[1] == 0
+synod.put("k", "v", while_held=hold)
+""")
+
+
+def test_pickling_says_what_to_do(synod):
+    for each in (synod, synod.lock("a"), synod.candidate("e")):
+        with pytest.raises(TypeError, match="belongs to one process"):
+            pickle.dumps(each)
+
+
+def test_a_nested_block_of_one_name_is_logged(synod, caplog):
+    with synod.lock("s", shared=True), synod.lock("s", shared=True), synod.lock("a"):
+        assert "not reentrant" not in caplog.text
+        with pytest.raises(SynodError), synod.lock("a", wait=0.01):
+            pass
+    assert "not reentrant" in caplog.text
+
+
+def test_freezegun_neither_stops_a_wait_nor_ends_a_hold(synod):
+    run("""
+from freezegun import freeze_time
+from synod_client import Client
+with freeze_time("2020-01-01"), Client() as synod, synod.lock("a") as hold, freeze_time("2090-01-01"):
+    assert not hold.lost.wait(0.01)
+    synod.lock("b", wait=60).acquire()
+""")
+
+
+def test_the_guarantee_is_shorter_than_the_ttl_and_ends_with_the_hold(synod):
+    with synod.lock("a") as hold:
+        assert 0 < hold.guaranteed_for < 10
+    assert hold.guaranteed_for == 0
+
+
+def test_a_decorated_function_holds_the_lock_in_each_call(synod):
+    @synod.locked("a")
+    def plain(key):
+        return synod.put(key, "v", while_held=current_hold())
+
+    @synod.locked("a")
+    async def later(key):
+        await asyncio.sleep(0)
+        return await synod.put_async(key, "v", while_held=current_hold())
+
+    assert plain("k") < plain(key="k") < asyncio.run(later("k"))
+    assert not holders(synod, "a")
+    with pytest.raises(LockLost):
+        current_hold()
+
+
+def test_the_decorator_refuses_work_that_would_run_after_the_call(synod):
+    def generator():
+        yield
+
+    async def async_generator():
+        yield
+
+    for function in (generator, async_generator, dict):
+        with pytest.raises(TypeError):
+            synod.locked("a")(function)
+    for function in (lambda: generator(), lambda: asyncio.sleep(0)):
+        with pytest.raises(TypeError, match="without the lock"):
+            synod.locked("a")(function)()
+
+
+def test_keys_come_from_all_pages(synod, monkeypatch):
+    monkeypatch.setattr(_client, "_PAGE_KEYS", 2)
+    for key in ("c/3", "c/1", "c/2", "d"):
+        synod.put(key, "")
+    assert synod.keys("c/") == ["c/1", "c/2", "c/3"]
+    assert len(synod.keys()) == 4
+
+
+def test_an_observer_sees_each_leader(synod):
+    leaders = synod.observe("e/1")
+    assert next(leaders) is None
+    with synod.lead("e/1", "one") as hold:
+        assert next(leaders)[1:] == (b"one", hold.token)
+        candidate = synod.candidate("e/1", "two")
+    assert next(filter(None, leaders)).token == candidate.wait_until_elected().token
+    candidate.close()
+    assert next(leaders) is None
+
+
+def test_values_and_leaders_have_async_forms(synod):
+    async def work():
+        revision = await synod.put_async("k", "v")
+        assert await synod.get_async("k") == (b"v", revision)
+        assert await synod.keys_async() == ["k"]
+        async for view in synod.watch_async():
+            if not view:
+                break
+            assert await synod.delete_async("k")
+        hold = await synod.candidate("e").wait_until_elected_async()
+        assert (await anext(synod.observe_async("e"))).token == (await synod.leader_async("e")).token == hold.token
+
+    asyncio.run(work())
+
+
+@pytest.mark.parametrize(
+    ("text", "name"),
+    [
+        ("orders/a_b-4.2", "orders/a_b-4.2"),
+        ("order:42", "order_42.da68380de022bac727782efee3c495d4"),
+        ("x" * 160, "x" * 160),
+        ("x" * 161, "x" * 64 + ".fdb7f3c40645e79ca4c5d1638753243c"),
+        ("", ".e3b0c44298fc1c149afbf4c8996fb924"),
+        ("é😀\n", "___.f26b68b6994ea006d176890661e1c040"),
+        ("\ud800", "_.8a8de823d5ed3e12746a62ef169bcf37"),
+    ],
+)
+def test_a_name_is_escaped_as_in_java(text, name):
+    assert escape(text) == name

@@ -20,8 +20,10 @@ class Clocks:
 
 @pytest.fixture
 def clocks(monkeypatch):
-    monkeypatch.setattr(_guarantee, "time", Clocks())
-    return _guarantee.time
+    clocks = Clocks()
+    monkeypatch.setattr(_guarantee, "now", clocks.monotonic)
+    monkeypatch.setattr(_guarantee, "time_of_day", clocks.time)
+    return clocks
 
 
 @pytest.fixture
@@ -58,4 +60,13 @@ def test_a_clock_that_is_set_back_does_not_extend_it(clocks, guarantee):
     guarantee.pong(guarantee.ping(), 9)
     clocks.wall -= 60
     clocks.advance(9)
+    assert guarantee.left() == 0
+
+
+def test_a_sleep_is_noticed_after_the_clock_was_set_back(clocks, guarantee):
+    guarantee.pong(guarantee.ping(), 9)
+    clocks.wall -= 3600
+    clocks.advance(1)
+    guarantee.pong(guarantee.ping(), 9)
+    clocks.wall += 60
     assert guarantee.left() == 0

@@ -1,8 +1,11 @@
 """Locks, elections and small values from a Synod sidecar. Start with `Client`."""
 
-from ._client import Client, Leader, Value
+from ._arguments import escape
+from ._candidate import Candidate
+from ._client import Client
 from ._errors import AccessDenied, InvalidArgument, LockLost, LockTimeout, SynodError, Unavailable
-from ._hold import Candidate, Hold
+from ._hold import Hold, current_hold
+from ._watch import Leader, Value
 
 __all__ = [
     "AccessDenied",
@@ -16,4 +19,6 @@ __all__ = [
     "SynodError",
     "Unavailable",
     "Value",
+    "current_hold",
+    "escape",
 ]

@@ -2,51 +2,38 @@
 
 from __future__ import annotations
 
-import json
-import math
+import asyncio
 import os
 import socket
-import time
-import weakref
-from base64 import b64decode
-from collections.abc import Generator
+from collections.abc import AsyncGenerator, Callable, Generator
+from contextvars import Context, ContextVar
 from functools import partial
-from typing import NamedTuple
+from typing import TypeVar
 from urllib.parse import quote
 
-from ._errors import InvalidArgument, SynodError, Unavailable, closed, from_sidecar
-from ._hold import Candidate, Hold
-from ._session import Claim, Session
-from ._sidecar import RETRY_SECONDS, Message, Sidecar, encode
+from ._arguments import checked_name, checked_wait, election_request, lock_request, require
+from ._candidate import Campaign, Candidate
+from ._claim import Claim
+from ._decorator import Function, decorate
+from ._errors import ProcessBound, SynodError, closed
+from ._hold import Hold
+from ._session import Session
+from ._sidecar import Message, Sidecar, encode
+from ._waiting import now
+from ._watch import Leader, Value, follow, in_thread, leaders, to_leader, to_value, views
 
-# The sidecar ends the whole stream after a line that it cannot read, so such requests must not be sent.
-_NAME_BYTES_MAX = 256
-_CANDIDATE_BYTES_MAX = 4096
-_WAIT_SECONDS_MAX = 1e9
-_WATCH_SILENCE_SECONDS = 10
-
-
-class Value(NamedTuple):
-    """The bytes of a key, and the revision at which they were written."""
-
-    data: bytes
-    revision: int
+_PAGE_KEYS = 1000
+Result = TypeVar("Result")
+# When an async call began. The wait for a thread counts towards its timeout.
+_began: ContextVar[float] = ContextVar("synod_began")
 
 
-class Leader(NamedTuple):
-    """The leader of an election."""
-
-    identity: str
-    value: bytes
-    token: int
-
-
-class Client:
+class Client(ProcessBound):
     """A client of one sidecar. Threads, greenlets, event loops and forked children can all use the same one.
 
     It connects at its first use. `endpoint`, `namespace`, `token_file` and `identity` default to the variables
-    SYNOD_HTTP_ENDPOINT, SYNOD_NAMESPACE, SYNOD_TOKEN_FILE and POD_NAME. A process that hangs loses its holds after
-    `ttl` seconds. A call waits `timeout` seconds for a sidecar that does not answer.
+    SYNOD_HTTP_ENDPOINT, SYNOD_NAMESPACE, SYNOD_TOKEN_FILE and POD_NAME. A process that is paused or cut off loses its
+    holds within `ttl` seconds. A call that does not wait for a grant takes at most `timeout` seconds.
     """
 
     def __init__(
@@ -59,21 +46,21 @@ class Client:
         ttl: float = 10,
         timeout: float = 30,
     ) -> None:
-        _require(1 <= ttl <= 3600, f"ttl is {ttl}; allowed: 1 to 3600 seconds")
-        _require(0 < timeout <= 3600, f"timeout is {timeout}; allowed: more than 0, up to 3600 seconds")
-        self._sidecar = Sidecar(
+        require(1 <= ttl <= 3600, f"ttl is {ttl}; allowed: 1 to 3600 seconds")
+        require(0 < timeout <= 3600, f"timeout is {timeout}; allowed: more than 0, up to 3600 seconds")
+        new_sidecar = partial(
+            Sidecar,
             endpoint or os.environ.get("SYNOD_HTTP_ENDPOINT") or "127.0.0.1:7404",
             os.fspath(token_file) if token_file else os.environ.get("SYNOD_TOKEN_FILE"),
             timeout,
         )
-        self._namespace = namespace or os.environ.get("SYNOD_NAMESPACE", "")
-        identity = identity or os.environ.get("POD_NAME") or socket.gethostname()
-        self._new_session = partial(Session, self._sidecar, ttl, identity, self._namespace)
-        self._session = self._new_session()
-        _clients.add(self)
+        self._namespace = space = namespace or os.environ.get("SYNOD_NAMESPACE", "")
+        name = identity or os.environ.get("POD_NAME") or socket.gethostname()
+        self._new_session: Callable[[], Session] = lambda: Session(new_sidecar(), ttl, name, space)
+        self._latest = self._new_session()
 
     def __del__(self) -> None:
-        if session := getattr(self, "_session", None):
+        if session := getattr(self, "_latest", None):
             session.orphaned = True
 
     def lock(self, name: str, *, wait: float | None = None, shared: bool = False, permits: int | None = None) -> Hold:
@@ -81,32 +68,57 @@ class Client:
 
         Shared holds exclude only exclusive ones. With `permits`, the lock is a semaphore for that many holders.
         """
-        request: Message = {"lock": name, "shared": bool(shared)}
-        if permits is not None:
-            allowed = type(permits) is int and 1 <= permits <= 65536
-            _require(allowed, f"permits is {permits!r}; allowed: 1 to 65536")
-            request["permits"] = permits
-        return Hold(lambda: self._session, _claim(name, request, wait))
+        return Hold(self._session, Claim(name, lock_request(name, shared, permits), checked_wait(wait)))
+
+    def locked(
+        self, name: str, *, wait: float | None = None, shared: bool = False, permits: int | None = None
+    ) -> Callable[[Function], Function]:
+        """Returns a decorator that runs each call of a `def` or `async def` in the block of `lock()`.
+
+        The function gets its hold from `current_hold()`. A generator is refused, because it runs after the call.
+        """
+        new_hold = partial(self.lock, name, wait=wait, shared=shared, permits=permits)
+        new_hold()  # checks the arguments
+        return partial(decorate, new_hold)
 
     def lead(self, name: str, value: bytes | str = b"", *, wait: float | None = None) -> Hold:
         """Returns a hold of the leadership in an election. Others see `value`, such as an address, in `leader()`."""
-        return Hold(lambda: self._session, _campaign(name, value, wait))
+        return Hold(self._session, Claim(name, election_request(name, value), checked_wait(wait)))
 
     def candidate(self, name: str, value: bytes | str = b"") -> Candidate:
-        """Starts to campaign in the background. A forked child does not inherit the candidate."""
-        return Candidate(self._session, partial(_campaign, name, value, None))
+        """Starts to campaign in the background. The candidate never leads in a forked child."""
+        return Campaign(self._session, name, election_request(name, value)).start()
 
     def leader(self, name: str) -> Leader | None:
         """Returns the leader of an election, or None if it has no candidate."""
-        found = self._call("ElectionService/GetLeader", {"name": name}).get("leader")
-        if not found:
-            return None
-        return Leader(found["claimant"]["identity"], b64decode(found["value"]), int(found["fencingToken"]))
+        return to_leader(self._call("ElectionService/GetLeader", {"name": name}).get("leader"))
+
+    def observe(self, name: str) -> Generator[Leader | None, None, None]:
+        """Yields the leader of an election, or None: at once, and after each change, like `watch()`."""
+        for step in follow(self._session(), self._path("observe", checked_name(name)), leaders):
+            yield from step
 
     def get(self, key: str) -> Value | None:
         """Returns the value of a key, or None if the key does not exist."""
         answer = self._call("ValueService/GetValue", {"key": key})
-        return _value(answer["value"]) if answer["found"] else None
+        return to_value(answer["value"]) if answer["found"] else None
+
+    def keys(self, prefix: str = "") -> list[str]:
+        """Returns all keys under a prefix, sorted, as they were at one moment."""
+        began, token = _began.get(now()), ""
+        keys: list[str] = []
+        while True:
+            request = {"range": {"prefix": prefix}, "keysOnly": True, "pageSize": _PAGE_KEYS, "pageToken": token}
+            try:
+                page = self._call("ValueService/ListValues", request, began=began)
+            except SynodError as error:
+                if error.reason != "REVISION_COMPACTED":
+                    raise
+                keys, token = [], ""
+                continue
+            keys += (each["key"] for each in page["values"])
+            if not (token := page["nextPageToken"]):
+                return keys
 
     def put(
         self, key: str, value: bytes | str, *, if_revision: int | None = None, while_held: Hold | None = None
@@ -129,23 +141,52 @@ class Client:
 
         After a broken connection, it continues with the current values, so it may skip states in between.
         """
-        path = f"/v1/watch/{quote(prefix, safe='')}?namespace={quote(self._namespace, safe='')}"
-        deadline = None
-        while not self._session.closed:
-            try:
-                for view in self._views(path):
-                    deadline = None
-                    yield view
-            except SynodError as error:
-                deadline = deadline or time.monotonic() + self._sidecar.timeout
-                passing = isinstance(error, Unavailable) or error.reason in ("SLOW_CONSUMER", "REVISION_COMPACTED")
-                if not passing or time.monotonic() >= deadline:
-                    raise
-                time.sleep(RETRY_SECONDS)
+        for step in follow(self._session(), self._path("watch", prefix), views):
+            yield from step
 
     def close(self) -> None:
-        """Frees all holds at once, and ends candidates and watches."""
-        self._session.close()
+        """Signals all work, waits at most one TTL for running blocks, and frees all holds. Ends candidates and watches.
+
+        It does not wait for blocks in a block, on the event loop of a block, or in a signal handler. Each of their
+        locks is then freed when its block ends.
+        """
+        for changes, seconds_left in self._session().close(blocking=True):
+            changes.wait(seconds_left)
+
+    async def close_async(self) -> None:
+        """Like `close()`, but it also waits for the blocks of this event loop."""
+        for changes, seconds_left in self._session().close(blocking=False):
+            await changes.wait_async(seconds_left)
+
+    async def leader_async(self, name: str) -> Leader | None:
+        """Like `leader()`."""
+        return await self._in_thread(partial(self.leader, name))
+
+    def observe_async(self, name: str) -> AsyncGenerator[Leader | None, None]:
+        """Like `observe()`, for `async for`."""
+        return in_thread(follow(self._session(), self._path("observe", checked_name(name)), leaders))
+
+    async def get_async(self, key: str) -> Value | None:
+        """Like `get()`."""
+        return await self._in_thread(partial(self.get, key))
+
+    async def keys_async(self, prefix: str = "") -> list[str]:
+        """Like `keys()`."""
+        return await self._in_thread(partial(self.keys, prefix))
+
+    async def put_async(
+        self, key: str, value: bytes | str, *, if_revision: int | None = None, while_held: Hold | None = None
+    ) -> int:
+        """Like `put()`. If the task is cancelled, the write may still take effect."""
+        return await self._in_thread(partial(self.put, key, value, if_revision=if_revision, while_held=while_held))
+
+    async def delete_async(self, key: str, *, if_revision: int | None = None, while_held: Hold | None = None) -> bool:
+        """Like `delete()`. If the task is cancelled, the write may still take effect."""
+        return await self._in_thread(partial(self.delete, key, if_revision=if_revision, while_held=while_held))
+
+    def watch_async(self, prefix: str = "") -> AsyncGenerator[dict[str, Value], None]:
+        """Like `watch()`, for `async for`."""
+        return in_thread(follow(self._session(), self._path("watch", prefix), views))
 
     def __enter__(self) -> Client:
         return self
@@ -153,50 +194,29 @@ class Client:
     def __exit__(self, *_: object) -> None:
         self.close()
 
-    def _call(self, method: str, request: Message, writes: bool = False) -> Message:
-        if self._session.closed:
+    def _session(self) -> Session:
+        """Returns the session of this process. If the threads of a forked child race, all get the same one."""
+        while (session := self._latest).inherited():
+            successor = self._new_session()
+            successor.closed = session.closed
+            session.successors.append(successor)
+            self._latest = session.successors[0]
+        return session
+
+    def _call(self, method: str, request: Message, writes: bool = False, began: float = 0) -> Message:
+        session = self._session()
+        if session.closed:
             raise closed()
-        return self._sidecar.call(method, {"namespace": self._namespace, **request}, writes)
+        deadline = (began or _began.get(now())) + session.sidecar.timeout
+        return session.sidecar.call(method, {"namespace": self._namespace, **request}, deadline, writes)
 
-    def _views(self, path: str) -> Generator[dict[str, Value], None, None]:
-        view: dict[str, Value] = {}
-        with self._sidecar.request(path) as (connection, response):
-            connection.settimeout(_WATCH_SILENCE_SECONDS)
-            for message in map(json.loads, response):
-                if self._session.closed:
-                    return
-                if "error" in message:
-                    raise from_sidecar(message["error"])
-                snapshot, changes = message.get("snapshot"), message.get("changes")
-                for event in changes["events"] if changes else ():
-                    if "put" in event:
-                        view[event["put"]["key"]] = _value(event["put"])
-                    elif "deletion" in event:
-                        view.pop(event["deletion"]["key"], None)
-                if snapshot:
-                    view.update((each["key"], _value(each)) for each in snapshot["values"])
-                if changes or (snapshot and not snapshot["more"]):
-                    yield dict(view)
-        raise self._sidecar.unavailable("the watch ended")
+    async def _in_thread(self, call: Callable[[], Result]) -> Result:
+        context = Context()
+        context.run(_began.set, now())
+        return await asyncio.wrap_future(self._session().executor().submit(lambda: context.run(call)))
 
-
-def _require(condition: bool, message: str, reason: str = "ARGUMENT_INVALID") -> None:
-    if not condition:
-        raise InvalidArgument(message, reason)
-
-
-def _claim(name: str, request: Message, wait: float | None) -> Claim:
-    short = isinstance(name, str) and 0 < len(name.encode()) <= _NAME_BYTES_MAX
-    _require(short, f"the name is {name!r:.80}; use a string of 1 to 256 characters", "NAME_INVALID")
-    wait = None if wait == math.inf else wait
-    _require(wait is None or 0 <= wait <= _WAIT_SECONDS_MAX, f"wait is {wait}; use seconds, or None for no limit")
-    return Claim(name, request, wait)
-
-
-def _campaign(name: str, value: bytes | str, wait: float | None) -> Claim:
-    data = value.encode() if isinstance(value, str) else value
-    _require(len(data) <= _CANDIDATE_BYTES_MAX, f"the value has {len(data)} bytes; allowed: 4096", "VALUE_TOO_LARGE")
-    return _claim(name, {"election": name, "value": encode(data)}, wait)
+    def _path(self, route: str, name: str) -> str:
+        return f"/v1/{route}/{quote(name, safe='')}?namespace={quote(self._namespace, safe='')}"
 
 
 def _conditions(revision: int | None, hold: Hold | None) -> Message:
@@ -206,20 +226,3 @@ def _conditions(revision: int | None, hold: Hold | None) -> Message:
         kind = "CLAIM_KIND_LOCK" if "lock" in hold._claim.request else "CLAIM_KIND_ELECTION"
         conditions["fences"] = [{"kind": kind, "name": hold._claim.name, "fencingToken": hold.token}]
     return conditions
-
-
-def _value(stored: Message) -> Value:
-    return Value(b64decode(stored["value"]), int(stored["modRevision"]))
-
-
-def _after_fork() -> None:
-    inherited = list(Session.all)
-    for client in list(_clients):
-        if not client._session.closed:
-            client._session = client._new_session()
-    for session in inherited:  # also those whose client is gone, because holds and candidates outlive it
-        session.abandon()
-
-
-_clients: weakref.WeakSet[Client] = weakref.WeakSet()
-os.register_at_fork(after_in_child=_after_fork)

@@ -1,6 +1,9 @@
 """The errors of the client, and their translation from those of the sidecar."""
 
-from typing import Any
+import logging
+from typing import Any, NoReturn
+
+log = logging.getLogger("synod_client")
 
 
 class SynodError(Exception):
@@ -45,8 +48,14 @@ _KINDS: dict[str, type[SynodError]] = {
 _MESSAGES = {
     "UNAUTHENTICATED": "The token is missing or wrong. Set SYNOD_TOKEN_FILE or token_file to the sidecar's token file.",
     "NO_LEADER": "The cluster has no leader. Try again later, and check with `synodctl members` that most voters run.",
-    "NO_SUCH_PATH": "The sidecar is too old for this client. Upgrade it to 0.3.0 or later.",
+    "NO_SUCH_PATH": "The sidecar is too old for this call. Upgrade it to the version of this client.",
 }
+BUSY = ("CONNECTION_LIMIT", "OVERLOADED", "TOO_MANY_OUTSTANDING")
+_SESSION_ENDED = ("SESSION_EXPIRED", "SESSION_CLOSED", "SESSION_NOT_FOUND", "SESSION_NOT_ATTACHED")
+
+
+def is_temporary(error: SynodError) -> bool:
+    return isinstance(error, Unavailable) or error.reason in BUSY + _SESSION_ENDED
 
 
 def from_sidecar(error: dict[str, Any]) -> SynodError:
@@ -58,3 +67,21 @@ def from_sidecar(error: dict[str, Any]) -> SynodError:
 
 def closed() -> SynodError:
     return SynodError("The client is closed. Create a new one.", "CLIENT_CLOSED")
+
+
+def forked() -> SynodError:
+    return SynodError("A forked child holds nothing. Acquire locks and create candidates in the child.", "FORKED")
+
+
+def timed_out(name: str, wait: float | None) -> LockTimeout:
+    return LockTimeout(f"{name!r} was not granted within {wait} s. Try again, or wait longer.", "LOCK_WAIT_TIMEOUT")
+
+
+class ProcessBound:
+    """Explains why an object cannot be sent to another process."""
+
+    def __reduce__(self) -> NoReturn:
+        raise TypeError(
+            f"A {type(self).__name__} belongs to one process, so it cannot be pickled or copied. "
+            "Create a Client in the other process, or pass hold.token to it."
+        )

@@ -1,6 +1,8 @@
 """How long the holds of one connection are guaranteed (docs/use/guarantees.md)."""
 
-import time
+import math
+
+from ._waiting import now, time_of_day
 
 _UNANSWERED_MAX = 64
 
@@ -12,12 +14,12 @@ class Guarantee:
         self._margin = ttl / 20
         self._sequence = 0
         self._sent: dict[int, tuple[float, float]] = {}
-        self._until = self._until_wall = float("-inf")
+        self._until = (-math.inf, -math.inf)
 
     def ping(self) -> int:
         """Returns the sequence number of a ping that is sent after this call."""
         self._sequence += 1
-        self._sent[self._sequence] = (time.monotonic(), time.time())
+        self._sent[self._sequence] = (now(), time_of_day())
         self._sent.pop(self._sequence - _UNANSWERED_MAX, None)
         return self._sequence
 
@@ -25,8 +27,9 @@ class Guarantee:
         """Counts from when the ping was sent, because the pong may have been delayed."""
         if sequence in self._sent:
             sent, sent_wall = self._sent.pop(sequence)
-            self._until = max(self._until, sent + seconds - self._margin)
-            self._until_wall = max(self._until_wall, sent_wall + seconds - self._margin)
+            # Both come from one ping. After the clock was set back, an earlier time of day would hide a sleep.
+            self._until = max(self._until, (sent + seconds - self._margin, sent_wall + seconds - self._margin))
 
     def left(self) -> float:
-        return max(0.0, min(self._until - time.monotonic(), self._until_wall - time.time()))
+        until, until_wall = self._until
+        return max(0.0, min(until - now(), until_wall - time_of_day()))

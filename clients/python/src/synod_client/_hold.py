@@ -3,23 +3,84 @@
 from __future__ import annotations
 
 import asyncio
-import logging
+import copy
+import math
 import sys
 import threading
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager, suppress
+import weakref
+from collections.abc import Callable, Coroutine
+from functools import partial
+from typing import TYPE_CHECKING, Any, Protocol
 
-from ._errors import LockLost, SynodError
-from ._session import Claim, Session
+from ._claim import Block, Claim, entered
+from ._errors import LockLost, ProcessBound, SynodError, log
+from ._waiting import now
 
 
-class Hold:
+class Source(Protocol):
+    """Grants claims. It is a session, or the campaign of a candidate."""
+
+    def inherited(self) -> bool: ...
+    def add(self, claim: Claim) -> None: ...
+    def update(self, claim: Claim) -> None: ...
+    def until_decided(self, claim: Claim) -> float: ...
+    def until_freed(self, claim: Claim, since: float) -> float: ...
+
+
+class _WatchedExit:
+    """Shows that a `with` statement is over, also if a signal handler raised before the first line of __exit__.
+
+    The interpreter looks __exit__ up before it calls __enter__, and keeps the result until it leaves the statement.
+    So each lookup gets a new object, to which the block has a weak reference. No traceback refers to this object.
+    """
+
+    def __init__(self, method: Callable[..., object]) -> None:
+        self._method = method
+
+    def __get__(self, hold: Hold | None, kind: object = None) -> Callable[..., object]:
+        if hold is None:
+            return self._method
+        bound = partial(self._method, hold)
+        hold._statements[threading.get_ident()] = weakref.ref(bound)
+        return bound
+
+
+class _Lost(threading.Event):
+    """An event that reads its claim. So it is right after any fork, and no signal handler can block on its mutex."""
+
+    def __init__(self, claim: Claim) -> None:
+        super().__init__()
+        self._claim = claim
+        self._set = self._cleared = False
+
+    def is_set(self) -> bool:
+        self._claim.check()
+        return self._set or (isinstance(self._claim.error, LockLost) and not self._cleared)
+
+    def set(self) -> None:
+        self._set = True
+        self._claim.changes.notify()
+
+    def clear(self) -> None:
+        self._set, self._cleared = False, self._claim.ended
+
+    def wait(self, timeout: float | None = None) -> bool:
+        deadline = math.inf if timeout is None else now() + timeout
+        self._claim.changes.wait(lambda: 0 if self.is_set() else min(deadline - now(), self._claim.check() or math.inf))
+        return self.is_set()
+
+
+class Hold(ProcessBound):
     """One request for a lock or a leadership. Acquire it with `with`, `async with` or `acquire()`, once."""
 
-    def __init__(self, session: Callable[[], Session], claim: Claim) -> None:
-        self._current_session, self._claim = session, claim
-        self._session: Session | None = None
+    def __init__(self, source: Callable[[], Source], claim: Claim) -> None:
+        self._current_source, self._claim = source, claim
+        self._source: Source | None = None
+        self._lost = _Lost(claim)
+        self._attempts: dict[str, object] = {}
+        self._statements: dict[int, Callable[[], object]] = {}
         self._task: asyncio.Task[object] | None = None
+        self._listener: Callable[[], object] | None = None
         self._cancelled_task = False
 
     @property
@@ -32,12 +93,17 @@ class Hold:
     @property
     def held(self) -> bool:
         """Whether nobody else can have it at this moment. Once a granted hold is not held, it never is again."""
-        return self._session is not None and self._session.holds(self._claim)
+        return self._claim.check() > 0
+
+    @property
+    def guaranteed_for(self) -> float:
+        """The seconds for which nobody else can get it, even without a further renewal. It is 0 unless `held`."""
+        return self._claim.check()
 
     @property
     def lost(self) -> threading.Event:
-        """Is set when the hold is lost, and not when it is released."""
-        return self._claim.lost
+        """Is set at a loss, when the block fails, and when the client or candidate is closed. Not at a release."""
+        return self._lost
 
     def ensure_held(self) -> None:
         """Raises LockLost unless `held`."""
@@ -49,128 +115,147 @@ class Hold:
 
     def acquire(self) -> Hold:
         """Blocks until the hold is granted. Raises LockTimeout if its wait ends first."""
-        with self._asking():
-            self._claim.decided.result()
-        return self
+        return self._acquire(object())
 
     async def acquire_async(self) -> Hold:
         """Like `acquire()`. If the task is cancelled, it holds nothing."""
-        with self._asking():
-            await asyncio.wrap_future(self._claim.decided)
-        return self
+        return await self._acquire_async(object())
 
     def release(self) -> None:
         """Releases the hold, or ends its wait. Returns when the cluster has confirmed it, or the guarantee ends."""
-        if self._drop():
-            self._claim.freed.result()
+        self._claim.released |= self._source is not None  # from here on, no exception prevents the release
+        self._claim.changes.wait(self._drop())
 
     async def release_async(self) -> None:
         """Like `release()`."""
-        if self._drop():
-            await asyncio.wrap_future(self._claim.freed)
+        self._claim.released |= self._source is not None
+        await self._claim.changes.wait_async(self._drop())
 
     def __enter__(self) -> Hold:
-        return self.acquire()
+        return self._acquire(self._block(None))
 
     def __exit__(self, kind: object, error: BaseException | None, traceback: object) -> None:
-        self.release()
+        self._claim.changes.wait(self._leave(error))
         if error is None and self._claim.error:
             raise self._claim.error
 
     async def __aenter__(self) -> Hold:
-        await self.acquire_async()
-        self._task, loop = asyncio.current_task(), asyncio.get_running_loop()
-
-        def cancel_soon(_: object) -> None:
-            if self._claim.error:
-                with suppress(RuntimeError):  # the loop is closed
-                    loop.call_soon_threadsafe(self._cancel_task)
-
-        self._claim.over.add_done_callback(cancel_soon)
+        await self._acquire_async(self._block(asyncio.current_task()))
+        self._task = asyncio.current_task()
+        self._listener = partial(asyncio.get_running_loop().call_soon_threadsafe, self._cancel_task)
+        self._claim.changes.listeners.add(self._listener)
+        if not self.held:
+            self._listener()
         return self
 
-    async def __aexit__(self, kind: object, error: BaseException | None, traceback: object) -> None:
+    def __aexit__(self, kind: object, error: BaseException | None, traceback: object) -> Coroutine[Any, Any, None]:
+        # The block must end in this call: for _WatchedExit, the statement is over before a coroutine starts.
         task, self._task = self._task, None
+        if self._listener:
+            self._claim.changes.listeners.discard(self._listener)
+            self._listener = None
         only_ours = self._cancelled_task
         if sys.version_info >= (3, 11) and task and only_ours:
             only_ours = task.uncancel() == 0
-        await self.release_async()
-        if self._claim.error and (error is None or (only_ours and isinstance(error, asyncio.CancelledError))):
-            raise self._claim.error
+        until_freed = self._leave(error)
+
+        async def finish() -> None:
+            await self._claim.changes.wait_async(until_freed)
+            if self._claim.error and (error is None or (only_ours and isinstance(error, asyncio.CancelledError))):
+                raise self._claim.error
+
+        return finish()
+
+    if not TYPE_CHECKING:
+        __exit__, __aexit__ = _WatchedExit(__exit__), _WatchedExit(__aexit__)
 
     def _cancel_task(self) -> None:
-        if self._task:
+        if self._task and not self._cancelled_task and not self.held and self._claim.running:
             self._cancelled_task = self._task.cancel()
 
-    @contextmanager
-    def _asking(self) -> Iterator[None]:
-        if self._session:
-            raise RuntimeError(f"This hold of {self._claim.name!r} was used before. Call lock() or lead() again.")
-        self._session = self._current_session()
+    def _block(self, task: object) -> Block:
+        thread = threading.get_ident()
+        statement = self._statements.pop(thread, None)  # there is none with ExitStack
+        return Block(thread, task, statement if statement and statement() else lambda: True)
+
+    def _acquire(self, attempt: object) -> Hold:
         try:
-            self._session.add(self._claim)
-            yield
-        except BaseException:  # such as KeyboardInterrupt, a cancelled task, or a timeout of gevent
-            self._drop()
+            self._claim.changes.wait(self._ask(attempt))
+            return self._outcome()
+        except BaseException:  # such as KeyboardInterrupt, or a timeout of gevent
+            self._withdraw(attempt)
             raise
-        if not self._claim.granted:
-            raise self._claim.error or SynodError(f"{self._claim.name!r} was released while waiting.", "CANCELLED")
 
-    def _drop(self) -> bool:
-        """Returns whether the caller can wait for the confirmation."""
-        if self._session:
-            self._session.drop(self._claim)
-        return self._session is not None and self._session.can_wait()
+    async def _acquire_async(self, attempt: object) -> Hold:
+        try:
+            await self._claim.changes.wait_async(self._ask(attempt))
+            return self._outcome()
+        except BaseException:
+            self._withdraw(attempt)
+            raise
 
+    def _ask(self, attempt: object) -> Callable[[], float]:
+        claim = self._claim
+        if self._attempts.setdefault("first", attempt) is not attempt:  # atomic
+            raise RuntimeError(f"This hold of {claim.name!r} was used before. Call lock() or lead() again.")
+        source = self._source = self._current_source()
+        claim.began, claim.inherited, claim.hold = now(), source.inherited, weakref.ref(self)
+        if isinstance(attempt, Block):
+            claim.block = attempt
+            outer = [each for each in entered.get() if each.running]
+            entered.set((*outer, claim))
+            if outer and _waits_for_itself(claim, attempt, outer):
+                log.warning(
+                    "This block waits for %r inside a block that holds it. Locks are not reentrant.",
+                    claim.name,
+                    stack_info=True,
+                )
+        source.add(claim)
+        return partial(source.until_decided, claim)
 
-class Candidate:
-    """Campaigns in the background until it is closed, and again after each loss or error."""
-
-    def __init__(self, session: Session, claim: Callable[[], Claim]) -> None:
-        self._session, self._new_claim = session, claim
-        self._closed = threading.Event()
-        self._hold = self._ask()
-        threading.Thread(target=self._run, name="synod-candidate", daemon=True).start()
-
-    @property
-    def hold(self) -> Hold | None:
-        """The leadership with its token, or None while this candidate does not lead."""
-        hold = self._hold
-        return hold if hold.held else None
-
-    @property
-    def is_leader(self) -> bool:
-        """Whether this candidate leads at this moment."""
-        return self._hold.held
-
-    def close(self) -> None:
-        """Gives up the leadership, or leaves the queue."""
-        self._closed.set()
-        self._hold.release()
-
-    def __enter__(self) -> Candidate:
+    def _outcome(self) -> Hold:
+        claim = self._claim
+        if claim.ended:  # a copy, because many waiters may have the same error
+            raise copy.copy(claim.error) or SynodError(f"{claim.name!r} was released while waiting.", "CANCELLED")
         return self
 
-    def __exit__(self, *_: object) -> None:
-        self.close()
+    def _withdraw(self, attempt: object) -> None:
+        if self._attempts.get("first") is attempt:
+            self._leave(None)
 
-    def _ask(self) -> Hold:
-        hold = Hold(lambda: self._session, self._new_claim())
-        hold._session = self._session
-        self._session.add(hold._claim)
-        return hold
+    def _leave(self, error: BaseException | None) -> Callable[[], float]:
+        if error is not None:
+            self._claim.check()  # an earlier loss is the better reason
+            self._claim.fail()
+        self._claim.released = True
+        return self._drop()
 
-    def _run(self) -> None:
-        reported = ""
-        while not self._closed.is_set():
-            claim = self._hold._claim
-            claim.over.result()
-            if claim.error and not self._session.closed and (claim.granted or claim.error.reason != reported):
-                reported = claim.error.reason
-                logging.getLogger("synod_client").warning("Campaigning for %r again: %s", claim.name, claim.error)
-            if not self._closed.wait(0 if claim.granted else 1):
-                try:
-                    self._hold = self._ask()
-                except SynodError:
-                    return  # the client is closed
-        self._hold.release()  # close() may have seen the previous one
+    def _drop(self) -> Callable[[], float]:
+        if not self._source:
+            return lambda: 0
+        self._source.update(self._claim)
+        self._claim.changes.notify()
+        return partial(self._source.until_freed, self._claim, now())
+
+
+def current_hold() -> Hold:
+    """Returns the hold of the innermost block or `locked` function that the caller runs in."""
+    for claim in reversed(entered.get()):
+        if claim.running and isinstance(hold := claim.hold(), Hold):
+            return hold
+    raise LockLost("No lock is held here. Call current_hold() in a block or a locked function.", "LOCK_NOT_HELD")
+
+
+def _waits_for_itself(claim: Claim, block: Block, outer: list[Claim]) -> bool:
+    rivals = [
+        each
+        for each in outer
+        if each.block
+        and each.block.thread == block.thread
+        and (each.block.task is block.task or not each.block.task or not block.task)
+        and (each.name, "lock" in each.request) == (claim.name, "lock" in claim.request)
+        and not (each.request.get("shared") and claim.request.get("shared"))
+        and each.changes is not claim.changes  # the blocks of one candidate share its leadership
+        and each.check()
+    ]
+    return claim.wait != 0 and len(rivals) >= claim.request.get("permits", 1)

@@ -1,279 +1,414 @@
-"""The stream Hold: one connection with all holds of a client in one process, and the thread that serves it."""
+"""All claims of a client in one process, and the thread that makes the sidecar agree with them.
 
+A thread of the application can get an exception from a signal handler at any line. So it only records what it wants in
+its claim. The thread of the session reconciles each changed claim, and all claims at each ping. To save a switch of
+threads, the application sends its own `hold` or `drop` if the mutex is free, but it never waits for the mutex.
+"""
+
+import _thread
 import itertools
-import json
-import socket
-import threading
+import math
+import os
 import time
 import weakref
-from concurrent.futures import Future
-from contextlib import suppress
-from ipaddress import ip_address
-from pathlib import Path
-from typing import ClassVar
+from collections import deque
+from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from functools import partial
+from typing import Any
 
-from ._errors import LockLost, SynodError, Unavailable, closed, from_sidecar
-from ._guarantee import Guarantee
-from ._sidecar import RETRY_SECONDS, Message, Sidecar, encode
+from ._claim import Claim, may_wait_for
+from ._errors import BUSY, LockLost, SynodError, closed, from_sidecar, is_temporary, log, timed_out
+from ._sidecar import CALLS_MAX, RETRY_SECONDS, Message, Sidecar
+from ._stream import Stream
+from ._waiting import Changes, now, start_thread
 
-
-def _signal() -> Future[None]:
-    """An event that threads, greenlets and coroutines can wait for. A running future cannot be cancelled."""
-    future: Future[None] = Future()
-    future.set_running_or_notify_cancel()
-    return future
-
-
-def _fire(*signals: Future[None]) -> None:
-    for signal in signals:
-        if not signal.done():
-            signal.set_result(None)
-
-
-class Claim:
-    """The state of one hold. Only its session changes it."""
-
-    def __init__(self, name: str, request: Message, wait: float | None) -> None:
-        self.name, self.request, self.wait = name, request, wait
-        self.id = self.token = 0
-        self.asked = self.deadline = 0.0
-        self.granted = False  # the application got the token
-        self.ended = False
-        self.error: SynodError | None = None
-        self.reset_signals()
-
-    def reset_signals(self) -> None:
-        self.decided = _signal()  # granted or ended
-        self.over = _signal()  # ended
-        self.freed = _signal()  # the sidecar confirmed the end, or is not expected to
-        self.lost = threading.Event()
-
-    def end(self, error: SynodError | None) -> None:
-        if self.ended:
-            return
-        if error and self.granted:
-            error = LockLost(f"{self.name!r} was lost, so stop the work that depends on it. {error}", error.reason)
-        self.error, self.ended = error, True
-        if error and self.granted:
-            self.lost.set()
-        _fire(self.decided, self.over)
+# Further claims wait in the client, so that a crowd at one lock leaves space for other locks.
+_WAITERS_PER_NAME_MAX = 8
+_CLAIMS_MAX = 4096
+# How long the answer of the sidecar may take after the limit of a wait, or after the last block of a closed client.
+_ANSWER_SECONDS = 1.5
+# Longer than the sidecar looks for a quorum before it reports that there is none.
+_SILENCE_SECONDS = 8
+_OWN_REASONS = ("BLOCK_FAILED", "CLIENT_CLOSED", "CANDIDATE_CLOSED")
 
 
 class Session:
-    all: ClassVar["weakref.WeakSet[Session]"] = weakref.WeakSet()
-
     def __init__(self, sidecar: Sidecar, ttl: float, identity: str, namespace: str) -> None:
-        self._sidecar, self._ttl = sidecar, ttl
-        self._open = {"ttl": f"{ttl:.3f}s", "identity": identity, "namespace": namespace}
-        self._ping_seconds = min(ttl / 10, 1.0)
-        self._mutex = threading.RLock()  # reentrant, because a signal handler may release a hold
-        self._ids = itertools.count(1)
-        self._claims: dict[int, Claim] = {}
-        self._guarantee = Guarantee(ttl)
-        self._sockets: tuple[socket.socket, ...] = ()  # one connection, with a timeout for writing and one for reading
-        self._opened = False
-        self._thread: threading.Thread | None = None
+        self.sidecar, self.ttl = sidecar, ttl
+        self.ping_seconds = min(ttl / 10, 1.0)
         self.closed = False
-        self.orphaned = False  # its client is gone, so it disconnects when it has no holds
-        Session.all.add(self)
+        self.orphaned = False  # its client is gone, so it ends when it has no claims
+        self.changes = Changes()
+        self.successors: list[Session] = []  # the first one replaces this session in a forked child
+        self._executor: ThreadPoolExecutor | None = None
+        self._open = {"ttl": f"{ttl:.3f}s", "identity": identity, "namespace": namespace}
+        self._pid = os.getpid()
+        self._started = False
+        self._threads = itertools.count()
+        self._claims: dict[Claim, None] = {}
+        self._changed: deque[Claim] = deque()
+        self._streams: set[Stream] = set()  # also those that were given up, until their sessions are closed
+        self._outage: SynodError | None = None
+        # The mutex is written in C, also under gevent. It protects the fields below and the current stream.
+        self._mutex: Any = _thread.RLock()
+        self._stream: Stream | None = None
+        self._ids = itertools.count(1)
+        self._queues: dict[object, dict[Claim, None]] = {}
+        self._next_sweep = 0.0
+        self._guaranteed = False
+        _sessions.add(self)
+
+    # For the threads of the application.
+
+    def inherited(self) -> bool:
+        """Whether this process is a forked child. Servers such as uWSGI fork without Python's hooks."""
+        if self._pid == os.getpid():
+            return False
+        self._pid = 0
+        streams, self._streams = self._streams, set()
+        for stream in streams:
+            stream.close()  # or the sidecar would not notice the death of the parent
+        return True
+
+    def executor(self) -> ThreadPoolExecutor:
+        """Runs the calls of asyncio. In an outage, they would fill the default executor of the application."""
+        self._executor = self._executor or ThreadPoolExecutor(CALLS_MAX, "synod-call")
+        return self._executor
 
     def add(self, claim: Claim) -> None:
-        """Asks for a hold, without blocking."""
-        with self._mutex:
-            if self.closed:
-                raise closed()
-            claim.id, claim.asked = next(self._ids), time.monotonic()
-            claim.deadline = claim.asked + self._sidecar.timeout
-            self._claims[claim.id] = claim
-            if self._opened:
-                self._ask(claim)
-            elif self._thread is None:
-                self._thread = threading.Thread(target=self._run, name="synod-hold", daemon=True)
-                try:
-                    self._thread.start()
-                except RuntimeError:  # the process has too many threads; the next call tries again
-                    self._thread = None
-                    raise
+        if self.closed:
+            raise closed()
+        if not self._started:
+            start_thread("synod-hold", self._run)
+            self._started = True
+        self._claims[claim] = None
+        self.update(claim)
 
-    def holds(self, claim: Claim) -> bool:
-        with self._mutex:
-            self._check_guarantee()
-            return claim.granted and not claim.ended
+    def update(self, claim: Claim) -> None:
+        """Acts on a change of the claim, without blocking."""
+        claim.check()
+        if self.inherited():
+            return
+        if not self._changed and not self._mutex._is_owned():
+            try:
+                if self._mutex.acquire(False):
+                    sent = self._send(claim)
+                    self._mutex.release()
+                    if sent and (claim.granted or not claim.ended):
+                        return  # the answer wakes the thread
+            except BaseException:
+                if self._mutex._is_owned():
+                    self._mutex.release()
+                raise
+        self._changed.append(claim)
+        self._wake()
 
-    def drop(self, claim: Claim, error: SynodError | None = None) -> None:
-        """Releases a hold or ends its wait, without blocking."""
-        with self._mutex:
-            self._check_guarantee()
-            if claim.ended:
-                return
+    def until_decided(self, claim: Claim) -> float:
+        """The seconds that a waiter may still wait. It keeps its limit itself, whatever the thread is doing."""
+        if self.closed:
+            claim.end(closed())
+        if claim.check() or claim.ended:
+            return 0
+        waited = now() - claim.began
+        limit = self.sidecar.timeout if claim.wait == 0 or not self.sidecar.reached else math.inf
+        queued = self._guaranteed and not claim.id
+        if claim.wait:
+            limit = min(limit, claim.wait + (0 if queued or waited < claim.wait else _ANSWER_SECONDS))
+        if waited >= limit:
+            refusal = claim.refusal if claim.refusal and claim.refusal.reason not in BUSY else None
+            cause = timed_out(claim.name, claim.wait) if queued else self.sidecar.unavailable("timed out")
+            claim.end(self.outage() or refusal or cause)
+        return limit - waited
+
+    def until_freed(self, claim: Claim, since: float) -> float:
+        """The seconds that a release may still wait for its confirmation."""
+        if claim.freed or not claim.guarantee or claim.blocks() or not self._can_answer():
+            return 0
+        return min(claim.guarantee.left(), since + self.sidecar.timeout - now())
+
+    def outage(self) -> SynodError | None:
+        """Why no claim can be granted at this moment."""
+        stream = self._stream
+        if not self._outage and stream and stream.unanswered_pings * self.ping_seconds > _ANSWER_SECONDS:
+            return self.sidecar.unavailable("the connection is silent")
+        return self._outage
+
+    def close(self, blocking: bool) -> Iterator[tuple[Changes, Callable[[], float]]]:
+        """Signals all work, and then yields the waits of the caller. The thread does the rest."""
+        self.closed = True
+        claims = [*self._claims.copy(), *(each for old in self._streams.copy() for each in old.claims.copy().values())]
+        for claim in claims:
+            claim.check()
+            claim.end(closed())
+        for claim in claims:
+            claim.changes.notify()
+        self._wake()
+        if self._can_answer() and may_wait_for(claims, blocking):
+            for claim in claims:
+                yield claim.changes, partial(self.until_idle, claim)
+            deadline = now() + _ANSWER_SECONDS
+            yield self.changes, lambda: deadline - now() if self._streams else 0
+
+    def until_idle(self, claim: Claim) -> float:
+        """The seconds that the work of an ended claim may still run. An interrupted block ends without a notice."""
+        if self.inherited() or (self.closed and not claim.blocks()):
+            return 0
+        return min(claim.kept_for(self.ttl), self.ping_seconds)
+
+    def _can_answer(self) -> bool:
+        """False in a child, and in a signal handler that has interrupted update()."""
+        return not self.inherited() and not self._mutex._is_owned()
+
+    def _wake(self) -> None:
+        self.changes.notify()
+        if stream := self._stream:
+            stream.wake()
+
+    def _send(self, claim: Claim) -> bool:
+        """Sends the message that is due for a claim, if any. It changes no other claim, since it may be interrupted."""
+        stream = self._stream
+        if claim.ended:
+            if not stream or claim.id not in stream.claims or claim.dropped or self.until_idle(claim):
+                return False
+            claim.changes.notify()  # the signal comes first, also if end() was interrupted
+            stream.send({"drop": {"id": claim.id}})
+            claim.dropped = True
+            return not stream.unsent
+        if claim.id or claim not in self._claims:
+            return False
+        queue = self._queues.setdefault(_queue_of(claim), {})
+        queue[claim] = None
+        has_turn = claim in itertools.islice(queue, _WAITERS_PER_NAME_MAX)
+        if not (has_turn and stream and stream.opened and len(stream.claims) < _CLAIMS_MAX):
+            return False
+        try:
+            request = {**claim.request, "bearerToken": self.sidecar.token()}
+        except SynodError as error:
             claim.end(error)
-            if error or not claim.granted:
-                self._forget(claim, None)
-            if self._opened:
-                self._send({"drop": {"id": claim.id}})
+            return False
+        if claim.wait is not None:
+            request["wait"] = f"{max(0.0, claim.began + claim.wait - now()):.3f}s"
+        claim.id = request["id"] = next(self._ids)
+        stream.claims[claim.id] = claim
+        stream.send({"hold": request})
+        return not stream.unsent
 
-    def can_wait(self) -> bool:
-        """False in a signal handler that interrupted a call, because the thread of the session waits for that call."""
-        return not self._mutex._is_owned()  # type: ignore[attr-defined]
-
-    def close(self) -> None:
-        with self._mutex:
-            self.closed = True
-            for claim in list(self._claims.values()):
-                self._forget(claim, closed())
-            self._send({"close": {}})
-            thread = self._thread
-        if thread and self.can_wait():
-            thread.join(self._ping_seconds + 1)  # until the sidecar has closed the connection
-
-    def abandon(self) -> None:
-        """Runs in the child of a fork. It must not keep the connection of its parent open, or write to it."""
-        self.closed, self._opened, self._thread = True, False, None
-        self._mutex = threading.RLock()  # a thread that the child does not have may hold any lock
-        for claim in list(self._claims.values()):
-            claim.reset_signals()
-            self._forget(claim, SynodError("A forked child holds nothing. Acquire it in the child.", "FORKED"))
-        sockets, self._sockets = self._sockets, ()
-        for each in sockets:
-            each.close()
+    # For the thread of the session. Under gevent it survives a fork, so it calls inherited() after each wait.
 
     def _run(self) -> None:
-        while True:
+        if next(self._threads):
+            return  # two callers have started a thread
+        while not self.inherited():
+            with self._mutex:
+                self._sweep()
+                self._reconcile_changed()
+            if self._is_over():
+                return
+            if not self._claims:
+                self.changes.wait(lambda: 0 if self._claims or self._is_over() else self.ping_seconds)
+                continue
             try:
                 self._serve()
             except SynodError as error:
-                self._disconnect(error)
-            except Exception as error:  # without this thread, nobody would end the holds
-                self._disconnect(SynodError(f"The client failed: {error!r}. Please report this bug.", "DEFECT"))
-            with self._mutex:
-                if not self._claims:
-                    self._thread = None
-                    return
+                self._give_up(error)
+            except BaseException as cause:  # without this thread, nobody would end the holds
+                self._give_up(SynodError(f"The thread of the client failed: {cause!r}.", "DEFECT"))
+                if not isinstance(cause, Exception):  # gevent passes KeyboardInterrupt on to the main greenlet
+                    self._threads = itertools.count()
+                    start_thread("synod-hold", self._run)
+                    raise
             time.sleep(RETRY_SECONDS)
 
-    def _serve(self) -> None:
-        with self._sidecar.request("/v1/hold", upgrade="synod-hold") as (connection, _):
-            writer, reader = connection.dup(), connection.dup()
-            writer.settimeout(self._ping_seconds)
-            with self._mutex:
-                self._sockets = (writer, reader)
-                self._send({"open": {**self._open, "socket": _describe(writer)}})
-        unread, next_ping = b"", 0.0
-        while True:
-            with self._mutex:
-                now = time.monotonic()
-                if not self._sockets:
-                    raise self._sidecar.unavailable("the connection broke")
-                if now >= next_ping:
-                    if self.closed:
-                        raise closed()
-                    if self.orphaned and not self._claims:
-                        self._send({"close": {}})
-                        raise self._sidecar.unavailable("the connection was idle")
-                    next_ping = now + self._ping_seconds
-                    self._send({"ping": {"sequence": self._guarantee.ping()}})
-                    self._end_unanswered(now)
-                self._check_guarantee()
-                pause = min(next_ping - now, self._guarantee.left() or self._ping_seconds)
-            try:
-                reader.settimeout(max(pause, 0.001))
-                data = reader.recv(65536)
-            except TimeoutError:
-                continue
-            except OSError as cause:
-                raise self._sidecar.unavailable(cause) from cause
-            if not data:
-                raise self._sidecar.unavailable("the connection was closed")
-            *lines, unread = (unread + data).split(b"\n")
-            with self._mutex:
-                for line in lines:
-                    self._receive(json.loads(line))
+    def _is_over(self) -> bool:
+        return (self.closed or self.orphaned) and not self._claims
 
-    def _receive(self, message: Message) -> None:
-        self._check_guarantee()  # first, so that a late pong cannot revive a hold
+    def _serve(self) -> None:
+        stream = self._stream = Stream(self.sidecar, self.ttl)
+        self._streams.add(stream)
+        if not self.inherited():
+            stream.open(self._open)
+        ready: list[object] = []
+        next_ping, closing = 0.0, False
+        while not self.inherited():
+            messages = stream.receive(ready)
+            with self._mutex:
+                for message in messages:
+                    self._receive(stream, message)
+                if now() >= next_ping:
+                    silent = stream.unanswered_pings * self.ping_seconds >= _SILENCE_SECONDS
+                    if silent and not any(claim.check() for claim in stream.claims.values()):
+                        raise self.sidecar.unavailable("the connection is silent")
+                    next_ping = now() + self.ping_seconds
+                    stream.ping()
+                    self._sweep()
+                elif now() >= self._next_sweep or self.closed != closing:
+                    closing = self.closed
+                    self._sweep()
+                self._check_guarantee(stream)
+                self._reconcile_changed()
+                if self._is_over():
+                    raise closed()
+                stream.flush()
+            ready = stream.wait(min(min(next_ping, self._next_sweep) - now(), stream.guarantee.left() or math.inf))
+
+    def _receive(self, stream: Stream, message: Message) -> None:
         if "error" in message:
             raise from_sidecar(message["error"])
         if "opened" in message:
-            self._opened = True
-            for claim in list(self._claims.values()):
-                self._ask(claim)
+            stream.opened, stream.key = True, int(message["opened"].get("sessionId", 0))
+            self._sweep()
         elif pong := message.get("pong"):
-            self._guarantee.pong(int(pong["sequence"]), float(pong["guaranteedFor"].removesuffix("s")))
-            for claim in list(self._claims.values()):
-                self._hand_out(claim)
-        elif (granted := message.get("granted")) and (known := self._claims.get(int(granted["id"]))):
-            known.token = int(granted["fencingToken"])
-            self._hand_out(known)
-        elif (ended := message.get("ended")) and (known := self._claims.get(int(ended["id"]))):
-            self._forget(known, from_sidecar(ended))
+            self._check_guarantee(stream)  # first, so that a late pong cannot revive a hold
+            seconds = float(pong["guaranteedFor"].removesuffix("s"))
+            stream.guarantee.pong(int(pong["sequence"]), seconds)
+            if not seconds and not stream.guarantee.left():
+                self._report(from_sidecar({"reason": "NO_LEADER", "code": "UNAVAILABLE", "message": ""}))
+            elif self._outage:
+                self._outage = None
+                log.warning("The sidecar at %s is available again.", self.sidecar.endpoint)
+        elif (granted := message.get("granted")) and (claim := stream.claims.get(int(granted["id"]))):
+            claim.token = int(granted["fencingToken"])
+            self._changed.append(claim)
+        elif (ended := message.get("ended")) and (claim := stream.claims.get(int(ended["id"]))):
+            if not claim.ended:
+                self._refuse(claim, from_sidecar(ended))
+            if claim.granted:
+                claim.dropped = claim.freed = True
+                claim.changes.notify()
+            else:
+                del stream.claims[int(ended["id"])]
+            if claim.ended:
+                self._reconcile(claim)
 
-    def _ask(self, claim: Claim) -> None:
-        request = {"id": claim.id, **claim.request}
-        claim.deadline = float("inf")
-        if claim.wait is not None:
-            left = max(0.0, claim.asked + claim.wait - time.monotonic())
-            request["wait"] = f"{left:.3f}s"
-            claim.deadline = time.monotonic() + left + self._sidecar.timeout
-        try:
-            self._send({"hold": {**request, "bearerToken": self._sidecar.token()}})
-        except SynodError as error:
-            self._forget(claim, error)
+    def _refuse(self, claim: Claim, error: SynodError) -> None:
+        """Ends a claim, or lets the next sweep ask for it again."""
+        late = claim.id and claim.wait is not None and now() >= claim.began + claim.wait
+        # The sidecar reports the end of a session to its waiters as CLAIM_LOST.
+        temporary = is_temporary(error) or error.reason == "CLAIM_LOST"
+        if claim.granted or not temporary or (late and error.reason == "NO_LEADER"):
+            claim.end(error)
+        else:
+            claim.id, claim.token, claim.refusal = 0, 0, error
 
-    def _hand_out(self, claim: Claim) -> None:
-        if claim.token and not claim.ended and self._guarantee.left():
-            claim.granted = True
-            _fire(claim.decided)
+    def _check_guarantee(self, stream: Stream) -> None:
+        if self._guaranteed != bool(stream.guarantee.left()):
+            self._sweep()
+            self._guaranteed = not self._guaranteed
 
-    def _check_guarantee(self) -> None:
-        if self._guarantee.left():
+    def _sweep(self) -> None:
+        self._next_sweep = math.inf
+        claims = self._claims.copy()
+        for claim in claims:  # all signals come before the first drop or line of the log
+            for each in (claim, *claim.parts.copy()):
+                each.check()
+            if self.closed:
+                claim.end(closed())
+        for claim in claims:
+            self._reconcile(claim)
+
+    def _reconcile_changed(self) -> None:
+        for _ in range(len(self._changed)):
+            self._reconcile(self._changed.popleft())
+
+    def _reconcile(self, claim: Claim) -> None:
+        stream = self._stream
+        self._send(claim)
+        if not claim.ended:
+            if claim.token and not claim.granted and stream and stream.guarantee.left() and not self.closed:
+                claim.guarantee = stream.guarantee
+                self._leave_queue(claim)
+                claim.changes.notify()
             return
-        lost = [claim for claim in self._claims.values() if claim.granted]
-        for claim in lost:
-            text = "The session was not renewed in time. If this process was blocked, use a longer ttl."
-            self._forget(claim, SynodError(text, "GUARANTEE_ENDED"))
-        for claim in lost:
-            self._send({"drop": {"id": claim.id}})
+        self._leave_queue(claim)
+        if isinstance(claim.error, LockLost) and claim.error.reason not in _OWN_REASONS and not claim.reported:
+            claim.reported = True
+            log.warning("%s", claim.error)
+        if stream and claim.id in stream.claims:
+            if seconds := self.until_idle(claim):
+                self._next_sweep = min(self._next_sweep, now() + seconds)
+                claim.changes.notify()
+                return
+            self._send(claim)  # the claim or its work may have ended just now
+            if claim.granted and not claim.freed and not self.closed:
+                return
+            del stream.claims[claim.id]
+        self._claims.pop(claim, None)
+        if not claim.freed:
+            claim.freed = True
+            claim.changes.notify()
 
-    def _end_unanswered(self, now: float) -> None:
-        for claim in list(self._claims.values()):
-            if not claim.granted and now >= claim.deadline:
-                self.drop(claim, self._sidecar.unavailable("timed out"))
+    def _leave_queue(self, claim: Claim) -> None:
+        queue = self._queues.get(_queue_of(claim), {})
+        if claim in queue:
+            del queue[claim]
+            for each in list(itertools.islice(queue, _WAITERS_PER_NAME_MAX)):
+                if not each.id:
+                    self._send(each)
+        if not queue:
+            self._queues.pop(_queue_of(claim), None)
 
-    def _forget(self, claim: Claim, error: SynodError | None) -> None:
-        self._claims.pop(claim.id, None)
-        claim.end(error)
-        _fire(claim.freed)
+    def _report(self, outage: SynodError) -> None:
+        previous, self._outage = self._outage, outage
+        if not previous:
+            log.warning("Waiting for the sidecar. %s", outage)
 
-    def _send(self, message: Message) -> None:
-        try:
-            if self._sockets:
-                self._sockets[0].sendall(json.dumps(message).encode() + b"\n")
-        except OSError as cause:
-            self._disconnect(self._sidecar.unavailable(cause))
-
-    def _disconnect(self, error: SynodError) -> None:
-        """Ends the holds before the connection, because the sidecar frees them soon after it closes."""
+    def _give_up(self, error: SynodError) -> None:
+        """The holds of the stream are lost. Its waits continue in the next session."""
+        if self.inherited():
+            return
         with self._mutex:
-            now = time.monotonic()
-            passing = isinstance(error, Unavailable) or error.reason == "SESSION_EXPIRED"
-            for claim in list(self._claims.values()):
-                if self._opened:
-                    waited = claim.wait is not None and now >= claim.asked + claim.wait
-                    claim.deadline = now if waited else now + self._sidecar.timeout
-                if claim.granted or not passing or now >= claim.deadline:
-                    self._forget(claim, error)
-                else:
-                    claim.token = 0  # the wait continues on the next connection
-            sockets, self._sockets, self._opened = self._sockets, (), False
-            self._guarantee = Guarantee(self._ttl)
-            for each in sockets:
-                each.close()
+            stream, self._stream, self._guaranteed = self._stream, None, False
+            claims = self._claims.copy()
+            for claim in claims:
+                self._refuse(claim, error)
+                claim.refusal = None
+            self._sweep()
+        if claims and is_temporary(error):
+            self._report(error)
+        if stream:
+            stream.claims = {id: claim for id, claim in stream.claims.items() if claim.granted}
+            try:
+                start_thread("synod-close", partial(self._retire, stream))
+            except RuntimeError:  # the process can have no further thread
+                self._retire(stream)
+
+    def _retire(self, stream: Stream) -> None:
+        """Closes a session when its work has ended, so that nobody waits for its TTL."""
+        for claim in stream.claims.values():
+            claim.changes.wait(partial(self.until_idle, claim))
+        if self.inherited():
+            return
+        stream.send({"close": {}})
+        # A cluster that was down counts the TTL from its return.
+        expiry = now() + self.ttl
+        while stream.opened and now() < expiry and not self.inherited():
+            try:
+                if stream.key:
+                    request = {"sessionId": str(stream.key)}
+                    self.sidecar.call("SessionService/CloseSession", request, now() + _SILENCE_SECONDS, writes=True)
+                    break
+                stream.receive(stream.wait(expiry - now()))  # until the sidecar closes the connection
+            except SynodError as error:
+                if not stream.key or not (isinstance(error, ConnectionError) or error.reason in BUSY):
+                    break
+                if not self._guaranteed and not self._is_over():
+                    expiry = now() + self.ttl
+                time.sleep(RETRY_SECONDS)
+        stream.close()
+        self._streams.discard(stream)
+        self.changes.notify()
 
 
-def _describe(own: socket.socket) -> Message:
-    """Lets the sidecar see that no proxy lies between. It then frees the holds of a dead process before their TTL."""
-    host_name = ""
-    with suppress(OSError):
-        host_name = Path("/proc/sys/kernel/hostname").read_text().strip()
-    ip, port = own.getsockname()[:2]
-    return {"hostName": host_name, "ip": encode(ip_address(ip).packed), "port": port}
+def _queue_of(claim: Claim) -> object:
+    """A claim that tries only once must not stand behind claims that wait."""
+    return claim.name, "lock" in claim.request, claim.wait == 0
+
+
+def _after_fork() -> None:
+    for session in list(_sessions):
+        session.inherited()
+
+
+_sessions: weakref.WeakSet[Session] = weakref.WeakSet()
+os.register_at_fork(after_in_child=_after_fork)

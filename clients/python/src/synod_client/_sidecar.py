@@ -4,18 +4,21 @@ import json
 import time
 from base64 import b64encode
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from http.client import HTTPConnection, HTTPException, HTTPResponse
 from pathlib import Path
 from socket import socket
 from typing import Any
 
-from ._errors import AccessDenied, InvalidArgument, SynodError, Unavailable, from_sidecar
+from ._errors import BUSY, AccessDenied, InvalidArgument, SynodError, Unavailable, from_sidecar, is_temporary
+from ._waiting import Changes, now
 
 Message = dict[str, Any]
 RETRY_SECONDS = 0.1
 # The errors of a connection, and of an answer that is cut off or is not from a sidecar.
-BROKEN = (OSError, HTTPException, ValueError)
+_BROKEN = (OSError, HTTPException, ValueError)
+# All processes of a pod share the 128 connections of the port.
+CALLS_MAX = 16
 
 
 def encode(value: bytes | str) -> str:
@@ -32,57 +35,100 @@ class Sidecar:
         self.endpoint = endpoint
         self.token_file = token_file
         self.timeout = timeout
+        self.reached = False
+        self._calls: list[tuple[Changes, float]] = []  # with their deadlines; the first ones run
 
     def token(self) -> str:
         """Reads the file each time, because the token may be replaced."""
         try:
             return Path(self.token_file).read_text("utf-8-sig").strip() if self.token_file else ""
         except (OSError, UnicodeError) as cause:
+            if isinstance(cause, OSError) and cause.errno is None:
+                raise  # from a signal handler
             raise AccessDenied(
                 f"The token cannot be read ({cause}). Correct SYNOD_TOKEN_FILE or token_file.", "UNAUTHENTICATED"
             ) from cause
 
     def unavailable(self, cause: object, maybe_applied: bool = False) -> Unavailable:
-        return Unavailable(
-            f"The sidecar at {self.endpoint} does not answer ({cause}). "
-            "Start one with `synodctl dev`, or set SYNOD_HTTP_ENDPOINT to the HTTP port of yours.",
-            "SIDECAR_UNAVAILABLE",
-            maybe_applied,
-        )
+        if isinstance(cause, ConnectionRefusedError):
+            text = "Nothing listens at {} ({}). Start a sidecar with `synodctl dev`, or set SYNOD_HTTP_ENDPOINT to the HTTP port of yours."  # noqa: E501
+        elif self.reached:
+            text = "The sidecar at {} does not answer ({}). Try again, and check its log and its quorum."
+        else:
+            text = "There is no valid answer from {} ({}). Try again, and check that SYNOD_HTTP_ENDPOINT is the HTTP port of a sidecar."  # noqa: E501
+        return Unavailable(text.format(self.endpoint, cause), "SIDECAR_UNAVAILABLE", maybe_applied)
 
     @contextmanager
     def request(
-        self, path: str, body: Message | None = None, *, upgrade: str = "", writes: bool = False, patient: bool = False
+        self, path: str, deadline: float, body: Message | None = None, *, upgrade: str = "", writes: bool = False
     ) -> Iterator[tuple[socket, HTTPResponse]]:
-        """Yields a successful response. A patient request waits for a sidecar that does not listen yet."""
-        connection = HTTPConnection(self.endpoint, timeout=self.timeout)
-        deadline = time.monotonic() + (self.timeout if patient else 0)
+        """Yields a successful response. HTTPConnection uses no proxy, so only the sidecar gets the token."""
+        connection = HTTPConnection(self.endpoint, timeout=_left(deadline))
         sent = False
         try:
-            while connection.sock is None:
-                try:
-                    connection.connect()
-                except ConnectionError:
-                    if time.monotonic() >= deadline:
-                        raise
-                    time.sleep(RETRY_SECONDS)
+            connection.connect()
             headers = {"Connection": "Upgrade", "Upgrade": upgrade} if upgrade else {}
             if token := self.token():
                 headers["Authorization"] = f"Bearer {token}"
             sent, connected = True, connection.sock  # the connection may give its socket to the response
+            connected.settimeout(_left(deadline))
             connection.request("POST" if body else "GET", path, json.dumps(body).encode() if body else None, headers)
+            connected.settimeout(_left(deadline))
             with connection.getresponse() as response:
                 if response.status != (101 if upgrade else 200):
-                    raise from_sidecar(json.load(response)["error"])
+                    try:
+                        error = from_sidecar(_read(connected, response, deadline)["error"])
+                    except (LookupError, TypeError, ValueError):
+                        raise HTTPException(f"status {response.status}") from None
+                    self.reached = True
+                    raise error
+                self.reached = True
                 yield connected, response
         except SynodError:
             raise
-        except BROKEN as cause:
+        except _BROKEN as cause:
+            if isinstance(cause, TimeoutError) and cause.errno is None and now() < deadline - RETRY_SECONDS and body:
+                raise  # from a signal handler; a repetition would swallow it
             raise self.unavailable(cause, writes and sent) from cause
         finally:
             connection.close()
 
-    def call(self, method: str, body: Message, writes: bool = False) -> Message:
-        with self.request(f"/v1/{method}", body, writes=writes, patient=True) as (_, response):
-            answer: Message = json.load(response)
-            return answer
+    def call(self, method: str, body: Message, deadline: float, writes: bool = False) -> Message:
+        """Waits for its turn. Repeats a read, and a write that the sidecar has not accepted."""
+        turn = (Changes(), deadline)
+        failure: SynodError | None = None
+        try:
+            self._calls.append(turn)
+            turn[0].wait(lambda: 0 if turn in self._calls[:CALLS_MAX] else deadline - now())
+            while now() < deadline:
+                try:
+                    with self.request(f"/v1/{method}", deadline, body, writes=writes) as (connection, response):
+                        return _read(connection, response, deadline)
+                except SynodError as error:
+                    refused = error.reason in ("SIDECAR_UNAVAILABLE", "DRAINING", *BUSY) and not error.maybe_applied
+                    if not (refused if writes else is_temporary(error)):
+                        raise
+                    if not failure or now() < deadline:  # an attempt that was cut short does not know the cause
+                        failure = error
+                time.sleep(min(RETRY_SECONDS, _left(deadline)))
+            raise failure or self.unavailable("timed out behind other calls of this client")
+        finally:
+            # An exception from a signal handler may have left a call behind.
+            for each in (turn, *(each for each in self._calls[:CALLS_MAX] if each[1] < now())):
+                with suppress(ValueError):
+                    self._calls.remove(each)
+            for changes, _ in self._calls[:CALLS_MAX]:
+                changes.notify()
+
+
+def _left(deadline: float) -> float:
+    return max(deadline - now(), 0.001)
+
+
+def _read(connection: socket, response: HTTPResponse, deadline: float) -> Message:
+    data = bytearray()
+    while not response.isclosed() and response.length != 0:
+        connection.settimeout(_left(deadline))
+        data += response.read1(65536)
+    answer: Message = json.loads(data)
+    return answer

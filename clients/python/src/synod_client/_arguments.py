@@ -1,0 +1,55 @@
+"""Names and other arguments. The sidecar ends the whole stream after a line that it cannot read, so none is sent."""
+
+import hashlib
+import math
+import re
+
+from ._errors import InvalidArgument
+from ._sidecar import Message, encode
+
+_NAME_BYTES_MAX = 256
+_CANDIDATE_BYTES_MAX = 4096
+_WAIT_SECONDS_MAX = 1e9
+_NOT_ALLOWED = re.compile(r"[^A-Za-z0-9._/-]")
+
+
+def escape(text: str) -> str:
+    """Returns a valid name for any text, such as `order:42`. All clients return the same name for the same text.
+
+    A valid name of at most 160 characters stays as it is. Any other text gives its first 64 characters, with `_` for
+    each one that is not allowed, a dot, and 32 digits of its SHA-256.
+    """
+    if 0 < len(text) <= 160 and not _NOT_ALLOWED.search(text):
+        return text
+    return f"{_NOT_ALLOWED.sub('_', text[:64])}.{hashlib.sha256(text.encode(errors='replace')).hexdigest()[:32]}"
+
+
+def require(condition: bool, message: str, reason: str = "ARGUMENT_INVALID") -> None:
+    if not condition:
+        raise InvalidArgument(message, reason)
+
+
+def checked_name(name: str) -> str:
+    short = isinstance(name, str) and 0 < len(name.encode()) <= _NAME_BYTES_MAX
+    require(short, f"the name is {name!r:.80}; use a string of 1 to 256 characters", "NAME_INVALID")
+    return name
+
+
+def checked_wait(wait: float | None) -> float | None:
+    wait = None if wait == math.inf else wait
+    require(wait is None or 0 <= wait <= _WAIT_SECONDS_MAX, f"wait is {wait}; use seconds, or None for no limit")
+    return wait
+
+
+def lock_request(name: str, shared: bool, permits: int | None) -> Message:
+    request: Message = {"lock": checked_name(name), "shared": bool(shared)}
+    if permits is not None:
+        require(type(permits) is int and 1 <= permits <= 65536, f"permits is {permits!r}; allowed: 1 to 65536")
+        request["permits"] = permits
+    return request
+
+
+def election_request(name: str, value: bytes | str) -> Message:
+    data = value.encode() if isinstance(value, str) else value
+    require(len(data) <= _CANDIDATE_BYTES_MAX, f"the value has {len(data)} bytes; allowed: 4096", "VALUE_TOO_LARGE")
+    return {"election": checked_name(name), "value": encode(data)}

@@ -1,0 +1,128 @@
+"""The state of one hold, which the application and the thread of the session share without a mutex."""
+
+from __future__ import annotations
+
+import inspect
+import threading
+from collections.abc import Callable, Iterable
+from contextvars import ContextVar
+from typing import NamedTuple
+
+from ._errors import LockLost, SynodError, forked
+from ._guarantee import Guarantee
+from ._sidecar import Message
+from ._waiting import Changes, now
+
+# The blocks that the current thread or task has entered or was started from. Some may have ended.
+entered: ContextVar[tuple[Claim, ...]] = ContextVar("synod_entered", default=())
+
+
+class Block(NamedTuple):
+    """A `with` statement. `statement` returns None when the interpreter has left it."""
+
+    thread: int
+    task: object
+    statement: Callable[[], object]
+
+
+class Claim:
+    """Each change is one assignment that is never undone, so an exception between two lines leaves a valid state."""
+
+    def __init__(self, name: str, request: Message, wait: float | None, changes: Changes | None = None) -> None:
+        self.name, self.request, self.wait = name, request, wait
+        self.changes = changes or Changes()
+        self._ends: list[tuple[SynodError | None, float]] = []  # if threads race, the first one counts
+        # Set by the application:
+        self.began = 0.0
+        self.inherited: Callable[[], bool] = lambda: False
+        self.block: Block | None = None
+        self.hold: Callable[[], object] = lambda: None  # a weak reference
+        self.released = False
+        # A block of a candidate has a claim that is a part of the leadership, and that the sidecar does not know.
+        self.whole: Claim | None = None
+        self.parts: set[Claim] = set()
+        # Set by the session, which resets the first two when it has to ask again:
+        self.id = self.token = 0
+        self.guarantee: Guarantee | None = None
+        self.refusal: SynodError | None = None
+        self.reported = self.dropped = False
+        self.freed = False  # the sidecar confirmed the end, or is not expected to
+
+    @property
+    def granted(self) -> bool:
+        return self.guarantee is not None
+
+    @property
+    def ended(self) -> bool:
+        return bool(self._ends)
+
+    @property
+    def error(self) -> SynodError | None:
+        return self._ends[0][0] if self._ends else None
+
+    @property
+    def running(self) -> bool:
+        """Whether its block has the grant, and has not ended."""
+        return bool(self.block and self.granted and not self.released and self.block.statement())
+
+    def end(self, error: SynodError | None) -> None:
+        """Ends the wait, or signals the work. It gives nothing away."""
+        if not self._ends:
+            if error and self.granted and not isinstance(error, LockLost):
+                error = LockLost(f"{self.name!r} was lost, so stop the work that depends on it. {error}", error.reason)
+            self._ends.append((error, now()))
+            self.changes.notify()
+
+    def fail(self) -> None:
+        """Signals the threads and tasks that a failed block may have started. A candidate then resigns."""
+        if not self.released:
+            for claim in (self.whole or self, self):
+                claim.end(SynodError("Its block failed or was cancelled.", "BLOCK_FAILED"))
+            self.released = True
+
+    def check(self) -> float:
+        """Ends the claim if there is a reason. Returns the seconds for which it is still held."""
+        if self.block and not self.block.statement():
+            self.fail()
+        if self._ends:
+            return 0.0
+        left = 0.0
+        if self.inherited():
+            self.end(forked())
+        elif self.whole and not self.whole.check():
+            self.end(self.whole.error or SynodError("Its candidate has resigned.", "RESIGNED"))
+        elif self.guarantee and not (left := self.guarantee.left()):
+            text = "The session was not renewed in time. Check the sidecar and its quorum. If this process was blocked, use a longer ttl."  # noqa: E501
+            self.end(SynodError(text, "GUARANTEE_ENDED"))
+        elif self.released:
+            self.end(None)
+        return 0.0 if self._ends else left
+
+    def blocks(self) -> list[Claim]:
+        return [each for each in (self, *self.parts.copy()) if each.running]
+
+    def kept_for(self, ttl: float) -> float:
+        """The seconds for which an ended claim must still keep others out, because its work may run."""
+        working = self.granted and (not self.released or self.blocks())
+        return max(0.0, self._ends[0][1] + ttl - now()) if working else 0.0
+
+
+def may_wait_for(claims: Iterable[Claim], blocking: bool) -> bool:
+    """False if a block of these claims might not end before the caller returns."""
+    blocks = [each for claim in claims for each in claim.blocks()]
+    if any(each in entered.get() for each in blocks):
+        return False
+    threads = {each.block.thread for each in blocks if each.block}
+    return not (blocking and threads and (threading.get_ident() in threads or _in_signal_handler()))
+
+
+def _in_signal_handler() -> bool:
+    """Python has no call for this question. But a handler gets the frame that it has interrupted as an argument."""
+    frame = inspect.currentframe()
+    while frame and frame.f_back:
+        names, more, _, values = inspect.getargvalues(frame)
+        rest = values.get(more or "")
+        if any(each is frame.f_back for each in (*map(values.get, names), *(rest if type(rest) is tuple else ()))):
+            return True
+        frame = frame.f_back
+    return False

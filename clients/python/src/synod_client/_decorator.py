@@ -1,0 +1,40 @@
+"""Runs each call of a function in the block of a hold."""
+
+import inspect
+from collections.abc import AsyncGenerator, Callable, Generator
+from concurrent.futures import Future
+from functools import wraps
+from typing import Any, TypeVar, cast
+
+from ._hold import Hold
+
+Function = TypeVar("Function", bound=Callable[..., Any])
+
+
+def decorate(new_hold: Callable[[], Hold], function: Function) -> Function:
+    if not callable(function) or isinstance(function, type | staticmethod):
+        raise TypeError(f"{function!r} is not a function. Put @locked(...) directly above `def` or `async def`.")
+    for each in (function, inspect.unwrap(function)):
+        if inspect.isgeneratorfunction(each) or inspect.isasyncgenfunction(each):
+            raise _unlocked(function, "generator")
+
+    def finished(result: object) -> object:
+        if inspect.isawaitable(result) or isinstance(result, Generator | AsyncGenerator | Future):
+            if inspect.iscoroutine(result):
+                result.close()
+            raise _unlocked(function, type(result).__name__)
+        return result
+
+    def call(*args: object, **kwargs: object) -> object:
+        with new_hold():
+            return finished(function(*args, **kwargs))
+
+    async def call_async(*args: object, **kwargs: object) -> object:
+        async with new_hold():
+            return finished(await function(*args, **kwargs))
+
+    return cast(Function, wraps(function)(call_async if inspect.iscoroutinefunction(function) else call))
+
+
+def _unlocked(function: object, kind: str) -> TypeError:
+    return TypeError(f"{function!r} returns a {kind}, which would run without the lock. Use `with` around the work.")

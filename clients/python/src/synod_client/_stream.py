@@ -1,0 +1,103 @@
+"""One connection of the stream Hold, which is one session of the cluster. Sending never blocks."""
+
+import json
+import selectors
+import socket
+from contextlib import suppress
+from ipaddress import ip_address
+from pathlib import Path
+
+from ._claim import Claim
+from ._guarantee import Guarantee
+from ._sidecar import Message, Sidecar, encode
+from ._waiting import now
+
+_CONNECT_SECONDS_MAX = 10
+_FLUSH_SECONDS = 0.01
+
+
+class Stream:
+    def __init__(self, sidecar: Sidecar, ttl: float) -> None:
+        self._sidecar = sidecar
+        self.guarantee = Guarantee(ttl)
+        self.claims: dict[int, Claim] = {}
+        self.opened = False
+        self.key = 0  # secret; a sidecar of 0.3.0 sends none
+        self.unanswered_pings = 0
+        self.unsent = bytearray()
+        self._unread = b""
+        deadline = now() + min(sidecar.timeout, _CONNECT_SECONDS_MAX)
+        with sidecar.request("/v1/hold", deadline, upgrade="synod-hold") as (connection, _):
+            self._waker, self._woken = socket.socketpair()
+            self._socket = connection.dup()
+            self._selector = selectors.DefaultSelector()
+        for each in (self._socket, self._woken, self._waker):
+            each.setblocking(False)
+        for each in (self._socket, self._woken):
+            self._selector.register(each, selectors.EVENT_READ)
+
+    def __del__(self) -> None:
+        # Not in close(), where another thread may be in wake(), and would write to a reused file descriptor.
+        if hasattr(self, "_waker"):
+            self._waker.close()
+            self._woken.close()
+
+    def open(self, request: Message) -> None:
+        """Lets the sidecar see that no proxy lies between. It then frees the holds of a dead process early."""
+        host_name = ""
+        with suppress(OSError):
+            host_name = Path("/proc/sys/kernel/hostname").read_text().strip()
+        ip, port = self._socket.getsockname()[:2]
+        own = {"hostName": host_name, "ip": encode(ip_address(ip).packed), "port": port}
+        self.send({"open": {**request, "socket": own}})
+
+    def ping(self) -> None:
+        self.unanswered_pings += 1
+        self.send({"ping": {"sequence": self.guarantee.ping()}})
+
+    def send(self, message: Message) -> None:
+        line = json.dumps(message).encode() + b"\n"
+        self.unsent += line if self.unsent else line[_write(self._socket, line) :]
+
+    def flush(self) -> None:
+        if self.unsent:
+            del self.unsent[: _write(self._socket, self.unsent)]
+
+    def wake(self) -> None:
+        _write(self._waker, b"!")
+
+    def wait(self, seconds: float) -> list[object]:
+        """Returns the argument for receive(), as soon as there is a message or wake() was called."""
+        seconds = min(seconds, _FLUSH_SECONDS) if self.unsent else seconds
+        return [key.fileobj for key, _ in self._selector.select(max(seconds, 0.001))]
+
+    def receive(self, ready: list[object]) -> list[Message]:
+        try:
+            if self._woken in ready:
+                self._woken.recv(65536)
+            if self._socket not in ready:
+                return []
+            if not (data := self._socket.recv(65536)):
+                raise ConnectionError("the connection was closed")
+            self.unanswered_pings = 0
+            *lines, self._unread = (self._unread + data).split(b"\n")
+            return [json.loads(line) for line in lines]
+        except BlockingIOError:
+            return []
+        except (OSError, ValueError) as cause:
+            raise self._sidecar.unavailable(cause) from cause
+
+    def close(self) -> None:
+        """The sidecar frees all holds soon after the last process has done this."""
+        for each in (self._selector, self._socket):
+            with suppress(OSError):
+                each.close()
+
+
+def _write(target: socket.socket, data: bytes | bytearray) -> int:
+    try:
+        return target.send(data)
+    except OSError as cause:
+        if cause.errno is None:
+            raise  # from a signal handler
+        return 0  # the buffer is full, or the reader finds the connection broken

@@ -1,0 +1,117 @@
+"""The streams that follow values and elections."""
+
+import asyncio
+import json
+import time
+from base64 import b64decode
+from collections.abc import AsyncGenerator, Callable, Generator, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from typing import NamedTuple, TypeVar
+
+from ._errors import SynodError, forked, from_sidecar, is_temporary, log
+from ._session import Session
+from ._sidecar import RETRY_SECONDS, Message
+from ._waiting import now
+
+State = TypeVar("State")
+# Each step has one new state or none. So it ends soon, and a cancelled task does not leave a blocked thread behind.
+Steps = Generator[list[State], None, None]
+_SILENCE_SECONDS = 10
+
+
+class Value(NamedTuple):
+    """The bytes of a key, and the revision at which they were written."""
+
+    data: bytes
+    revision: int
+
+
+class Leader(NamedTuple):
+    """The leader of an election."""
+
+    identity: str
+    value: bytes
+    token: int
+
+
+def to_value(stored: Message) -> Value:
+    return Value(b64decode(stored["value"]), int(stored["modRevision"]))
+
+
+def to_leader(found: Message | None) -> Leader | None:
+    if not found:
+        return None
+    return Leader(found["claimant"]["identity"], b64decode(found["value"]), int(found["fencingToken"]))
+
+
+def views(messages: Iterator[Message]) -> Steps[dict[str, Value]]:
+    view: dict[str, Value] = {}
+    for message in messages:
+        snapshot, changes = message.get("snapshot"), message.get("changes")
+        for event in changes["events"] if changes else ():
+            if "put" in event:
+                view[event["put"]["key"]] = to_value(event["put"])
+            elif "deletion" in event:
+                view.pop(event["deletion"]["key"], None)
+        if snapshot:
+            view.update((each["key"], to_value(each)) for each in snapshot["values"])
+        yield [dict(view)] if changes or (snapshot and not snapshot["more"]) else []
+
+
+def leaders(messages: Iterator[Message]) -> Steps[Leader | None]:
+    leader = None
+    for message in messages:
+        previous = leader
+        if state := message.get("state"):
+            leader = to_leader(state.get("leader"))
+        for event in message.get("events", ()):
+            if found := event.get("elected") or event.get("proclaimed"):
+                leader = to_leader(found)
+            elif leader and "left" in event and int(event["left"]["fencingToken"]) == leader.token:
+                leader = None
+        yield [leader] if state or leader != previous else []
+
+
+def follow(session: Session, path: str, read: Callable[[Iterator[Message]], Steps[State]]) -> Steps[State]:
+    """Connects again after each temporary error, until the client is closed."""
+    deadline, reported = now() + session.sidecar.timeout, False
+    while not session.closed:
+        try:
+            for step in read(_messages(session, path, deadline)):
+                reported = False
+                yield step
+        except SynodError as error:
+            temporary = is_temporary(error) or error.reason in ("SLOW_CONSUMER", "REVISION_COMPACTED")
+            if not temporary or (not session.sidecar.reached and now() >= deadline):
+                raise
+            if not reported:
+                reported = True
+                log.warning("Connecting to %s again. %s", path, error)
+            yield []
+            time.sleep(RETRY_SECONDS)
+
+
+async def in_thread(steps: Steps[State]) -> AsyncGenerator[State, None]:
+    thread = ThreadPoolExecutor(1, "synod-watch")
+    try:
+        while (step := await asyncio.wrap_future(thread.submit(lambda: next(steps, None)))) is not None:
+            for state in step:
+                yield state
+    finally:
+        thread.submit(steps.close)
+        thread.shutdown(wait=False)
+
+
+def _messages(session: Session, path: str, deadline: float) -> Iterator[Message]:
+    sidecar, silent = session.sidecar, now() + _SILENCE_SECONDS
+    with sidecar.request(path, silent if sidecar.reached else min(silent, deadline)) as (connection, response):
+        connection.settimeout(_SILENCE_SECONDS)
+        for message in map(json.loads, response):
+            if session.closed:
+                return
+            if "error" in message:
+                raise from_sidecar(message["error"])
+            yield message
+            if session.inherited():
+                raise forked()
+    raise sidecar.unavailable("the stream ended")
