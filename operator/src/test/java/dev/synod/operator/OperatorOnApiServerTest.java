@@ -36,6 +36,7 @@ import io.fabric8.kubernetes.client.utils.Serialization;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -341,6 +342,23 @@ final class OperatorOnApiServerTest {
         assertThat(client.secrets().inNamespace(NAMESPACE).withLabel(Labels.CLUSTER, cluster).list()
                 .getItems()).isEmpty();
         assertThat(client.apps().statefulSets().inNamespace(NAMESPACE).withName(cluster).get()).isNull();
+    }
+
+    @Test
+    void objectsThatLostTheirOwnerGetItBack() {
+        create("restored", 1);
+        await().atMost(SOON).untilAsserted(() -> assertThat(condition("restored", "Progressing").message())
+                .contains("does not respond"));
+        String[] list = {"get", "secrets,services,networkpolicies,configmaps", "-n", NAMESPACE, "-l",
+            Labels.CLUSTER + "=restored", "-o",
+            "jsonpath={range .items[*]}{.kind}/{.metadata.name}={.metadata.ownerReferences[*].uid} {end}"};
+        String owned = api.kubectlSucceeds("", list);
+        // The record is last, because the operator then starts to adopt them.
+        Stream<String> objects = Stream.of(owned.split("=\\S+ "))
+                .sorted(Comparator.comparing(name -> name.endsWith("-bootstrap")));
+        api.kubectlSucceeds("", Stream.concat(Stream.of("patch", "-n", NAMESPACE, "--type=merge", "-p",
+                "{\"metadata\": {\"ownerReferences\": null}}"), objects).toArray(String[]::new));
+        await().atMost(SOON).untilAsserted(() -> assertThat(api.kubectlSucceeds("", list)).isEqualTo(owned));
     }
 
     @Test

@@ -96,7 +96,7 @@ final class ZonesTest {
                   voters: {replicas: %d}
                   storage: {storageClassName: local}
                   scheduling: {tolerations: [{operator: Exists}], %s}
-                """.formatted(name, voters, scheduling), "create", "-f", "-");
+                """.formatted(name, voters, scheduling), "apply", "-f", "-");
         try (var operator =
                 new OperatorLife("default", name, write -> false, InstantSource.system(), write -> {})) {
             await().atMost(Duration.ofMinutes(2)).pollInterval(Duration.ofMillis(200)).untilAsserted(() -> {
@@ -139,6 +139,8 @@ final class ZonesTest {
             assertThat(nodes(status)).containsExactlyInAnyOrderElementsOf(NODES);
             assertThat(condition(status, "Progressing")).contains("anti-affinity");
         });
+        // No kubelet ends the placed pods, so they keep their rule.
+        expect("nodes", 7, "spread: {nodes: Preferred}", status -> assertThat(nodes(status)).hasSize(7));
         expect("near", 3, "spread: {nodes: Required}, nodeSelector: {topology.kubernetes.io/zone: a}",
                 status -> assertThat(condition(status, "FaultTolerant"))
                         .startsWith("False ZoneHasMajority: 3 of 3 voters run in the zone a"));

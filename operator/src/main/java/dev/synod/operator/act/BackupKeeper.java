@@ -9,6 +9,7 @@ import dev.synod.operator.observe.JobRun;
 import dev.synod.operator.observe.ObjectReader;
 import dev.synod.operator.observe.ObservedBackups;
 import dev.synod.operator.plan.Latch;
+import dev.synod.operator.plan.Observed.JobState;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
@@ -39,9 +40,10 @@ public final class BackupKeeper {
      * @param reported the stored status of the backups
      * @param created the record of the cluster if it exists and its objects may be written, and else null
      * @param stopped whether the members are stopped for a hibernation
+     * @param stopping whether they stop as soon as no backup runs
      */
     public ObservedBackups keep(DesiredObjects desired, String request, @Nullable BackupStatus reported,
-            @Nullable Latch created, boolean stopped) {
+            @Nullable Latch created, boolean stopped, boolean stopping) {
         String namespace = desired.names().namespace();
         Map<String, String> selector = BackupJobs.selector(desired);
         CronJob schedule = schedule(desired.names());
@@ -56,7 +58,12 @@ public final class BackupKeeper {
         // The status comes first, because only it shows later that there is something to remove.
         if (created != null && reported != null) {
             BackupJobs wanted = new BackupJobs(desired);
-            applier.apply(schedule, wanted.schedule(created, stopped), false);
+            applier.apply(schedule, wanted.schedule(created, stopped || stopping), false);
+            if (stopped) {
+                // Such a Job started as the members stopped, and can only fail. A request is repeated later.
+                jobs.stream().filter(job -> JobRun.of(job, pods).state() == JobState.RUNNING)
+                        .forEach(deletions::batchObject);
+            }
             if (!isCurrent && !request.isEmpty() && !reported.hasEnded(request) && !stopped) {
                 if (now == null) {
                     client.resource(wanted.requested(created, request)).create();
@@ -71,6 +78,13 @@ public final class BackupKeeper {
                         : ObjectReader.time(schedule.getMetadata().getCreationTimestamp()).orElse(null),
                 jobs.stream().map(job -> JobRun.of(job, pods)).toList(), request,
                 now != null && isCurrent ? JobRun.of(now, pods) : null, stopped, "");
+    }
+
+    /** Whether a backup runs, or a requested one has not ended. Writes nothing. */
+    public boolean isBusy(DesiredObjects desired, String request, @Nullable BackupStatus reported) {
+        return keep(desired, request, reported, null, false, false).runs().stream()
+                .anyMatch(run -> run.state() == JobState.RUNNING)
+                || !request.isEmpty() && (reported == null || !reported.hasEnded(request));
     }
 
     /** Deletes the objects of a cluster that no longer has {@code spec.backup}. The backups remain. */

@@ -67,7 +67,7 @@ public final class BindingKeeper {
      */
     public void keep(CoordinationBinding binding, CoordinationBindingStatus.Agent agent, Secret issued) {
         ConfigMap settings = BindingObjects.settings(binding, agent);
-        ConfigMap storedSettings = own(binding, client.resource(settings).get());
+        ConfigMap storedSettings = own(binding, settings);
         if (storedSettings == null) {
             client.resource(settings).create();
         } else if (!settings.getData().equals(storedSettings.getData())) {
@@ -75,7 +75,7 @@ public final class BindingKeeper {
                     .update();
         }
         Secret secret = BindingObjects.secret(binding, issued);
-        Secret stored = own(binding, client.resource(secret).get());
+        Secret stored = own(binding, secret);
         if (stored == null || !secret.getData().equals(stored.getData())) {
             SecretKeeper.write(client, stored, secret);
             LOG.info("{}/{}: the certificate of this binding is written",
@@ -83,14 +83,19 @@ public final class BindingKeeper {
         }
     }
 
-    /** An object without an owner but with the label is used, as after a restore of the namespace. */
-    private static <T extends HasMetadata> @Nullable T own(CoordinationBinding binding, @Nullable T stored) {
+    /** Reads an object. One with the label but no owner is adopted, as after a restore of the namespace. */
+    private <T extends HasMetadata> @Nullable T own(CoordinationBinding binding, T wanted) {
+        T stored = client.resource(wanted).get();
         if (stored == null || stored.hasOwnerReferenceFor(binding)) {
             return stored;
         }
         ObjectMeta meta = stored.getMetadata();
         if (meta.getOwnerReferences().isEmpty()
                 && binding.getMetadata().getName().equals(meta.getLabels().get(Labels.BINDING))) {
+            if (Orphans.isOrphan(stored)) {
+                new Orphans(client).adopt(stored, CoordinationBinding.class,
+                        wanted.getMetadata().getOwnerReferences().getFirst());
+            }
             return stored;
         }
         throw new Obstacle(Ownership.NAME_TAKEN, """

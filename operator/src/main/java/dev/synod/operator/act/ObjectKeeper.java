@@ -3,6 +3,7 @@ package dev.synod.operator.act;
 import dev.synod.operator.model.AgentNamespace;
 import dev.synod.operator.model.DesiredObjects;
 import dev.synod.operator.model.PodMetadata;
+import dev.synod.operator.model.Spreading;
 import dev.synod.operator.observe.ObservedObjects;
 import dev.synod.operator.plan.PodSet;
 import dev.synod.operator.plan.Slot;
@@ -83,6 +84,7 @@ public final class ObjectKeeper {
     /** Writes the objects that differ from the desired ones. */
     public void keep(DesiredObjects desired, ObservedObjects objects) {
         String namespace = desired.names().namespace();
+        new Orphans(client).adoptAll(desired, objects.bootstrap());
         HasMetadata peers = desired.peers();
         keep(desired, client.services().inNamespace(namespace).withName(peers.getMetadata().getName()),
                 peers);
@@ -104,7 +106,9 @@ public final class ObjectKeeper {
         for (Pod pod : objects.pods()) {
             Slot slot = desired.names().slotOfPod(pod.getMetadata().getName());
             if (slot != null && pod.getMetadata().getDeletionTimestamp() == null) {
-                PodMetadata.patch(desired, slot.set(), pod).ifPresent(patch -> patches.metadata(pod, patch));
+                PodMetadata.patch(desired, slot.set(), pod)
+                        .or(() -> Spreading.patch(desired, slot.set(), pod))
+                        .ifPresent(patch -> patches.metadata(pod, patch));
             }
         }
     }
@@ -115,7 +119,7 @@ public final class ObjectKeeper {
             Ownership.check(desired, live);
             if (!live.hasOwnerReferenceFor(desired.owner().getUid())
                     && !(live instanceof PodDisruptionBudget)) {
-                // OpenShift requires the permission to delete an object for changing its owners.
+                // The operator may lack the permission to adopt it, which must not prevent other changes.
                 wanted.getMetadata().setOwnerReferences(List.of());
             }
         }

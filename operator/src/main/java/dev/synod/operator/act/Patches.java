@@ -6,9 +6,9 @@ import dev.synod.operator.model.Names;
 import dev.synod.operator.observe.ReplacedContainers;
 import dev.synod.operator.plan.Slot;
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.OwnerReference;
-import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -37,9 +37,9 @@ final class Patches {
                         Map.of("resources", Map.of("requests", Map.of("storage", size)))));
     }
 
-    void owners(PersistentVolumeClaim claim, List<OwnerReference> owners) {
-        ObjectMeta meta = claim.getMetadata();
-        patch(client.persistentVolumeClaims().inNamespace(meta.getNamespace()).withName(meta.getName()),
+    void owners(HasMetadata object, List<OwnerReference> owners) {
+        ObjectMeta meta = object.getMetadata();
+        patch(client.resources(object.getClass()).inNamespace(meta.getNamespace()).withName(meta.getName()),
                 PatchType.JSON_MERGE, Map.of("metadata", Map.of("uid", meta.getUid(), "resourceVersion",
                         meta.getResourceVersion(), "ownerReferences", owners)));
     }

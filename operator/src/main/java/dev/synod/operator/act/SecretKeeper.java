@@ -238,8 +238,7 @@ public final class SecretKeeper {
 
     /**
      * Sets the fields of the operator, and keeps the labels and annotations of others, for example of a
-     * program that copies the Secret to other namespaces. The owners stay as they are, because OpenShift
-     * requires the permission to delete an object for changing them.
+     * program that copies the Secret to other namespaces. The owners stay as they are: see {@link Orphans}.
      */
     private static Secret replaced(Secret before, Secret wanted) {
         return new SecretBuilder(before).editMetadata()

@@ -48,6 +48,7 @@ final class MemberSet {
                 .endMetadata().build();
         PodMetadata.add(desired.spec().pods(), template.getMetadata());
         MemberPod.addHttpEndpoint(desired, template.getSpec());
+        Spreading.makeRevocable(desired, set, template);
         return template;
     }
 

@@ -17,11 +17,19 @@ enum PodProblem {
     NO_NODE("no node has enough resources for the pod and may run it",
             "add nodes or free resources on them, or change spec.scheduling or the requested resources"),
     VOLUME_ELSEWHERE("the pod can run only where its volume is, and no node there accepts it",
-            "restore that node or zone, or free resources there; if it is lost, replace the member"),
+            """
+            restore that node or zone, free resources there, or relax spec.scheduling; if it is lost and the \
+            cluster is available or new, replace the member by deleting its claim and its pod"""),
+    EARLIER_RULE("running pods still have an earlier anti-affinity, which keeps the pod off their nodes",
+            """
+            add a node; or delete one of these pods, but not its claim, which stops the service until it is \
+            back if the quorum needs it"""),
     NO_VOLUME("the pod's volume claim has no volume yet",
             "if this does not end, create its storage class or repair the provisioner"),
     VOLUME_LOST("the volume behind the pod's claim is gone",
-            "restore the volume, or replace the member"),
+            """
+            restore the volume; or, if the cluster is available, replace the member by deleting its claim \
+            and its pod"""),
     VOLUME_NOT_MOUNTED("a volume of the pod cannot be attached or mounted",
             "create the missing Secret or ConfigMap; a disk must not be attached to another node"),
     IMAGE("an image cannot be pulled",
@@ -40,6 +48,8 @@ enum PodProblem {
             "restore the node; if it is permanently lost, delete it from Kubernetes"),
     NOT_ENDING("the pod should have ended, but its node has not confirmed that",
             "restore the node; if it is permanently lost, delete it from Kubernetes"),
+    FINALIZER("the pod is deleted, but a finalizer keeps it",
+            "repair the controller that set it, or remove it from metadata.finalizers of the pod"),
     SILENT("the member's container runs, but does not respond to the operator",
             "check its log, and check that no NetworkPolicy blocks the connection"),
     VOLUME_NOT_GROWN("the volume does not grow",

@@ -1,6 +1,7 @@
 package dev.synod.operator.observe;
 
 import dev.synod.operator.model.Names;
+import dev.synod.operator.model.Spreading;
 import dev.synod.operator.plan.Observed;
 import dev.synod.operator.plan.PodSet;
 import dev.synod.operator.plan.Slot;
@@ -80,6 +81,13 @@ final class PodProblems {
                 of(slot, pods, claim).or(() -> growth(claim)).ifPresent(text -> texts.put(slot, text));
             }
         }
+        // Also pods that their set no longer needs, because scaling and hibernation wait for their end.
+        for (Pod pod : objects.pods()) {
+            Slot slot = names.slotOfPod(pod.getMetadata().getName());
+            if (slot != null && pod.isMarkedForDeletion()) {
+                notEnding(pod).ifPresent(text -> texts.put(slot, text));
+            }
+        }
         return texts;
     }
 
@@ -119,10 +127,7 @@ final class PodProblems {
      */
     private Optional<String> of(Pod pod, @Nullable PersistentVolumeClaim claim, @Nullable String silence) {
         if (pod.getMetadata().getDeletionTimestamp() != null) {
-            // The time by which the pod should have ended.
-            return isPast(pod.getMetadata().getDeletionTimestamp(), REMOVED)
-                    ? Optional.of(PodProblem.NOT_ENDING.text(node(pod)))
-                    : Optional.empty();
+            return notEnding(pod);
         }
         if (pod.getStatus() == null) {
             return Optional.empty();
@@ -132,6 +137,17 @@ final class PodProblems {
                     detail(pod.getStatus().getReason(), pod.getStatus().getMessage())));
         }
         return pod.getSpec().getNodeName() == null ? unscheduled(pod, claim) : scheduled(pod, silence);
+    }
+
+    /** The timestamp is the time by which it should have ended. Its node then sets the grace period to 0. */
+    private Optional<String> notEnding(Pod pod) {
+        if (!isPast(pod.getMetadata().getDeletionTimestamp(), REMOVED)) {
+            return Optional.empty();
+        }
+        boolean isReleased = Long.valueOf(0).equals(pod.getMetadata().getDeletionGracePeriodSeconds());
+        return Optional.of(isReleased && !pod.getFinalizers().isEmpty()
+                ? PodProblem.FINALIZER.text(String.join(", ", pod.getFinalizers()))
+                : PodProblem.NOT_ENDING.text(node(pod)));
     }
 
     /** The newest event of the set about this pod counts: after a successful attempt there is no problem. */
@@ -166,11 +182,17 @@ final class PodProblems {
         Optional<String> volume = hasNode(claim) || OF_CLAIMS.matcher(message).find()
                 ? unbound(claim)
                 : Optional.empty();
-        return volume.isPresent()
-                ? volume
-                : Optional.of((OF_PLACES.matcher(message).find()
-                        ? PodProblem.VOLUME_ELSEWHERE
-                        : PodProblem.NO_NODE).text(shortened(message)));
+        if (volume.isPresent()) {
+            return volume;
+        }
+        if (OF_PLACES.matcher(message).find()) {
+            return Optional.of(PodProblem.VOLUME_ELSEWHERE.text(shortened(message)));
+        }
+        List<String> repelling = objects.pods().stream().filter(it -> Spreading.repelsByEarlierRule(it, pod))
+                .map(it -> it.getMetadata().getName()).toList();
+        return Optional.of(repelling.isEmpty()
+                ? PodProblem.NO_NODE.text(shortened(message))
+                : PodProblem.EARLIER_RULE.text(detail(String.join(", ", repelling), message)));
     }
 
     private static boolean hasNode(@Nullable PersistentVolumeClaim claim) {

@@ -120,7 +120,9 @@ final class Bootstrap {
                     the existing volumes are adopted when each has reported its cluster and a quorum \
                     confirms it"""
                     + (silent.isEmpty()
-                            ? ""
+                            ? """
+                                    . If no quorum forms, check that spec.image is not older than the data, \
+                                    and see docs/operate/recovery.md"""
                             : """
                                     ; no response from %s (if a volume is permanently lost, delete its \
                                     claim and its pod)"""
@@ -160,7 +162,9 @@ final class Bootstrap {
         return new Decision.Blocked(Reason.LatchLost, """
                 the ConfigMap that records the identity of this cluster is missing, and no quorum confirms \
                 it. Nothing is changed until a quorum does; the operator then creates the ConfigMap again. \
-                Wait for the members to come back, or restore the ConfigMap from a backup""");
+                Wait for the members to come back, or restore the ConfigMap from a backup. If they are \
+                faulty, check that spec.image is not older than the data. If the volumes of \
+                a majority are permanently lost, see docs/operate/recovery.md""");
     }
 
     /** The cluster of all members that respond; null if there is none, or more than one. */

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>A quorum confirms that the voters are those of the spec and that no change of them is in progress. No
  *   claim of a voter is being deleted, because its volume would end with its pod.
+ *   <li>A backup that runs or was requested ends. The schedule starts no other one meanwhile.
  *   <li>The set of voters is scaled to 0. This one write starts the hibernation, and nothing else records it.
  *   <li>The set of observers is scaled to 0. No other rule applies until the spec changes.
  * </ol>
@@ -69,6 +70,11 @@ public final class Hibernation implements Rule {
                 .anyMatch(slot -> slot != null && slot.set() == PodSet.VOTERS);
         if (hasNewcomer || !health.confirmed().established()) {
             return new Decision.Await(Reason.ScalingVoters, "a change of the voters is completed first");
+        }
+        if (observed.backingUp()) {
+            return new Decision.Await(Reason.AwaitingBackup, """
+                    the pods stop when the backup has ended. To stop them without it, remove the annotation \
+                    synod.dev/backup-now if it is set, and delete the Job of the backup""");
         }
         return new Decision.Act(new Action.Scale(PodSet.VOTERS, 0), Reason.Hibernating,
                 "the voters are stopped, and keep their volumes");

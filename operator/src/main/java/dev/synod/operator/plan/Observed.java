@@ -2,6 +2,7 @@ package dev.synod.operator.plan;
 
 import dev.synod.operator.plan.Confirmed.Configured;
 import dev.synod.operator.plan.ObservedMember.Electorate;
+import dev.synod.operator.plan.ObservedMember.Phase;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -28,13 +29,14 @@ import org.jspecify.annotations.Nullable;
  * @param attempts pods of such a Job that have not ended, also of a deleted Job
  * @param problems why a pod does not work and what to do, by place; for messages only
  * @param at time of the observation
+ * @param backingUp whether a backup runs or is about to start; only observed before a hibernation
  */
 public record Observed(
         @Nullable Latch latch, @Nullable String image, long provisionedBytes, @Nullable Replicas voters,
         @Nullable Replicas observers, SortedMap<Slot, Pod> pods, SortedMap<Slot, Claim> claims,
         SortedMap<Slot, ObservedMember> members, @Nullable Confirmed confirmed,
         @Nullable RecoveryJob recoveryJob,
-        List<Attempt> attempts, SortedMap<Slot, String> problems, Instant at) {
+        List<Attempt> attempts, SortedMap<Slot, String> problems, Instant at, boolean backingUp) {
     /** Copies the maps and lists. */
     public Observed {
         problems = new TreeMap<>(problems);
@@ -42,6 +44,22 @@ public record Observed(
         claims = new TreeMap<>(claims);
         members = new TreeMap<>(members);
         attempts = List.copyOf(attempts);
+    }
+
+    /** Without a backup. */
+    public Observed(@Nullable Latch latch, @Nullable String image, long provisionedBytes,
+            @Nullable Replicas voters, @Nullable Replicas observers, SortedMap<Slot, Pod> pods,
+            SortedMap<Slot, Claim> claims, SortedMap<Slot, ObservedMember> members,
+            @Nullable Confirmed confirmed, @Nullable RecoveryJob recoveryJob, List<Attempt> attempts,
+            SortedMap<Slot, String> problems, Instant at) {
+        this(latch, image, provisionedBytes, voters, observers, pods, claims, members, confirmed, recoveryJob,
+                attempts, problems, at, false);
+    }
+
+    /** Returns the same with or without a backup in progress. */
+    public Observed withBackup(boolean inProgress) {
+        return new Observed(latch, image, provisionedBytes, voters, observers, pods, claims, members,
+                confirmed, recoveryJob, attempts, problems, at, inProgress);
     }
 
     /** The state of a Job. */
@@ -142,19 +160,28 @@ public record Observed(
         return set == PodSet.VOTERS ? voters : observers;
     }
 
+    /** Whether the cluster has yet to be created. Its record may be lost, or older than its volumes. */
+    public boolean isNew() {
+        if (latch != null && latch.initialised()) {
+            return isBeginning();
+        }
+        return members.values().stream().noneMatch(ObservedMember::activated)
+                && (latch != null || claims.values().stream().allMatch(Claim::terminating));
+    }
+
     /**
-     * Whether the initial voters may vote, but have not elected a leader yet: a majority of them responds,
-     * and none has applied an entry after its initial state.
+     * Whether the initial voters may vote, but have not elected a leader yet: a majority of them runs, and no
+     * member has an entry after its initial state. A member that has not read its volume reports no entries.
      */
-    public boolean isBeginning() {
+    boolean isBeginning() {
         if (latch == null || confirmed != null) {
             return false;
         }
         long firstIndex = latch.firstIndex();
-        List<ObservedMember> first = members.values().stream()
-                .filter(member -> member.id() != null && latch.initial().contains(member.id())).toList();
-        return first.size() >= MemberHealth.majority(latch.initial().size())
-                && first.stream().allMatch(member -> member.applied() <= firstIndex);
+        long running = members.values().stream().filter(member -> member.phase() == Phase.RUNNING
+                && member.id() != null && latch.initial().contains(member.id())).count();
+        return running >= MemberHealth.majority(latch.initial().size())
+                && members.values().stream().allMatch(member -> member.log().last() <= firstIndex);
     }
 
     /** The voters of the newest configuration that any responding member of the cluster knows. */

@@ -1,12 +1,7 @@
 package dev.synod.operator.plan;
 
 import dev.synod.operator.plan.Confirmed.Configured;
-import dev.synod.operator.plan.Observed.Claim;
-import dev.synod.operator.plan.Observed.Pod;
-import dev.synod.operator.plan.Observed.Sidecar;
-import dev.synod.operator.plan.ObservedMember.Phase;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,12 +13,11 @@ import org.jspecify.annotations.Nullable;
  *   {@link Upgrade}.
  *   <li>Nothing else happens during a restore ({@link Restoring}) or a recovery ({@link Recoveries}).
  *   <li>A cluster whose voters were stopped for a {@link Hibernation} stays stopped.
- *   <li>A pod of an outdated template that does not run is recreated, so that a bad image can be corrected in
- *   the spec alone.
+ *   <li>A pod of an outdated template that serves no requests is recreated: {@link StuckPods}.
  *   <li>Until the cluster is initialised: {@link Bootstrap}. After that, an empty volume never belongs to an
  *   initial voter.
  *   <li>If no quorum confirms the configuration, the operator only reports that, unless a person requested a
- *   recovery or more memory.
+ *   recovery, more memory or larger volumes: {@link NoQuorum}.
  *   <li>Claims grow while a member's volume is full, because that member accepts no commands and all other
  *   steps would wait for it.
  *   <li>Members whose volume is lost, damaged or to be replaced: {@link Replacement}.
@@ -74,17 +68,19 @@ public final class Planner {
         if (hibernation != null) {
             return hibernation;
         }
-        Decision stuck = stuckPod(desired, observed);
+        Decision stuck = StuckPods.next(desired, observed);
         if (stuck != null) {
             return stuck;
         }
         Decision beginning = Bootstrap.next(desired, observed);
         if (beginning != null) {
-            return beginning;
+            return observed.confirmed() == null
+                    ? NoQuorum.withRemedies(beginning, desired, observed)
+                    : beginning;
         }
         Confirmed confirmed = observed.confirmed();
         if (confirmed == null) {
-            return withoutQuorum(desired, observed);
+            return NoQuorum.next(desired, observed);
         }
         Decision change = withQuorum(desired, observed, confirmed);
         if (change == null) {
@@ -131,7 +127,10 @@ public final class Planner {
         for (Rule rule : RULES) {
             Decision decision = rule.next(desired, observed, health);
             if (decision != null) {
-                return decision;
+                // A rule may wait for a member that only the current template can make healthy.
+                Decision repair =
+                        decision instanceof Decision.Await ? Roll.repair(desired, observed, health) : null;
+                return repair == null ? decision : repair;
             }
         }
         List<Configured> full = health.full();
@@ -154,107 +153,5 @@ public final class Planner {
                     "all members run " + desired.image() + ", and keep it if spec.image is removed");
         }
         return StateMemory.last(desired, observed, confirmed);
-    }
-
-    /**
-     * A pod of an old template whose sidecar does not run serves no requests, and Kubernetes does not replace
-     * it by itself (kubernetes#67250). Only Kubernetes can report that the sidecar does not run: a member
-     * that does not respond to the operator may still respond to others. Kubernetes restarts a container that
-     * ended. A pod whose container ends repeatedly is recreated, unless a pod of the new template does not
-     * run either, because then the old pod may recover sooner.
-     */
-    private static @Nullable Decision stuckPod(Desired desired, Observed observed) {
-        for (Map.Entry<Slot, Pod> entry : observed.pods().entrySet()) {
-            Slot slot = entry.getKey();
-            Pod pod = entry.getValue();
-            boolean stuck = pod.sidecar() == Sidecar.NOT_YET
-                    || pod.sidecar() == Sidecar.FAILING && Roll.newTemplateRuns(desired, observed);
-            if (stuck && !pod.terminating() && !pod.hash().equals(desired.hash(slot.set()))
-                    && !holdsVolume(observed, slot)) {
-                return new Decision.Act(new Action.DeletePod(slot, pod.uid()), Reason.PodStuck,
-                        "the pod of " + slot + " does not run, and has an outdated template");
-            }
-        }
-        return null;
-    }
-
-    /**
-     * Whether deleting this pod would delete a volume that a quorum may still need. If a user has requested
-     * the deletion of a claim, Kubernetes deletes it as soon as its pod ends.
-     */
-    private static boolean holdsVolume(Observed observed, Slot slot) {
-        Claim claim = observed.claims().get(slot);
-        Latch latch = observed.latch();
-        return claim != null && claim.terminating() && observed.confirmed() == null
-                && (latch == null || latch.initialised());
-    }
-
-    private static Decision withoutQuorum(Desired desired, Observed observed) {
-        Decision memory = StateMemory.more(desired, observed);
-        if (memory != null) {
-            return memory;
-        }
-        Decision recovery = Recoveries.asked(desired, observed);
-        if (recovery != null) {
-            return recovery;
-        }
-        List<String> kept = observed.pods().entrySet().stream()
-                .filter(entry -> !entry.getValue().running() && !entry.getValue().terminating()
-                        && holdsVolume(observed, entry.getKey()))
-                .map(entry -> entry.getKey().toString()).toList();
-        if (!kept.isEmpty()) {
-            return new Decision.Blocked(Reason.VolumeLost, """
-                    there is no quorum, and the claims of these members are being deleted: %s. Their volumes \
-                    are lost when their pods end, so the operator does not recreate these pods. See \
-                    docs/operate/recovery.md for how to keep the volumes. If you do not need them, delete \
-                    the pods"""
-                    .formatted(String.join(", ", kept)));
-        }
-        Latch latch = observed.latch();
-        boolean anyAnswers = observed.members().values().stream()
-                .anyMatch(member -> latch != null && latch.cluster().equals(member.cluster()));
-        if (observed.isBeginning()) {
-            return new Decision.Await(Reason.Bootstrapping,
-                    "the initial voters are electing their first leader");
-        }
-        Decision lost = anyAnswers ? null : lostVolumes(observed, latch);
-        if (lost != null) {
-            return lost;
-        }
-        if (!anyAnswers) {
-            return new Decision.Await(Reason.MembersUnreachable, """
-                    no member of the cluster responds to the operator, so nothing is changed. Check the \
-                    pods, and check that no NetworkPolicy blocks the operator from port 7402 of the pods""");
-        }
-        return new Decision.Await(Reason.QuorumLost, """
-                members respond, but no quorum of the voters confirms the configuration, so nothing is \
-                changed. Wait for the other voters to come back. If the volumes of a majority are \
-                permanently lost, see docs/operate/recovery.md""");
-    }
-
-    /**
-     * Reports that the members that respond have empty volumes or belong to another cluster; null if no
-     * member responds. They are reachable, so the advice about NetworkPolicies would mislead.
-     */
-    private static @Nullable Decision lostVolumes(Observed observed, @Nullable Latch latch) {
-        String others = String.join(", ", observed.members().entrySet().stream()
-                .filter(entry -> entry.getValue().cluster() != null)
-                .map(entry -> entry.getKey() + " of cluster " + entry.getValue().cluster()).toList());
-        if (!others.isEmpty()) {
-            return new Decision.Blocked(Reason.VolumeTaken, """
-                    the members that respond belong to another cluster: %s%s. Nothing is changed. Restore \
-                    the volumes of this cluster, or restore the ConfigMap that records its identity"""
-                    .formatted(others, latch == null ? "" : "; this cluster is " + latch.cluster()));
-        }
-        long empty =
-                observed.members().values().stream().filter(member -> member.phase() == Phase.EMPTY).count();
-        return empty == 0
-                ? null
-                : new Decision.Await(Reason.QuorumLost, """
-                        %d of %d volumes are empty, and no member of the cluster responds, so nothing is \
-                        changed. Wait for the other members to come back. If their volumes are permanently \
-                        lost, see docs/operate/recovery.md. To restore a backup if no volume is left, delete \
-                        the cluster and its claims, and apply it again with spec.bootstrap.restore"""
-                        .formatted(empty, observed.pods().size()));
     }
 }

@@ -7,6 +7,8 @@ public enum Reason {
     AsDesired,
     /** A person has paused the cluster. */
     Paused,
+    /** A hibernation waits for the end of a backup. */
+    AwaitingBackup,
     /** The pods are being stopped, because the spec asks for it. */
     Hibernating,
     /** All pods are stopped, because the spec asks for it. */

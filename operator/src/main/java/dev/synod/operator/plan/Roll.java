@@ -30,14 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class Roll implements Rule {
     @Override
     public @Nullable Decision next(Desired desired, Observed observed, MemberHealth health) {
-        List<Slot> outdated = new ArrayList<>();
-        for (Map.Entry<Slot, Pod> entry : observed.pods().entrySet()) {
-            Claim claim = observed.claims().get(entry.getKey());
-            if (!entry.getValue().hash().equals(desired.hash(entry.getKey().set()))
-                    || claim != null && claim.restartToGrow()) {
-                outdated.add(entry.getKey());
-            }
-        }
+        List<Slot> outdated = outdated(desired, observed);
         if (outdated.isEmpty()) {
             return images(desired, observed);
         }
@@ -74,6 +67,41 @@ final class Roll implements Rule {
             }
         }
         return leader(observed, health, outdated.getFirst());
+    }
+
+    /** The places whose pods have to be recreated, in order. */
+    static List<Slot> outdated(Desired desired, Observed observed) {
+        List<Slot> outdated = new ArrayList<>();
+        for (Map.Entry<Slot, Pod> entry : observed.pods().entrySet()) {
+            Claim claim = observed.claims().get(entry.getKey());
+            if (!entry.getValue().hash().equals(desired.hash(entry.getKey().set()))
+                    || claim != null && claim.restartToGrow()) {
+                outdated.add(entry.getKey());
+            }
+        }
+        return outdated;
+    }
+
+    /**
+     * Recreates an outdated pod that is not healthy, ahead of the rules that wait for it; null if there is no
+     * such pod, or if the cluster may need it. Removed voters are needed until the epoch is established.
+     */
+    static @Nullable Decision repair(Desired desired, Observed observed, MemberHealth health) {
+        if (!health.confirmed().established() || recreating(observed) != null
+                || !newTemplateRuns(desired, observed)) {
+            return null;
+        }
+        for (Slot slot : outdated(desired, observed)) {
+            Configured member = at(health, slot);
+            Pod pod = observed.pods().get(slot);
+            Claim claim = observed.claims().get(slot);
+            boolean isSpare = member == null || !health.isHealthy(member) && health.hasQuorumWithout(member);
+            if (isSpare && !isCurrent(desired, observed, slot) && pod != null && !pod.terminating()
+                    && claim != null && !claim.terminating()) {
+                return delete(observed, slot, slot + " is outdated and not healthy");
+            }
+        }
+        return null;
     }
 
     /**

@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,10 +44,12 @@ public record Upgrade(
     @Nullable
     Decision first(Desired desired, Observed observed) {
         Confirmed confirmed = observed.confirmed();
-        if (confirmed == null || observed.latch() == null) {
+        if (observed.latch() == null) {
             return null;
         }
-        Levels levels = confirmed.levels();
+        // After a hibernation all pods start with the new image, so no quorum is left if it is too old.
+        Levels levels =
+                confirmed == null ? new Levels(noted.inUse(), noted.inUse(), Set.of()) : confirmed.levels();
         if (levels.inUse() > noted.inUse()) {
             return new Decision.Act(new Action.RaiseLevel(levels.inUse()), Reason.RecordingLevel,
                     "the operator records that the members use level %d of the data formats"

@@ -27,6 +27,7 @@ import dev.synod.operator.observe.SpecCheck;
 import dev.synod.operator.plan.Decision;
 import dev.synod.operator.status.PassResult;
 import dev.synod.operator.status.StatusBuilder;
+import dev.synod.operator.status.Waiting;
 import dev.synod.operator.tls.MemberCertificates;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
@@ -113,6 +114,7 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
     private final AtomicInteger underWay = new AtomicInteger();
     private final NodeReader nodes;
     private final Map<Names, CoordinationClusterStatus> statuses = new ConcurrentHashMap<>();
+    private final Map<Names, Waiting> waits = new ConcurrentHashMap<>();
 
     /**
      * Creates the parts that a pass uses.
@@ -208,6 +210,7 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
         }
         if (!tools.leads().getAsBoolean()) {
             statuses.remove(names); // the active operator reports it
+            waits.remove(names);
             return UpdateControl.<CoordinationCluster>noUpdate().rescheduleAfter(Pace.STANDING_BY);
         }
         CoordinationCluster cluster = latest(watched);
@@ -225,7 +228,7 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
         UpdateControl<CoordinationCluster> control = status.equals(cluster.getStatus())
                 ? UpdateControl.noUpdate()
                 : UpdateControl.patchStatus(withStatus(cluster, status));
-        return control.rescheduleAfter(Pace.after(result.outcome()));
+        return control.rescheduleAfter(Pace.after(result.outcome(), status));
     }
 
     /** The last status of each existing cluster; empty unless this operator is active. Any thread. */
@@ -249,6 +252,7 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
         tools.members().forget(names);
         tools.secrets().forget(names);
         leaders.forget(names);
+        waits.remove(names);
         statuses.remove(names);
     }
 
@@ -309,10 +313,12 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
         ObservedObjects objects = result.objects();
         PodReadiness pods = objects == null ? null : PodReadiness.of(Names.of(cluster), objects);
         Instant now = clock.instant().truncatedTo(ChronoUnit.SECONDS);
+        Duration waited = waits.computeIfAbsent(Names.of(cluster), it -> new Waiting(before(cluster), now))
+                .after(result.outcome(), cluster.getMetadata().getGeneration(), now);
         CoordinationClusterStatus status = definition.fitting(
                 new StatusBuilder(result.desiredObjects(), cluster.getMetadata().getGeneration(),
                         before(cluster), DesiredReader.paused(cluster), now)
-                        .with(result.backups())
+                        .with(result.backups()).waited(waited)
                         .located(objects == null ? Map.of() : nodes.locations(objects.pods(), now))
                         .build(result.observed(), pods, result.outcome(), result.agentNamespace()),
                 now);

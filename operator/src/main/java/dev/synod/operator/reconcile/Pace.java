@@ -1,5 +1,7 @@
 package dev.synod.operator.reconcile;
 
+import dev.synod.crd.BackupStatus;
+import dev.synod.crd.CoordinationClusterStatus;
 import dev.synod.operator.plan.Decision;
 import dev.synod.operator.plan.Reason;
 import dev.synod.operator.status.PassResult;
@@ -21,7 +23,15 @@ final class Pace {
 
     private Pace() {}
 
-    static Duration after(PassResult outcome) {
+    /** Jobs trigger no pass, and a person waits for the backup that they requested. */
+    static Duration after(PassResult outcome, CoordinationClusterStatus status) {
+        BackupStatus.Request request = status.backup() == null ? null : status.backup().request();
+        boolean isAwaited = request != null && request.state() == BackupStatus.State.Running
+                && outcome instanceof PassResult.Decided(Decision it) && it.reason() == Reason.AsDesired;
+        return isAwaited ? MOVING : after(outcome);
+    }
+
+    private static Duration after(PassResult outcome) {
         return switch (outcome) {
             case PassResult.Failed failed -> WAITING;
             case PassResult.Paused paused -> SETTLED;

@@ -23,7 +23,6 @@ import dev.synod.operator.observe.ObservedBackups;
 import dev.synod.operator.observe.ObservedObjects;
 import dev.synod.operator.plan.Action;
 import dev.synod.operator.plan.Decision;
-import dev.synod.operator.plan.Hibernation;
 import dev.synod.operator.plan.Latch;
 import dev.synod.operator.plan.Observed;
 import dev.synod.operator.plan.Planner;
@@ -31,6 +30,7 @@ import dev.synod.operator.plan.Reason;
 import dev.synod.operator.plan.Slot;
 import dev.synod.operator.reconcile.Keeping.Kept;
 import dev.synod.operator.reconcile.Reading.Goal;
+import dev.synod.operator.status.HibernationReport;
 import dev.synod.operator.status.PassResult;
 import dev.synod.operator.tls.Authorities;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -134,20 +134,24 @@ final class Pass {
         PassResult outcome = act(decided, read, kept, seen, begun);
         issueCertificates(kept, seen); // last, so that a member that does not respond does not delay the step
         return new Result(read.desiredObjects(), read.usable() ? read.objects() : null, seen.observed(),
-                withProblems(outcome), seen.silent(), kept.agentNamespace(), keepBackups(read, seen));
+                withProblems(outcome), seen.silent(), kept.agentNamespace(),
+                keepBackups(read, seen, decided));
     }
 
     /** A failure is only reported, because a cluster must keep working without backups. */
-    private @Nullable ObservedBackups keepBackups(Reading read, Observation seen) {
-        BackupStatus reported = cluster.getStatus() == null ? null : cluster.getStatus().backup();
+    private @Nullable ObservedBackups keepBackups(Reading read, Observation seen, PassResult decided) {
+        BackupStatus reported = reportedBackups();
         String request = DesiredReader.backupRequest(cluster);
         try {
             if (cluster.getSpec().backup() != null) {
                 Latch created = seen.observed().map(Observed::latch)
                         .filter(latch -> read.mayChange() && latch.initialised()).orElse(null);
-                boolean asked = cluster.getSpec().hibernate();
                 return tools.objects().backups().keep(read.desiredObjects(), request, reported, created,
-                        seen.observed().map(it -> Hibernation.hasBegun(asked, it)).orElse(asked));
+                        HibernationReport.areStopped(cluster.getSpec().hibernate(), seen.observed(),
+                                Optional.ofNullable(cluster.getStatus())),
+                        decided instanceof PassResult.Decided(Decision it)
+                                && (it.reason() == Reason.AwaitingBackup
+                                        || it.reason() == Reason.Hibernating));
             }
             if (reported != null && !read.mayChange()) {
                 return ObservedBackups.unknown(request, "");
@@ -158,6 +162,20 @@ final class Pass {
             return null;
         } catch (RuntimeException e) {
             return ObservedBackups.unknown(request, ExpectedFailures.of(e).orElseThrow(() -> e).message());
+        }
+    }
+
+    private @Nullable BackupStatus reportedBackups() {
+        return cluster.getStatus() == null ? null : cluster.getStatus().backup();
+    }
+
+    private boolean delaysHibernation(Reading read) {
+        try {
+            return cluster.getSpec().hibernate() && cluster.getSpec().backup() != null
+                    && tools.objects().backups().isBusy(read.desiredObjects(),
+                            DesiredReader.backupRequest(cluster), reportedBackups());
+        } catch (Obstacle nameTaken) {
+            return false; // no backup can start, which keepBackups reports
         }
     }
 
@@ -175,7 +193,8 @@ final class Pass {
             MemberAdmin.Target target = read.target(keys);
             MemberAdmin.ObservedMembers members = ask(target);
             Observed observed =
-                    objects.observed(names, members.members(), members.confirmed(), members.silent());
+                    objects.observed(names, members.members(), members.confirmed(), members.silent())
+                            .withBackup(members.confirmed() != null && delaysHibernation(read));
             return new Observation(Optional.of(observed),
                     new Asked(members, new StepInput(read.desiredObjects(), objects, observed, target)),
                     null);

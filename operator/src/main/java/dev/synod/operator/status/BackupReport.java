@@ -14,6 +14,7 @@ import dev.synod.operator.plan.Observed.JobState;
 import dev.synod.spec.schema.Durations;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -24,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 final class BackupReport {
     static final String TYPE = "BackupFresh";
     private static final String FAILED = "BackupFailed";
+    /** Kubernetes starts a missed backup when the cluster has woken, and its Job may take this long. */
+    private static final Duration CATCHES_UP = Duration.ofHours(1);
 
     private final ObservedBackups observed;
     private final BackupStatus before;
@@ -85,7 +88,7 @@ final class BackupReport {
             return new Fact(Truth.False, "NotScheduled", observed.problem());
         }
         if (backup == null || observed.stopped()) {
-            return new Fact(Truth.Unknown, "Suspended", "the spec does not ask for backups now");
+            return new Fact(Truth.Unknown, "Suspended", "no backup is taken while the members are stopped");
         }
         BackupStatus status = status();
         // A failure counts until the next success, also if its Job is deleted.
@@ -104,6 +107,11 @@ final class BackupReport {
                 .findFirst().orElse("");
         Duration maxAge = Durations.parse(backup.maxAge()).orElse(Duration.ZERO);
         if (Duration.between(since, now).compareTo(maxAge) > 0) {
+            if (HibernationReport.wokeAfter(now.minus(Collections.min(List.of(maxAge, CATCHES_UP))),
+                    reported)) {
+                return new Fact(Truth.Unknown, "NoBackupYet",
+                        "the cluster has had no backup since its members started" + running);
+            }
             return new Fact(Truth.False, "BackupTooOld",
                     "no backup has succeeded since %s, which is longer than spec.backup.maxAge%s"
                             .formatted(since, running));

@@ -9,6 +9,7 @@ import dev.synod.operator.plan.Observed;
 import dev.synod.operator.plan.Reason;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -26,6 +27,19 @@ public final class HibernationReport {
     /** Whether a condition with this reason says that the members are expected not to respond. */
     public static boolean expectsNoQuorum(String reason) {
         return Set.of(Reason.Hibernating.name(), Reason.Hibernated.name(), WAKING).contains(reason);
+    }
+
+    /** Whether the members are stopped for a hibernation, or are still starting after one. */
+    public static boolean areStopped(boolean asked, Optional<Observed> observed,
+            Optional<CoordinationClusterStatus> before) {
+        return observed.map(it -> expectsNoQuorum(of(asked, observed, before, it.at()).reason()))
+                .orElse(asked);
+    }
+
+    /** Whether the stored conditions show that the cluster has been awake only since a later time. */
+    static boolean wokeAfter(Instant time, List<Condition> reported) {
+        return reported.stream().anyMatch(it -> it.isTrue(TYPE) || it.type().equals(TYPE)
+                && ObjectReader.time(it.lastTransitionTime()).filter(time::isBefore).isPresent());
     }
 
     static Fact of(boolean asked, Optional<Observed> observed, Optional<CoordinationClusterStatus> before,
@@ -47,8 +61,8 @@ public final class HibernationReport {
         }
         return asked
                 ? new Fact(Truth.False, "HibernationDelayed", """
-                        the pods stop when a quorum confirms that no change of the voters is in progress; \
-                        the condition Progressing says what the operator waits for""")
+                        the pods stop when a quorum confirms that no change of the voters is in progress, \
+                        and no backup runs; the condition Progressing says what the operator waits for""")
                 : new Fact(Truth.False, "NotRequested", "spec.hibernate is not true");
     }
 

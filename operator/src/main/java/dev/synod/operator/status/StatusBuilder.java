@@ -62,6 +62,7 @@ public final class StatusBuilder {
     private final Instant now;
     private Map<String, Location> locations = Map.of();
     private @Nullable BackupReport backups;
+    private Duration waited = Duration.ZERO;
 
     /**
      * Creates a builder for one pass.
@@ -84,6 +85,12 @@ public final class StatusBuilder {
         backups = observed == null
                 ? null
                 : new BackupReport(observed, before.map(CoordinationClusterStatus::backup).orElse(null));
+        return this;
+    }
+
+    /** Adds how long the operator has only waited, as {@link Waiting} measures it. */
+    public StatusBuilder waited(Duration time) {
+        waited = time;
         return this;
     }
 
@@ -113,7 +120,7 @@ public final class StatusBuilder {
         Fact available = HibernationReport.expectsNoQuorum(hibernated.reason())
                 ? hibernated.as(Truth.False)
                 : available(observed, reports, confirmed);
-        Fact ofMembers = degraded(reports, confirmed, outcome, available);
+        Fact ofMembers = degraded(reports, confirmed, outcome, available, problems.keySet());
         Fact ready = unlessTrue(ready(available, ofMembers, outcome, confirmed),
                 fact -> explained(fact, outcome, problems));
         Fact progressing = explained(progressing(outcome, hibernated), outcome, problems);
@@ -124,7 +131,9 @@ public final class StatusBuilder {
         Fact degraded = ofMembers.isTrue()
                 ? explained(ofMembers, outcome, problems)
                 : applicationFails ? application.as(Truth.True) : ofMembers;
-        Fact stalled = stalled(outcome, degraded, progressing.isTrue() && !applicationFails);
+        Optional<Fact> overdue = observed.filter(it -> !applicationFails || ofMembers.isTrue())
+                .flatMap(it -> overdue(outcome, it));
+        Fact stalled = overdue.orElse(stalled(outcome, degraded, progressing.isTrue() && !applicationFails));
         List<CoordinationClusterStatus.Member> members = observed.isEmpty()
                 ? before.map(CoordinationClusterStatus::members).orElse(List.of())
                 : members(reports, problems);
@@ -133,7 +142,7 @@ public final class StatusBuilder {
                 condition("Ready", ready),
                 condition("Available", available),
                 condition("Progressing", progressing),
-                condition("Degraded", degraded),
+                condition("Degraded", degraded.isTrue() ? degraded : overdue.orElse(degraded)),
                 condition("ReconciliationPaused", paused()),
                 condition("ApplicationReady", application),
                 condition("DisruptionAllowed", PodConditions.disruption(desired, pods)),
@@ -208,6 +217,29 @@ public final class StatusBuilder {
                 : new Fact(Truth.False, "NotStalled", "nothing waits for a person");
     }
 
+    /** What the operator has waited for too long, and what to do; empty if waiting may still help. */
+    private Optional<Fact> overdue(PassResult outcome, Observed observed) {
+        boolean isExplained = !observed.problems().isEmpty()
+                || observed.attempts().stream().anyMatch(it -> !it.trouble().isEmpty());
+        boolean isDown = observed.confirmed() == null && !observed.isNew() && observed.recoveryJob() == null;
+        if (!(outcome instanceof PassResult.Decided(Decision.Await wait)) || waited
+                .compareTo(isExplained || isDown || !moves(wait) ? STALLS_AFTER : Waiting.UNEXPLAINED_MAX)
+                < 0) {
+            return Optional.empty();
+        }
+        String advice = isExplained
+                ? ""
+                : ". Check the logs of the pods, and look up this reason in docs/operate/troubleshooting.md";
+        return Optional.of(explained(new Fact(Truth.True, wait.reason().name(), wait.message() + advice),
+                observed.problems()));
+    }
+
+    private static boolean moves(Decision decision) {
+        return decision instanceof Decision.Act || decision instanceof Decision.Await
+                && decision.reason() != Reason.MemberDown && decision.reason() != Reason.QuorumLost
+                && decision.reason() != Reason.MembersUnreachable;
+    }
+
     private boolean isTrueForLong(String type) {
         return ObjectReader.time(since(type, Truth.True))
                 .filter(since -> !now.isBefore(since.plus(STALLS_AFTER))).isPresent();
@@ -230,7 +262,7 @@ public final class StatusBuilder {
                 : done.as(done.reason().equals(Reason.Paused.name()) ? Truth.False : Truth.True);
     }
 
-    private static Fact available(Optional<Observed> observed, List<MemberReport> reports,
+    private Fact available(Optional<Observed> observed, List<MemberReport> reports,
             @Nullable Confirmed confirmed) {
         if (observed.isEmpty()) {
             return Fact.NOT_OBSERVED;
@@ -238,8 +270,8 @@ public final class StatusBuilder {
         if (confirmed != null) {
             return new Fact(Truth.True, "QuorumConfirmed", "a quorum of the voters responds");
         }
-        Latch latch = observed.get().latch();
-        if (latch == null || !latch.initialised() || observed.get().isBeginning()) {
+        // These words invite deleting the volumes. The status has an epoch once a quorum has confirmed one.
+        if (observed.get().isNew() && epoch(null) == null) {
             return new Fact(Truth.False, Reason.Bootstrapping.name(), "the cluster is not created yet");
         }
         if (reports.stream().anyMatch(report -> report.state() != State.UNREACHABLE)) {
@@ -254,8 +286,7 @@ public final class StatusBuilder {
     }
 
     private static Fact degraded(List<MemberReport> reports, @Nullable Confirmed confirmed,
-            PassResult outcome,
-            Fact available) {
+            PassResult outcome, Fact available, Set<Slot> troubled) {
         if (outcome instanceof PassResult.Failed failed) {
             return new Fact(Truth.True, failed.reason(), failed.message());
         }
@@ -274,9 +305,14 @@ public final class StatusBuilder {
                     reports.stream().filter(MemberReport::full).map(it -> it.slot().toString()).toList())
                     + " is full: raise spec.storage.size");
         }
+        boolean rolls =
+                outcome instanceof PassResult.Decided(Decision it) && it.reason() == Reason.RollingPods;
         List<String> sick = Stream.concat(reports.stream()
                 .filter(report -> report.seat() != Seat.NONE && report.state() != State.HEALTHY)
-                .map(report -> report.slot() + " is " + report.state().name().toLowerCase(Locale.ROOT)),
+                .map(report -> rolls && report.state() == State.UNREACHABLE
+                        && !troubled.contains(report.slot())
+                                ? report.slot() + " is restarting"
+                                : report.slot() + " is " + report.state().name().toLowerCase(Locale.ROOT)),
                 confirmed.members().stream().filter(member -> member.voter() && member.slot() == null)
                         .map(voter -> "voter " + voter.id() + " has no pod in this cluster"))
                 .toList();
@@ -291,14 +327,8 @@ public final class StatusBuilder {
                     .expectsNoQuorum(hibernated.reason()) -> hibernated.as(Truth.True);
             case PassResult.Failed failed -> new Fact(Truth.False, failed.reason(), failed.message());
             case PassResult.Paused it -> new Fact(Truth.False, Reason.Paused.name(), whilePaused(it));
-            case PassResult.Decided(Decision decision) -> {
-                boolean moves = decision instanceof Decision.Act
-                        || decision instanceof Decision.Await && decision.reason() != Reason.MemberDown
-                                && decision.reason() != Reason.QuorumLost
-                                && decision.reason() != Reason.MembersUnreachable;
-                yield new Fact(moves ? Truth.True : Truth.False, decision.reason().name(),
-                        decision.message());
-            }
+            case PassResult.Decided(Decision it) ->
+                    new Fact(moves(it) ? Truth.True : Truth.False, it.reason().name(), it.message());
         };
     }
 

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import dev.synod.operator.plan.PodSet;
 import io.fabric8.kubernetes.api.model.PodAffinityTerm;
+import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.TopologySpreadConstraint;
 import org.junit.jupiter.api.Test;
 
@@ -41,5 +43,18 @@ final class SpreadingTest {
         assertThat(pod.getTopologySpreadConstraints())
                 .extracting(TopologySpreadConstraint::getTopologyKey, TopologySpreadConstraint::getMaxSkew)
                 .containsExactly(tuple("rack", 2), tuple(Spreading.ZONE, 1));
+    }
+
+    @Test
+    void anOlderPodIsLabelledForTheRequiredRuleAndKeepsItsHash() {
+        DesiredObjects desired = Clusters.desired("scheduling: {spread: {nodes: Required}}");
+        PodTemplateSpec older = MemberPod.of(desired, PodSet.VOTERS);
+        PodTemplateSpec current = desired.set(PodSet.VOTERS, 3, "1Gi").getSpec().getTemplate();
+        assertThat(current.getMetadata().getAnnotations()).containsEntry(PodHash.ANNOTATION,
+                PodHash.of(older));
+        assertThat(Spreading.patch(desired, PodSet.VOTERS,
+                new PodBuilder().withMetadata(older.getMetadata()).build())).isPresent();
+        assertThat(Spreading.patch(desired, PodSet.VOTERS,
+                new PodBuilder().withMetadata(current.getMetadata()).build())).isEmpty();
     }
 }

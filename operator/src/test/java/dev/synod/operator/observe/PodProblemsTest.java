@@ -270,6 +270,35 @@ final class PodProblemsTest {
     }
 
     @Test
+    void aFinalizerIsNamedOnceTheNodeHasEndedThePod() {
+        pod("phase: Running");
+        pods.getFirst().getMetadata().setDeletionTimestamp("2026-11-23T11:59:15Z");
+        pods.getFirst().getMetadata().setFinalizers(List.of("example.com/keep"));
+        assertThat(problem()).contains("should have ended");
+        pods.getFirst().getMetadata().setDeletionGracePeriodSeconds(0L);
+        assertThat(problem()).contains("a finalizer keeps it (example.com/keep)").doesNotContain("node");
+    }
+
+    @Test
+    void aRuleThatOnlyOlderPodsHaveIsNamed() {
+        unscheduled("Unschedulable", "0/3 nodes are available");
+        pods.getFirst().getMetadata().getLabels().put("app", "orders");
+        pods.add(Serialization.unmarshal("""
+                metadata: {name: orders-1}
+                spec:
+                  nodeName: node-1
+                  affinity:
+                    podAntiAffinity:
+                      requiredDuringSchedulingIgnoredDuringExecution:
+                      - topologyKey: rack
+                        labelSelector: {matchExpressions: [{key: app, operator: In, values: [orders]}]}
+                """, Pod.class));
+        assertThat(problem()).contains("an earlier anti-affinity", "(orders-1: 0/3", "add a node");
+        pods.getFirst().getSpec().setAffinity(pods.getLast().getSpec().getAffinity());
+        assertThat(problem()).contains("change spec.scheduling");
+    }
+
+    @Test
     void anInitContainerThatDoesNotEndIsNamed() {
         pod("initContainerStatuses: [{name: migrate, state: {running: {}}}], containerStatuses: [{name: app,"
                 + " state: {waiting: {reason: PodInitializing}}}]");

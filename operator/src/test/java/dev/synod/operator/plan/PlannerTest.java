@@ -56,10 +56,11 @@ final class PlannerTest {
     }
 
     @Test
-    void withoutAQuorumNothingIsChanged() {
+    void withoutAQuorumOnlyAFaultyMemberGetsTheNewTemplate() {
         Scene scene = Scene.of(3, 1).wants(5, 3).wantsHash("new").wantsReplaced(V2).withoutQuorum()
                 .silent(Slot.voter(1)).says(Slot.voter(2), faulty(Slot.voter(2)));
-        assertWaits(scene, Reason.QuorumLost);
+        assertThat(scene.action()).isEqualTo(Scene.delete(Slot.voter(2)));
+        assertWaits(scene.pod(Slot.voter(2), "new", true, false), Reason.QuorumLost);
     }
 
     @Test
@@ -504,5 +505,13 @@ final class PlannerTest {
         Scene scene = Scene.of(3, 0);
         scene.claims.put(Slot.voter(2), new Claim("claim of voter 2", Scene.SIZE, true, false));
         assertThat(scene.action()).isEqualTo(delete(Slot.voter(2)));
+    }
+
+    @Test
+    void volumesGrowWithoutAQuorum() {
+        Scene scene = Scene.of(3, 0).withoutQuorum().full(Slot.voter(0));
+        assertThat(scene.decision().message()).contains("raise spec.storage.size");
+        assertThat(scene.wantsSize(2 * Scene.SIZE).action())
+                .isEqualTo(new Action.ResizeClaim(Slot.voter(0), 2 * Scene.SIZE));
     }
 }

@@ -180,9 +180,23 @@ final class PlannerWalkTest {
         reasons.removeAll(EnumSet.of(Reason.Paused, Reason.VolumesFound, Reason.LatchLost, Reason.VolumeTaken,
                 Reason.RecoveryRequested, Reason.RecoveryRefused, Reason.RecoveryFailed,
                 Reason.MembersUnreachable,
-                Reason.QuorumLost, Reason.Hibernating, Reason.Hibernated,
+                Reason.QuorumLost, Reason.Hibernating, Reason.Hibernated, Reason.AwaitingBackup,
+                Reason.Restoring, Reason.RestoreFailed,
                 // Upgrade decides about these.
                 Reason.RaisingLevel, Reason.RecordingLevel, Reason.ImageTooOld));
         assertThat(seen).containsAll(reasons.stream().map(Reason::name).toList());
+    }
+
+    @Test
+    void afterMishapsAClusterIsReadyOrItsStatusNamesAStepThatWorks() {
+        assertThat(Lives.walk(2_000, (all, seed) -> new Mishaps(seed, all).run())).contains("AwaitingBackup",
+                "Hibernated", "ImageTooOld", "Restoring", "LatchLost", "spec.scheduling", "NAME-bootstrap",
+                "deleting its claim and its pod", "delete these outdated pods", "recovery.md");
+    }
+
+    @Test
+    @Tag("long")
+    void afterRareMishapsAClusterIsReadyOrItsStatusNamesAStepThatWorks() {
+        assertThat(Lives.walk(20_000, (all, seed) -> new Mishaps(seed, all).run())).isNotEmpty();
     }
 }

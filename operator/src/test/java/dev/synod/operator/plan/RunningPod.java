@@ -1,12 +1,28 @@
 package dev.synod.operator.plan;
 
+import dev.synod.operator.plan.Observed.Sidecar;
+
 /** A pod in a {@link World}. */
 final class RunningPod {
+    /** How the image of a sidecar behaves. */
+    enum Image {
+        GOOD, NEWER, TOO_OLD, MISSING, CRASHING, SILENT;
+
+        boolean works() {
+            return this == GOOD || this == NEWER;
+        }
+    }
+
     final String uid;
     final String hash;
     String images;
     int ticksToRun = 1;
     boolean terminating;
+    Image image = Image.GOOD;
+    /** Whether it waits for a node. */
+    boolean pending;
+    /** Whether its node is lost, so that it neither responds nor ends. */
+    boolean cutOff;
 
     RunningPod(String uid, String hash, String images) {
         this.uid = uid;
@@ -15,6 +31,13 @@ final class RunningPod {
     }
 
     boolean running() {
-        return ticksToRun <= 0;
+        return sidecar() == Sidecar.RUNNING && !cutOff && image != Image.SILENT;
+    }
+
+    Sidecar sidecar() {
+        if (ticksToRun > 0 || pending || image == Image.MISSING) {
+            return Sidecar.NOT_YET;
+        }
+        return image == Image.CRASHING ? Sidecar.FAILING : Sidecar.RUNNING;
     }
 }

@@ -18,4 +18,11 @@ final class Volume {
         applied = upTo;
         last = Math.max(last, applied);
     }
+
+    /** What a member of a release reports that does not know its format. */
+    ObservedMember unreadable() {
+        return new ObservedMember(ObservedMember.Phase.FAULTY, id, cluster, activated, false, 0,
+                new ObservedMember.Log(0, 0, 0, 0), ObservedMember.Electorate.NONE, false, "0.2.0",
+                "the snapshot is damaged", 0);
+    }
 }

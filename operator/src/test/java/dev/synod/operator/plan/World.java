@@ -9,8 +9,8 @@ import dev.synod.operator.plan.Observed.JobState;
 import dev.synod.operator.plan.Observed.Pod;
 import dev.synod.operator.plan.Observed.RecoveryJob;
 import dev.synod.operator.plan.Observed.Replicas;
-import dev.synod.operator.plan.Observed.Sidecar;
 import dev.synod.operator.plan.ObservedMember.Phase;
+import dev.synod.operator.plan.RunningPod.Image;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -29,21 +29,6 @@ import org.jspecify.annotations.Nullable;
  * steps of the plan, and fails if one is forbidden.
  */
 final class World {
-    static final class StoredClaim {
-        final String uid;
-        long bytes;
-        boolean terminating;
-        /** The pod that must restart for its file system to grow; null if there is none. */
-        @Nullable String growsAfter;
-        int ticksToGrow;
-        Volume volume = new Volume();
-
-        StoredClaim(String uid, long bytes) {
-            this.uid = uid;
-            this.bytes = bytes;
-        }
-    }
-
     /** Changes a volume into one of another cluster, exactly once. */
     static final class Job {
         final String uid;
@@ -81,6 +66,9 @@ final class World {
     private Instant now = Instant.parse("2026-11-23T12:00:00Z");
     /** Images whose containers never start. */
     String badHash = "never";
+    /** Decides where and how new pods run. By default they all do. */
+    Runnable scheduler = () -> {};
+    Confirmed.Levels levels = Confirmed.Levels.FIRST;
     private final Set<UUID> everUsed = new HashSet<>();
     private int names;
 
@@ -100,11 +88,13 @@ final class World {
         SortedMap<Slot, Claim> seenClaims = new TreeMap<>();
         SortedMap<Slot, ObservedMember> seenMembers = new TreeMap<>();
         pods.forEach((slot, pod) -> {
-            seenPods.put(slot, new Pod(pod.uid, pod.hash, pod.images,
-                    pod.running() ? Sidecar.RUNNING : Sidecar.NOT_YET, pod.running(), pod.terminating));
+            seenPods.put(slot,
+                    new Pod(pod.uid, pod.hash, pod.images, pod.sidecar(), pod.running(), pod.terminating));
             StoredClaim claim = claims.get(slot);
             if (pod.running() && claim != null) {
-                seenMembers.put(slot, member(claim.volume));
+                seenMembers.put(slot, pod.image == Image.TOO_OLD && claim.volume.id != null
+                        ? claim.volume.unreadable()
+                        : member(claim.volume));
             }
         });
         claims.forEach((slot, claim) -> seenClaims.put(slot,
@@ -137,8 +127,7 @@ final class World {
 
     private @Nullable Confirmed confirmed() {
         return hasQuorum()
-                ? new Confirmed(epoch, established, members, leader, decided, Scene.EMPTY,
-                        Confirmed.Levels.FIRST)
+                ? new Confirmed(epoch, established, members, leader, decided, Scene.EMPTY, levels)
                 : null;
     }
 
@@ -150,7 +139,7 @@ final class World {
         RunningPod pod = pods.get(Objects.requireNonNull(member.slot()));
         StoredClaim claim = claims.get(member.slot());
         return pod != null && pod.running() && !pod.terminating && claim != null && !claim.volume.faulty
-                && !claim.volume.full && member.id().equals(claim.volume.id)
+                && pod.image != Image.TOO_OLD && !claim.volume.full && member.id().equals(claim.volume.id)
                 && (claim.volume.activated || !member.voter());
     }
 
@@ -168,7 +157,7 @@ final class World {
     /** StatefulSets create pods, pods start and end, and members elect a leader and catch up. */
     void tick() {
         now = now.plusSeconds(5);
-        pods.entrySet().removeIf(entry -> entry.getValue().terminating);
+        pods.entrySet().removeIf(entry -> entry.getValue().terminating && !entry.getValue().cutOff);
         boolean written = lingering != null || job != null && job.state == JobState.RUNNING;
         claims.entrySet().removeIf(entry -> entry.getValue().terminating && !pods.containsKey(entry.getKey())
                 && !(written && entry.getKey().equals(recovery().slot())));
@@ -182,6 +171,7 @@ final class World {
             pods.forEach((slot, pod) -> pod.terminating |= slot.set() == set
                     && slot.ordinal() >= replicas.count());
         });
+        scheduler.run();
         work();
         claims.forEach((slot, claim) -> grow(slot, claim));
         pods.values().stream().filter(pod -> !pod.hash.equals(badHash)).forEach(pod -> pod.ticksToRun--);
@@ -474,8 +464,9 @@ final class World {
             assertThat(slot.set() == set && slot.ordinal() >= replicas && slot.ordinal() < now.count())
                     .as("%s loses its pod and is still configured", slot).isFalse();
         }
+        // Without a quorum every volume may be needed, and a set has no gaps before a configured member.
         claims.keySet().stream().filter(slot -> slot.set() == set && slot.ordinal() >= now.count()
-                && members.stream().noneMatch(member -> slot.equals(member.slot())))
+                && hasQuorum() && slot.ordinal() >= observed().placesConfigured(set))
                 .forEach(slot -> assertThat(replicas).as("the volume of %s is left over", slot)
                         .isLessThanOrEqualTo(slot.ordinal()));
         sets.put(set, new Replicas(replicas, now.claimBytes()));

@@ -8,6 +8,8 @@ import dev.synod.crd.BackupStatus;
 import dev.synod.crd.BackupStatus.State;
 import dev.synod.crd.CoordinationCluster;
 import dev.synod.crd.CoordinationClusterStatus.Condition;
+import dev.synod.operator.act.BackupKeeper;
+import dev.synod.operator.act.ObjectKeeper;
 import dev.synod.operator.act.ScriptedApi;
 import dev.synod.operator.members.MemberAdmin;
 import dev.synod.operator.model.BootstrapRecord;
@@ -23,6 +25,7 @@ import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.io.IOException;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -263,6 +266,49 @@ final class BackupPassTest {
         assertThat(stored(SCHEDULE).at("/spec/suspend").asBoolean()).isTrue();
         assertThat(api.stored()).doesNotContainKey(NOW);
         assertThat(condition("BackupFresh")).startsWith("Unknown Suspended");
+    }
+
+    @Test
+    void aHibernationWaitsFromTheRequestOfABackupToItsEnd() {
+        isCreated(STORE);
+        BackupKeeper keeper = new ObjectKeeper(api.client, new SecureRandom()).backups();
+        DesiredObjects desired = DesiredObjects.of(cluster, Optional.empty(), Passes.SETTINGS);
+        assertThat(keeper.isBusy(desired, "", backups())).isFalse();
+        assertThat(keeper.isBusy(desired, "one", backups())).isTrue();
+        annotate(Annotations.BACKUP_NOW, "one");
+        assertThat(keeper.isBusy(desired, "", backups())).as("for any Job").isTrue();
+        ends(NOW, 74, "cannot write", "Failed");
+        assertThat(keeper.isBusy(desired, "one", backups())).isFalse();
+    }
+
+    @Test
+    void aBackupThatStartedAsTheMembersStoppedIsEndedWithoutAFailure() {
+        isCreated(STORE);
+        annotate(Annotations.BACKUP_NOW, "one");
+        api.has(SET, null);
+        apply(STORE + "hibernate: true");
+        assertThat(api.stored()).doesNotContainKey(NOW);
+        assertThat(Objects.requireNonNull(backups().request()).state()).isEqualTo(State.Running);
+    }
+
+    @Test
+    void aClusterThatWakesHasTimeForABackupBeforeItsLastOneIsTooOld() {
+        isCreated(STORE);
+        annotate(Annotations.BACKUP_NOW, "one");
+        ends(NOW, 0, "orders/a.backup", "Complete");
+        api.has(SET, null);
+        apply(STORE + "hibernate: true");
+        now = now.plus(Duration.ofDays(2));
+        apply(STORE);
+        assertThat(stored(SCHEDULE).at("/spec/suspend").asBoolean()).as("while it wakes").isTrue();
+
+        now = now.plus(Duration.ofMinutes(30));
+        settle();
+        assertThat(stored(SCHEDULE).at("/spec/suspend").asBoolean()).isFalse();
+        assertThat(condition("BackupFresh")).startsWith("Unknown NoBackupYet");
+        now = now.plus(Duration.ofMinutes(31));
+        settle();
+        assertThat(condition("BackupFresh")).startsWith("False BackupTooOld");
     }
 
     @Test

@@ -235,4 +235,20 @@ final class BindingPassTest {
 
         assertThatExceptionOfType(KubernetesClientException.class).isThrownBy(() -> pass(cluster));
     }
+
+    @Test
+    void aRestoredSecretGetsItsOwnerBackAndIsRenewed() {
+        pass(kept("{namespace: billing}"));
+        Instant end = endOfCertificate();
+        Secret restored = secret("billing", "locks-binding");
+        restored.getMetadata().setOwnerReferences(List.of());
+        api.has(OF_BINDING, restored);
+        api.has("/apis/synod.dev/v1alpha1/namespaces/billing/coordinationbindings/locks", binding);
+        now = now.plus(Duration.ofDays(70));
+
+        pass(kept("{namespace: billing}"));
+
+        assertThat(secret("billing", "locks-binding").hasOwnerReferenceFor(binding)).isTrue();
+        assertThat(endOfCertificate()).isAfter(end);
+    }
 }

@@ -217,9 +217,8 @@ final class PassTest {
         }
     }
 
-    /** OpenShift refuses a change of the owners without the permission to delete the object. */
-    @Test
-    void objectsThatTheOperatorMayNotDeleteAreUpdatedWithoutGettingAnOwner() {
+    /** Removes the owners of Services, NetworkPolicies, Secrets and ConfigMaps, and returns their paths. */
+    private List<String> orphans() {
         settle(api, cluster(3));
         List<String> paths = api.stored().keySet().stream()
                 .filter(path -> path.matches(".*/(services|networkpolicies|secrets|configmaps)/.*")).toList();
@@ -228,14 +227,47 @@ final class PassTest {
                     .convertValue(Objects.requireNonNull(api.stored().get(path)),
                             GenericKubernetesResource.class);
             orphan.getMetadata().setOwnerReferences(List.of());
+            orphan.getMetadata().setUid(path);
+            orphan.getMetadata().setResourceVersion("0");
             api.has(path, orphan);
         }
+        return paths;
+    }
+
+    private List<String> withoutOwner() {
+        return api.stored().entrySet().stream()
+                .filter(it -> it.getValue().at("/metadata/ownerReferences").isEmpty()).map(Map.Entry::getKey)
+                .toList();
+    }
+
+    @Test
+    void theObjectsOfARestoredNamespaceGetTheirOwnerBack() {
+        orphans();
+        api.losesTheAnswerAfter(2);
+        outcome(api, cluster(3));
+        settle(api, cluster(3));
+        assertThat(withoutOwner()).isEmpty();
+    }
+
+    @Test
+    void objectsThatADeletionHasJustReleasedAreNotAdopted() {
+        List<String> paths = orphans();
+        CoordinationCluster deleted = cluster(3);
+        deleted.getMetadata().setDeletionTimestamp(now.toString());
+        outcome(api, deleted);
+        assertThat(withoutOwner()).hasSameElementsAs(paths);
+    }
+
+    /** OpenShift refuses a change of the owners without the permission to delete the object. */
+    @Test
+    void objectsThatTheOperatorMayNotAdoptAreUpdatedWithoutAnOwner() {
+        List<String> paths = orphans();
         Map<String, JsonNode> before = api.stored();
         now = now.plus(Duration.ofDays(85));
-        settle(api, cluster(3));
+        api.answers("PUT", 403);
+        assertThat(outcome(api, cluster(3))).isInstanceOf(PassResult.Decided.class);
         assertThat(written(before)).contains("orders-peers", "orders-member-tls");
-        assertThat(api.stored()).allSatisfy((path, object) -> assertThat(
-                object.at("/metadata/ownerReferences").isEmpty()).as(path).isEqualTo(paths.contains(path)));
+        assertThat(withoutOwner()).hasSameElementsAs(paths);
     }
 
     private void hasClaim(String... owners) {

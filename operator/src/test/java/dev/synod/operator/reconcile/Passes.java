@@ -26,7 +26,7 @@ record Passes(MemberAdmin members, InstantSource clock, BooleanSupplier leads, L
     static final String CLUSTER = "/apis/synod.dev/v1alpha1/namespaces/shop/coordinationclusters/orders";
 
     Pass.Result run(ScriptedApi server, CoordinationCluster cluster) {
-        ApiReader reader = new ApiReader(server.client, InstantSource.system());
+        ApiReader reader = new ApiReader(server.client, clock);
         server.has(CLUSTER, cluster); // for the second check; no pass writes it
         CertificateProblems problems = new CertificateProblems(clock);
         CertificateRequests requests = new CertificateRequests(server.client, problems, clock);

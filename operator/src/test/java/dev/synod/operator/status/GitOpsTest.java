@@ -76,6 +76,8 @@ final class GitOpsTest {
                         after(5, COMPACT, healthy, FAILING, rolls), "Stalled", "Degraded"),
                 new Case("a long change", after(9, DEDICATED, oneDown, READY, rolls), "Reconciling",
                         "Progressing"),
+                new Case("a change without progress", after(30, DEDICATED, oneDown, READY, rolls), "Stalled",
+                        "Degraded"),
                 new Case("a member restarts", after(1, DEDICATED, oneDown, READY, waits), "Reconciling",
                         "Progressing"),
                 new Case("a member stays down", after(5, DEDICATED, oneDown, READY, waits), "Stalled",
@@ -99,9 +101,11 @@ final class GitOpsTest {
     private static CoordinationClusterStatus after(int minutes, String spec, Observed observed,
             PodReadiness pods, PassResult outcome) {
         Optional<CoordinationClusterStatus> status = Optional.empty();
+        Waiting waiting = new Waiting(status, NOON);
         for (Instant now : List.of(NOON, NOON.plusSeconds(60L * minutes))) {
             status = Optional.of(new StatusBuilder(Clusters.desired(spec), 3L, status,
                     Optional.of(outcome instanceof PassResult.Paused), now)
+                    .waited(waiting.after(outcome, 3L, now))
                     .build(Optional.of(observed), pods, outcome, null));
         }
         return status.orElseThrow();
@@ -113,6 +117,31 @@ final class GitOpsTest {
         assertThat(one.status().conditions().stream()
                 .filter(it -> it.isTrue("Reconciling") || it.isTrue("Stalled")).map(Condition::type)
                 .collect(Collectors.joining())).isEqualTo(one.flux());
+    }
+
+    @Test
+    void aWaitOutlastsTheOperatorButNotAStepOrANewSpec() {
+        Observed observed = new StatusBuilderTest().observed();
+        observed.problems().put(Slot.voter(2), "add nodes");
+        PassResult rolls = new PassResult.Decided(ROLLS);
+        assertThat(text(after(4, DEDICATED, observed, READY, rolls), "Stalled")).startsWith("False");
+        Optional<CoordinationClusterStatus> stalled =
+                Optional.of(after(5, DEDICATED, observed, READY, rolls));
+        assertThat(text(stalled.get(), "Stalled")).startsWith("True RollingPods").endsWith("add nodes");
+
+        assertThat(new Waiting(stalled, NOON).after(rolls, 3L, NOON)).isEqualTo(Waiting.UNEXPLAINED_MAX);
+        assertThat(new Waiting(stalled, NOON).after(rolls, 4L, NOON)).isZero();
+        assertThat(new Waiting(stalled, NOON).after(new PassResult.Decided(DONE), 3L, NOON)).isZero();
+    }
+
+    @Test
+    void aPodThatTheOperatorRestartsIsUnreachableOnlyIfItHasAProblem() {
+        Observed observed = new StatusBuilderTest().observed();
+        observed.members().remove(Slot.voter(2));
+        PassResult rolls = new PassResult.Decided(ROLLS);
+        assertThat(text(after(0, DEDICATED, observed, READY, rolls), "Ready")).endsWith("is restarting");
+        observed.problems().put(Slot.voter(2), "add nodes");
+        assertThat(text(after(0, DEDICATED, observed, READY, rolls), "Ready")).contains("is unreachable");
     }
 
     @Test
