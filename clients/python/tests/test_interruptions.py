@@ -29,7 +29,8 @@ class Interruption:
         return True
 
     def _called(self, frame, event, argument):
-        while frame:
+        # The event loop calls this one. It passes no exception on to a task, and does not survive one at every line.
+        while frame and frame.f_code.co_name != "wake_task":
             if frame.f_globals.get("__package__") == "synod_client" and self._below in ("", frame.f_code.co_name):
                 return self._line
             frame = frame.f_back

@@ -44,15 +44,15 @@ class Changes:
         loop = asyncio.get_running_loop()
         changed = loop.create_future()  # asyncio.Event takes a global mutex
 
-        def wake() -> None:
+        def wake_task() -> None:
             if not changed.done():
                 changed.set_result(None)
 
-        listener = partial(loop.call_soon_threadsafe, wake)
+        listener = partial(loop.call_soon_threadsafe, wake_task)
         try:
             self.listeners.add(listener)
             while (seconds := seconds_left()) > 0:
-                timer = loop.call_later(min(seconds, 3600), wake)
+                timer = loop.call_later(min(seconds, 3600), wake_task)
                 try:
                     await changed
                 finally:
