@@ -24,6 +24,7 @@ spec:
     rules:
       - {clients: [application, "agent:default"], verbs: ["*"], namespace: "*"}
 """
+_forwarding = set()  # asyncio would discard the task of a silent connection
 
 
 class Failure(Exception):
@@ -108,6 +109,20 @@ class Cluster:
                 self._agent.wait()
                 self._agent = None
 
+    async def stop(self, *sidecars: Sidecar) -> None:
+        """Sends SIGTERM, and returns when the processes have ended."""
+        pids = [self._pid(sidecar) for sidecar in sidecars]
+        for pid in pids:
+            os.kill(pid, signal.SIGTERM)
+        if self.agent in sidecars:
+            await asyncio.to_thread(self._agent.wait, PATIENCE_SECONDS)
+            self._agent = None
+
+        def ended() -> bool:
+            return not any(Path(f"/proc/{pid}").exists() for pid in pids)
+
+        await until("the sidecars to stop", lambda: asyncio.to_thread(ended))
+
     def pause(self, *sidecars):
         for sidecar in sidecars:
             self._stopped.append(self._pid(sidecar))
@@ -123,6 +138,18 @@ class Cluster:
         new.write_text(secrets.token_hex(16))
         new.replace(self.token_file)
         await self.heal()
+
+    async def allow_holds(self, allowed: bool) -> None:
+        """Gives all clients the right `hold`, or takes it away. Returns when all members follow the new rules."""
+        new = self._data / "access/rules.new"
+        new.write_text(f"* read,write,break,administer{',hold' if allowed else ''} *\n")
+        new.replace(new.with_suffix(""))
+
+        async def followed() -> bool:
+            answers = [await self.call("AccessService/WhoAmI", member) for member in self.members]
+            return all(("VERB_HOLD" in json.dumps(answer)) == allowed for answer in answers)
+
+        await until("the new rules", followed)
 
     def environment(self, sidecar, namespace):
         return {
@@ -204,6 +231,7 @@ class Proxy:
 
             async def forward(reader, writer, target=target):
                 self._writers.append(writer)
+                _forwarding.add(asyncio.current_task())
                 with suppress(OSError):
                     from_sidecar, to_sidecar = await asyncio.open_connection(*target.split(":"))
                     self._writers.append(to_sidecar)
@@ -213,6 +241,13 @@ class Proxy:
                 writer.close()
 
             self._servers.append(await asyncio.start_server(forward, *each.getsockname(), reuse_port=True))
+
+    def silence(self) -> None:
+        """The open connections never pass anything again, not even their end. New connections work."""
+        self.requests.clear()
+        self.answers.clear()
+        self.requests, self.answers = asyncio.Event(), asyncio.Event()
+        self.flow()
 
     def cut(self):
         """Closes all connections at both ends, and refuses new ones."""

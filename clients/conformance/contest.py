@@ -5,6 +5,7 @@ import itertools
 from collections import defaultdict
 
 from cluster import Proxy, require, until
+from driver import Command
 
 # Longer than the runner waits, so a lock that moves on with this TTL did not wait for the end of the session.
 LONG_TTL = 120
@@ -78,24 +79,41 @@ class Contest:
         await hold.wait("held", "unheld")
         return hold
 
-    async def begin(self, ttl=LONG_TTL, proxied=False):
+    async def work(self, client: Command, name: str = "a", verb: str = "work") -> Command:
+        """Starts a block under a lock, or with the verb `serve` a block of a candidate."""
+        block = self._record(name, client.driver.send(verb, client.id, name))
+        await block.wait("step", "signal")
+        return block
+
+    async def begin(self, ttl=LONG_TTL, proxied=False, block=False):
         """Returns a client, its lock, and the wait of a rival for the same lock."""
         rival = await self.rival()
         await self.release(await self.hold(rival))  # so that the start of its process does not use up a short TTL
         if proxied:
             await self.proxy.open()
         client = await self.holder(ttl, self.proxy if proxied else None)
-        held = await self.hold(client)
+        held = await (self.work if block else self.hold)(client)
         return client, held, await self.enqueue(rival)
 
-    async def enqueue(self, client):
-        waiting = self.ask(client)
+    async def enqueue(self, client, name="a"):
+        waiting = self.ask(client, name)
 
         async def arrived():
-            return waiting.events or (await self.call("LockService/GetLock", name="a"))["lock"]["queue"]
+            return waiting.events or await self.queue(name)
 
-        await until("the rival to wait", arrived)
+        await until(f"{waiting} to wait", arrived)
         return waiting
+
+    async def queue(self, name: str) -> list[object]:
+        return (await self.call("LockService/GetLock", name=name))["lock"]["queue"]
+
+    async def stand_by(self, client: Command, name: str = "standby") -> tuple[Command, Command]:
+        """Returns the lock of a rival, and the wait of this client for it."""
+        return await self.hold(await self.rival(), name), await self.enqueue(client, name)
+
+    async def close(self, client: Command) -> None:
+        self._clients.remove(client)
+        await client.driver.finish(client, "close", "done")
 
     async def release(self, hold):
         if not hold.seen("released"):
@@ -117,7 +135,9 @@ class Contest:
                     check(holds)
         finally:
             self.proxy.flow()
-            await asyncio.gather(*(each.driver.finish(each, "close", "done") for each in self._clients))
+            # After a failure, a client would wait for its blocks.
+            await asyncio.gather(*map(self.release, self._holds), return_exceptions=True)
+            await asyncio.gather(*map(self.close, self._clients))
             self.proxy.cut()
 
     async def _connect(self, driver, target, ttl, token_file):
@@ -146,7 +166,7 @@ def check(holds):
 
 
 def last_held(hold):
-    return max((event["micros"] for event in hold.seen("held")), default=0)
+    return max((event["micros"] for event in hold.seen("held", "step")), default=0)
 
 
 def _grant(hold):

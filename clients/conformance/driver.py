@@ -39,6 +39,10 @@ class Command:
         except asyncio.TimeoutError:
             raise Failure(f"{self}: waited in vain for {kinds}; the last events: {self.events[-2:]}") from None
 
+    def tell(self, verb: str) -> None:
+        """Sends a command that acts on this one."""
+        self.driver.write(f"{verb} {self.id}")
+
     def __str__(self):
         return f"{self.driver.language} `{self.line}`"
 
@@ -63,14 +67,14 @@ class Driver:
     def send(self, *words):
         command = Command(self, words)
         self._commands[command.id] = command
-        self._write(command.line)
+        self.write(command.line)
         return command
 
     async def finish(self, command, verb, event):
         """Sends `release` or `close` for an earlier command, and waits for the answer."""
         if not self.ended:
             earlier = command.seen(event)
-            self._write(f"{verb} {command.id}")
+            command.tell(verb)
             await command.wait(event, where=lambda each: each not in earlier, despite_failure=True)
 
     async def kill(self):
@@ -78,14 +82,14 @@ class Driver:
         self.process.kill()
         await self._reading
 
-    def _write(self, line):
+    def write(self, line):
         self.process.stdin.write(f"{line}\n".encode())
 
     async def _read(self):
         with self._log.open("ab") as log:
             async for line in self.process.stdout:
                 event = json.loads(line)
-                if event["event"] != "held":
+                if event["event"] not in ("held", "step"):
                     log.write(line)
                     log.flush()
                 command = self._commands[event["id"]]

@@ -56,10 +56,10 @@ class Run:
         if self.options.scenario:
             chosen = self.options.scenario.split(",")
             steps = [
-                [each] for step in scenarios.STEPS + scenarios.LONG_STEPS for each in step if each.__name__ in chosen
+                [each for each in step if each.__name__ in chosen] for step in scenarios.STEPS + scenarios.LONG_STEPS
             ]
-            require(len(steps) == len(chosen), f"--scenario is {chosen}; use names from scenarios.py")
-        for step in steps:
+            require(sum(map(len, steps)) == len(chosen), f"--scenario is {chosen}; use names from scenarios.py")
+        for step in filter(None, steps):
             await asyncio.gather(self.cluster.heal(), *(driver.start() for driver in self.holders + self.rivals))
             await asyncio.gather(*map(self._scenario, step))
 

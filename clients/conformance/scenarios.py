@@ -1,11 +1,13 @@
 """What every client must do under each fault. The first line of a docstring is the name in the output."""
 
 import asyncio
+import hashlib
 import os
 import signal
 
 from cluster import micros, require, until
-from contest import last_held
+from contest import LONG_TTL, Contest, last_held
+from driver import Command
 
 SHORT_TTL = 3
 
@@ -25,6 +27,28 @@ async def is_refused(command, reasons, advice, kind="error"):
     error = await command.wait("failed", "granted", "done")
     require(error.get("kind") == kind and error["reason"] in reasons, f"{command}: expected {reasons}: {error}")
     require(any(word in error["message"] for word in advice), f"{command}: the message lacks {advice}: {error}")
+
+
+async def stays_out(c: Contest, block: Command, waiting: Command) -> None:
+    """The block cleans up for a while. The rival gets its turn when the block has ended, and not before."""
+    await asyncio.sleep(1)  # the length of the clean-up
+    require(not waiting.events, f"{block} still runs, but the rival no longer waits: {waiting.events[:1]}")
+    await c.release(block)
+    await waiting.wait("held")
+
+
+async def moves_on(c: Contest, held: Command, waiting: Command) -> None:
+    await c.release(held)
+    await waiting.wait("held")
+
+
+async def is_signalled(block: Command) -> dict[str, int]:
+    return await block.wait("signal", despite_failure=True)
+
+
+def standby_ttl(c: Contest) -> int:
+    """The waits of the Java client end with its session. Those of the others continue in a new one."""
+    return LONG_TTL if c.language == "java" else SHORT_TTL
 
 
 async def mixed(c):
@@ -128,6 +152,178 @@ async def watch(c):
     await views.wait("view", where=lambda view: view["values"] == {"k/new": "3"})
 
 
+async def one_block(c: Contest) -> None:
+    """two blocks of one client exclude each other, and a normal end gives no signal"""
+    client = await c.holder()
+    block = await c.work(client)
+    await stays_out(c, block, c.ask(client))
+    require(not block.seen("signal", "failed"), f"{block} ended normally, but got {block.seen('signal', 'failed')}")
+
+
+async def shared_hold(c: Contest) -> None:
+    """of several threads that share one hold, only one enters"""
+    client = await c.holder()
+    entered = (await client.driver.send("share", client.id, "a", 20).wait("done"))["entered"]
+    require(set(entered) == {1}, f"the numbers of threads that entered: {entered}")
+
+
+async def block_fails(c: Contest) -> None:
+    """the work of a block that fails gets its signal before the next grant"""
+    _, block, waiting = await c.begin(block=True)
+    block.tell("fail")
+    await is_signalled(block)
+    await waiting.wait("held")
+
+
+async def block_cancelled(c: Contest) -> None:
+    """a cancelled block keeps its lock until it ends, and its work gets the signal before the next grant"""
+    _, block, waiting = await c.begin(block=True)
+    block.tell("cancel")
+    await stays_out(c, block, waiting)
+    await is_signalled(block)
+
+
+async def candidate_closed(c: Contest) -> None:
+    """a candidate that is closed signals its work, and waits for it"""
+    block = await c.work(await c.holder(), "election", "serve")
+    waiting = c.campaign(await c.rival())
+    block.tell("cancel")
+    await is_signalled(block)
+    await stays_out(c, block, waiting)
+
+
+async def leader_fails(c: Contest) -> None:
+    """a leader whose block fails signals its work, resigns, and campaigns again"""
+    block = await c.work(await c.holder(), "election", "serve")
+    waiting = c.campaign(await c.rival())
+    block.tell("fail")
+    await is_signalled(block)
+    await waiting.wait("held")
+    await c.release(waiting)
+
+    async def leader() -> object:
+        return (await c.call("ElectionService/GetLeader", name="election")).get("leader")
+
+    await until("the candidate to lead again", leader)
+
+
+async def client_closed(c: Contest) -> None:
+    """a client that is closed signals its work, and waits for it"""
+    client, block, waiting = await c.begin(block=True)
+    closing = asyncio.create_task(c.close(client))
+    await is_signalled(block)
+    await stays_out(c, block, waiting)
+    await closing
+
+
+async def first_job(c: Contest) -> None:
+    """a job at the start of the only candidate is not skipped"""
+    client = await c.holder()
+    require((await client.driver.send("first", client.id, "election").wait("done"))["ran"], "the job was skipped")
+
+
+async def names(c: Contest) -> None:
+    """a text is escaped to the same name as in all other languages"""
+    client = await c.holder()
+    expected = {text: text for text in ("jobs/A-1_b.c", "x" * 160)}
+    starts = {"order:42": "order_42", "größe": "gr__e", "a\n": "a_", "x" * 161: "x" * 64, "\U0001f512a" * 40: "_a" * 32}
+    expected |= {text: f"{start}.{hashlib.sha256(text.encode()).hexdigest()[:32]}" for text, start in starts.items()}
+    for text, name in expected.items():
+        done = await client.driver.send("escape", text.encode().hex()).wait("done")
+        require(done["name"] == name, f"{text!r} became {done['name']}, and not {name}")
+        await c.release(await c.hold(client, name))
+
+
+async def crowd(c: Contest) -> None:
+    """1,000 calls wait for one lock, and hinder neither another lock nor 200 simultaneous writes"""
+    async with await c.together(asyncio.Lock):  # eight crowds at once would overload a small machine
+        client, _, waiting = await _crowd(c, calls=1000, writes=200)
+        await c.close(client)
+        await waiting.wait("failed")
+
+
+async def crowd_served(c: Contest) -> None:
+    """5,000 calls for one lock all get their turn, and 2,000 simultaneous writes succeed"""
+    calls = 5000  # more than a sidecar accepts from one connection
+    async with await c.together(asyncio.Lock):
+        _, held, waiting = await _crowd(c, calls, writes=2000)
+        await c.release(held)
+        for count in range(100, calls + 1, 100):
+            await waiting.wait("served", where=lambda event, count=count: event["count"] == count)
+
+
+async def _crowd(c: Contest, calls: int, writes: int) -> tuple[Command, Command, Command]:
+    client, held = await c.holder(), await c.hold(await c.rival())
+    waiting = client.driver.send("crowd", client.id, "a", calls)
+    await waiting.wait("asked")
+    await until("the crowd to wait", lambda: c.queue("a"))
+    await c.release(await c.hold(client, "b"))
+    await client.driver.send("puts", client.id, "k", writes).wait("done")
+    require(not waiting.seen("failed", "served"), f"{waiting} no longer waits: {waiting.events[:3]}")
+    return client, held, waiting
+
+
+async def lost_under_work(c: Contest) -> None:
+    """after a loss, a block keeps its claim until it ends, but not for ever"""
+    client, block, waiting = await c.begin(6, proxied=True, block=True)
+    await c.work(client, "endless")
+    behind_endless = await c.enqueue(await c.rival(), "endless")
+    c.proxy.answers.clear()  # the heartbeats still arrive, so the session lives
+    await is_signalled(block)
+    c.proxy.flow()
+    await stays_out(c, block, waiting)
+    await behind_endless.wait("held")
+
+
+async def silent(c: Contest) -> None:
+    """a waiter leaves a silent connection, and gets its lock"""
+    await c.proxy.open()
+    standby = await c.stand_by(await c.holder(15 if c.language == "java" else SHORT_TTL, c.proxy))
+    c.proxy.silence()
+    await moves_on(c, *standby)
+
+
+async def time_limit(c: Contest) -> None:
+    """a wait keeps its limit while the sidecar does not answer, and its late grant is released"""
+    await c.proxy.open()
+    client = await c.holder(through=c.proxy)
+    await c.release(await c.hold(client))
+    c.proxy.answers.clear()
+    began = micros()
+    error = await c.ask(client, wait_ms=500).wait("failed")
+    c.proxy.flow()
+    # It may take 2.5 s. This leaves time for a slow machine, but not for the client's timeout of 30 s.
+    require(error["micros"] - began < 15_000_000, f"a wait of 0.5 s took {error['micros'] - began} µs")
+    require(error["kind"] != "other" and "synodctl dev" not in error["message"], f"the cause is wrong: {error}")
+
+
+async def denied(c: Contest) -> None:
+    """a denied withdrawal leaves no lock, and ends the session only after its work"""
+    client, block, waiting = await c.begin(block=True)
+    other = await c.hold(client, "b")
+    _, withdrawn = await c.stand_by(await c.holder())
+    await c.together(lambda: c.cluster.allow_holds(False))
+    try:
+        await c.release(withdrawn)
+        other.tell("release")  # only the end of the session can free it now
+        await is_signalled(block)
+        await stays_out(c, block, waiting)
+    finally:
+        await c.together(lambda: c.cluster.allow_holds(True))
+
+
+async def denied_again(c: Contest) -> None:
+    """a wait that is denied when it is repeated leaves no lock"""
+    _, waiting = await c.stand_by(await c.holder())
+    await c.together(lambda: c.cluster.allow_holds(False))
+    try:
+        await c.together(lambda: c.cluster.kill(*c.cluster.members))  # one of them serves the agent
+        await c.together(c.cluster.heal)
+        await waiting.wait("failed")
+    finally:
+        await c.together(lambda: c.cluster.allow_holds(True))
+
+
 async def cut(c):
     """a cut connection gives no second holder"""
     ttl = 6
@@ -193,7 +389,7 @@ async def blocked(c):
     blocks = await c.together(lambda: {each: each.send("block", SHORT_TTL * 1000) for each in c.holder_drivers()})
     require((await blocks[c.holder_driver].wait("done"))["held"] == 0, "it still held after the block")
     await is_lost(held)
-    await waiting.wait("held")
+    await moves_on(c, held, waiting)
 
 
 async def sidecar_stopped(c):
@@ -206,7 +402,8 @@ async def sidecar_stopped(c):
 
 
 async def quorum_lost(c):
-    """without a quorum, the holder stops, and calls fail with advice"""
+    """without a quorum, the holder stops, calls fail with advice, and a waiter stays"""
+    standby = await c.stand_by(await c.holder(standby_ttl(c)))
     other = await c.holder()
     await c.release(await c.hold(other))
     _, held, waiting = await c.begin(SHORT_TTL)
@@ -217,13 +414,13 @@ async def quorum_lost(c):
     try:
         await is_refused(put, reasons, advice)
         if c.language == "java" and (await lock.wait("failed"))["kind"] == "timeout":  # as in its earlier releases
-            await is_refused(lock, ["LOCK_WAIT_TIMEOUT"], ["quorum"], kind="timeout")
+            await is_refused(lock, ["LOCK_WAIT_TIMEOUT"], ["quorum", "no leader"], kind="timeout")
         else:
             await is_refused(lock, reasons, advice)
     finally:
         await c.together(c.cluster.heal)
-    await c.release(held)
-    await waiting.wait("held")
+    await moves_on(c, held, waiting)
+    await moves_on(c, *standby)
 
 
 async def leader_killed(c):
@@ -238,29 +435,54 @@ async def leader_killed(c):
 
 
 async def sidecar_killed(c):
-    """the holder at a killed sidecar stops before the next grant, and can lock again"""
+    """the holder at a killed sidecar stops before the next grant and can lock again, and a waiter stays"""
+    standby = await c.stand_by(await c.holder())
     client, held, waiting = await c.begin(SHORT_TTL)
     await c.together(lambda: c.cluster.kill(c.cluster.home, c.cluster.agent))
     if c.language != "java":  # it may keep its token
         await is_lost(held)
     await c.together(c.cluster.heal)
-    await c.release(held)
-    await waiting.wait("held")
+    await moves_on(c, held, waiting)
+    await moves_on(c, *standby)
     await lock_again(c, client)
+
+
+async def sidecar_restarted(c: Contest) -> None:
+    """after a graceful restart of the sidecar, a lock lasts as long as its block, and a waiter stays"""
+    client, block, waiting = await c.begin(block=True)
+    standby = await c.stand_by(client)
+    await c.together(lambda: c.cluster.stop(c.cluster.home, c.cluster.agent))
+    if c.language != "java":  # it keeps its session
+        await is_signalled(block)
+    await c.together(c.cluster.heal)
+    await stays_out(c, block, waiting)
+    await moves_on(c, *standby)
 
 
 async def holder_killed(c):
     """the lock of a killed holder moves on before its TTL, also if it has forked"""
-    _, _, waiting = await c.begin()
+    client, held, waiting = await c.begin()
     await c.together(lambda: None)
-    child = await c.holder_driver.send("fork").wait("done") if c.language == "python" else None
+    children = []
     try:
-        require(not child or child["held"] == 0, "the forked child holds the lock")
+        for kind in ("python", "c") if c.language == "python" else ():
+            children.append(child := await c.holder_driver.send("fork", client.id, kind).wait("done"))
+            require(child["held"] == 0, f"the forked child holds the lock after a fork in {kind}")
+            require(child["warned"], f"an inherited candidate gave no warning after a fork in {kind}")
+            await is_kept(held)
         await c.together(lambda: _kill(c.holder_drivers()))
         await waiting.wait("held")
     finally:
-        if child:
+        for child in children:
             os.kill(child["pid"], signal.SIGKILL)
+
+
+async def pod_stopped(c: Contest) -> None:
+    """a sidecar that stops right after its application frees the lock before its TTL"""
+    _, _, waiting = await c.begin()
+    await c.together(lambda: _kill(c.holder_drivers()))
+    await c.together(lambda: c.cluster.stop(c.cluster.home, c.cluster.agent))
+    await waiting.wait("held")
 
 
 async def _kill(drivers):
@@ -281,7 +503,11 @@ async def lock_again(c, client):
 # The scenarios of one step run at the same time, because their faults touch only their own connections.
 STEPS = [
     [mixed, timeouts, errors, late, broken, session_closed, cancelled, watch],
-    [cut, delayed],
+    [one_block, block_fails, block_cancelled, candidate_closed, leader_fails, client_closed, first_job, names],
+    [crowd, shared_hold],
+    [cut, delayed, lost_under_work, silent, time_limit],
+    [sidecar_restarted],
+    [denied],
     [token_changes],
     [holder_stopped],
     [blocked],
@@ -290,9 +516,13 @@ STEPS = [
     [leader_killed],
     [sidecar_killed],
     [holder_killed],
+    [pod_stopped],
 ]
-LONG_STEPS = [[no_sidecar]]
-ONLY = {blocked: ("python", "node")}
+LONG_STEPS = [[no_sidecar], [crowd_served], [denied_again]]
+ONLY = {
+    blocked: ("python", "node"),
+    shared_hold: ("python",),  # the others have no object for a hold before its grant
+}
 
 # Bugs that are planted in the Python client: the scenario, what it must report, a file, a text, and its replacement.
 BUGS = {
@@ -301,20 +531,20 @@ BUGS = {
         "for more than a TTL",
         "_guarantee.py",
         "sent, sent_wall = self._sent.pop(sequence)",
-        "sent, sent_wall = time.monotonic(), time.time()",
+        "sent, sent_wall = now(), time_of_day()",
     ),
     "ignores a closed connection": (
         cut,
         "ignored the closed connection",
         "_session.py",
-        "self._disconnect(error)",
-        "time.sleep(self._guarantee.left()); self._disconnect(error)",
+        "self._give_up(error)",
+        "time.sleep(self._stream.guarantee.left() if self._stream else 0); self._give_up(error)",
     ),
-    "has no fork handler": (
+    "ignores a fork": (
         holder_killed,
         "the forked child holds",
-        "_client.py",
-        "os.register_at_fork(after_in_child=_after_fork)",
-        "",
+        "_session.py",
+        "if self._pid == os.getpid():",
+        "if True:",
     ),
 }

@@ -1,10 +1,11 @@
 // The driver of the Node client (docs/internals/clients.md).
 import { createInterface } from "node:readline";
-import { Client, LockTimeout, SynodError } from "@synod/client";
+import { Client, escape, LockTimeout, SynodError } from "@synod/client";
 
 const clients = new Map();
 const holds = new Set();
 const releases = new Map();
+const blocks = new Map();
 const micros = () => Number(process.hrtime.bigint() / 1000n);
 const emit = (id, event, fields) => console.log(JSON.stringify({ id, event, micros: micros(), ...fields }));
 
@@ -32,6 +33,36 @@ async function keep(id, acquire) {
   }, 10);
 }
 
+// The steps stand for a task that the block has started. Only the signal or a normal end stops them.
+async function runBlock(id, enter, cancel, cancelled) {
+  let steps = undefined;
+  let end = undefined;
+  const ended = new Promise((resolve, fail) => {
+    end = resolve;
+    blocks.set(id, { cancel, fail });
+  });
+  const left = enter(async ({ token, signal }) => {
+    emit(id, "granted", { token: Number(token) });
+    steps = setInterval(() => {
+      emit(id, signal.aborted ? "signal" : "step");
+      if (signal.aborted) clearInterval(steps);
+    }, 10);
+    await ended;
+    cancelled?.throwIfAborted(); // nothing else can cancel a promise
+    clearInterval(steps);
+    return signal;
+  });
+  releases.set(id, async () => {
+    if (steps) end();
+    else await cancel();
+    if ((await left.catch(() => {}))?.aborted) emit(id, "signal");
+    await cancel();
+  });
+  await left;
+}
+
+const times = (count, call) => Promise.all(Array.from({ length: Number(count) }, call));
+
 const commands = {
   connect(id, _, endpoint, namespace, ttlMs, file) {
     const tokenFile = file === "-" ? undefined : file;
@@ -45,6 +76,37 @@ const commands = {
   lock: (id, client, name, ms) =>
     keep(id, (signal) => clients.get(client).lock(name, { signal, waitMs: ms === "-1" ? Infinity : Number(ms) })),
   lead: (id, client, name) => keep(id, (signal) => clients.get(client).lead(name, { signal })),
+  work(id, client, name) {
+    const cancel = new AbortController();
+    const enter = (work) => clients.get(client).withLock(name, { signal: cancel.signal }, work);
+    return runBlock(id, enter, () => cancel.abort(), cancel.signal);
+  },
+  serve(id, client, name) {
+    const candidate = clients.get(client).candidate(name);
+    const enter = (work) => candidate.whileLeading({}, work);
+    return runBlock(id, enter, () => candidate.close());
+  },
+  cancel: (id) => blocks.get(id).cancel(),
+  fail: (id) => blocks.get(id).fail(new Error("the work has failed")),
+  async first(id, client, name) {
+    const candidate = clients.get(client).candidate(name);
+    let ran = false;
+    await candidate.ifLeader(() => (ran = true));
+    await candidate.close();
+    emit(id, "done", { ran });
+  },
+  async crowd(id, client, name, count) {
+    let served = 0;
+    const serve = () => ++served % 100 || emit(id, "served", { count: served });
+    const all = times(count, () => clients.get(client).withLock(name, {}, serve));
+    emit(id, "asked");
+    await all;
+  },
+  async puts(id, client, key, count) {
+    await times(count, () => clients.get(client).put(key, "v"));
+    emit(id, "done");
+  },
+  escape: (id, hex) => emit(id, "done", { name: escape(Buffer.from(hex, "hex").toString()) }),
   async release(id) {
     await releases.get(id)();
     emit(id, "released");

@@ -2,16 +2,25 @@
 
 import asyncio
 import ctypes
+import itertools
 import json
+import logging.handlers
 import os
 import sys
 import threading
 import time
+import warnings
+from collections.abc import Awaitable, Callable
+from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import suppress
+from unittest.mock import patch
 
-from synod_client import Client, LockLost, LockTimeout, SynodError
+# fork() below runs the hooks of the client, or leaves them out as a fork in C does. After a real one, the interpreter
+# itself can hang if a thread of this busy process was waiting for the GIL. The program for uWSGI has real ones.
+with patch("os.register_at_fork") as fork_hooks:
+    from synod_client import Candidate, Client, Hold, LockLost, LockTimeout, SynodError, escape
 
-clients, holds, tasks = {}, {}, {}
+clients, holds, blocks, tasks = {}, {}, {}, {}
 
 
 def micros():
@@ -61,6 +70,131 @@ async def release(id, task):
     emit(id, "released")
 
 
+class Block:
+    """Work under a lock or a leadership. It lasts until a command gives it an outcome."""
+
+    def __init__(self, id: str, source: Hold | Candidate) -> None:
+        self._id, self._source = id, source
+        self.outcome: Future[None] = Future()
+        self._entered = self._finished = False
+        run = self._work(source) if isinstance(source, Hold) else asyncio.to_thread(self._serve, source)
+        self._task = asyncio.create_task(report(id, run))
+
+    async def cancel(self) -> None:
+        if isinstance(self._source, Hold):
+            self._task.cancel()
+        else:
+            await asyncio.to_thread(self._source.close)
+
+    async def release(self) -> None:
+        if not self.outcome.done():
+            self.outcome.set_result(None)
+        if self._entered:
+            await asyncio.wait([self._task])
+        await self.cancel()
+        emit(self._id, "released")
+
+    async def _work(self, hold: Hold) -> None:
+        async with hold:
+            self._begin(hold)
+            outcome = asyncio.wrap_future(self.outcome)
+            try:
+                await asyncio.shield(outcome)
+            finally:
+                await outcome  # the clean-up of a cancelled task
+            self._finished = True
+        if hold.lost.is_set():
+            emit(self._id, "signal")
+
+    def _serve(self, candidate: Candidate) -> None:
+        with candidate.leading() as hold:
+            self._begin(hold)
+            self.outcome.result()
+            self._finished = True
+
+    def _begin(self, hold: Hold) -> None:
+        def steps() -> None:
+            """Only the signal or a normal end stops them."""
+            while (before := micros()) and not self._finished:
+                if hold.lost.is_set():
+                    return emit(self._id, "signal")
+                emit(self._id, "step", micros=before)
+                time.sleep(0.01)
+
+        self._entered = True
+        emit(self._id, "granted", token=hold.token)
+        threading.Thread(target=steps, daemon=True).start()
+
+
+async def report(id: str, work: Awaitable[object]) -> None:
+    try:
+        await work
+        emit(id, "done")
+    except Exception as error:
+        fail(id, error)
+
+
+async def at_once(id: str, count: int, call: Callable[[], Awaitable[object]]) -> None:
+    calls = asyncio.gather(*(call() for _ in range(count)))
+    asyncio.get_running_loop().call_soon(emit, id, "asked")
+    await report(id, calls)
+
+
+async def crowd(id: str, client: Client, name: str, count: int) -> None:
+    served = itertools.count(1)
+
+    async def take_turn() -> None:
+        async with client.lock(name):
+            if (number := next(served)) % 100 == 0:
+                emit(id, "served", count=number)
+
+    await at_once(id, count, take_turn)
+
+
+def first(client: Client, name: str) -> dict[str, bool]:
+    with client.candidate(name) as candidate:
+        return {"ran": bool(candidate.wait_until_elected())}
+
+
+def share(hold: Hold, threads: int = 8) -> int:
+    """Returns how many threads have entered."""
+    barrier = threading.Barrier(threads)
+
+    def enter(_: int) -> bool:
+        barrier.wait()
+        with suppress(RuntimeError), hold:
+            return True
+        return False
+
+    with ThreadPoolExecutor(threads) as pool:
+        return sum(pool.map(enter, range(threads)))
+
+
+def fork(id: str, client: Client, with_hooks: bool) -> None:
+    candidate = client.candidate(id)
+    candidate.wait_until_elected()
+    if os.fork() != 0:
+        return
+    try:
+        for hook in fork_hooks.call_args_list if with_hooks else ():
+            hook.kwargs["after_in_child"]()
+        log = logging.handlers.BufferingHandler(100)
+        logging.getLogger("synod_client").addHandler(log)
+        with warnings.catch_warnings(record=True) as caught:
+            held = count_held() + candidate.is_leader
+        warned = bool(caught or log.buffer)
+        if not held:
+            cycles(client, id, 1)
+        emit(id, "done", held=held, warned=warned, pid=os.getpid())
+        os.close(0)
+        os.close(1)
+        time.sleep(600)  # until the runner kills it
+    except Exception as error:
+        fail(id, error)
+    finally:
+        os._exit(0)
+
+
 def put(client, key, text):
     client.put(key, text)
 
@@ -96,6 +230,16 @@ def obey(verb, id, *words):
         case "lead", (client, name):
             holds[id] = clients[client].lead(name)
             tasks[id] = asyncio.create_task(keep(id, holds[id]))
+        case "work", (client, name):
+            blocks[id] = Block(id, clients[client].lock(name))
+        case "serve", (client, name):
+            blocks[id] = Block(id, clients[client].candidate(name))
+        case "cancel", ():
+            tasks[id] = asyncio.create_task(blocks[id].cancel())
+        case "fail", ():
+            blocks[id].outcome.set_exception(ValueError("the work has failed"))
+        case "release", () if id in blocks:
+            tasks[id] = asyncio.create_task(blocks[id].release())
         case "release", ():
             tasks[id] = asyncio.create_task(release(id, tasks[id]))
         case "put", (client, key, text):
@@ -107,18 +251,24 @@ def obey(verb, id, *words):
         case "block", (ms,):
             ctypes.PyDLL(None).usleep(int(ms) * 1000)  # keeps the GIL
             emit(id, "done", held=count_held())
-        case "fork", ():
-            if os.fork() == 0:
-                emit(id, "done", held=count_held(), pid=os.getpid())
-                os.close(0)
-                os.close(1)
-                time.sleep(600)  # until the runner kills it
-                os._exit(0)
+        case "first", (client, name):
+            in_thread(id, lambda: first(clients[client], name))
+        case "crowd", (client, name, count):
+            tasks[id] = asyncio.create_task(crowd(id, clients[client], name, int(count)))
+        case "puts", (client, key, count):
+            tasks[id] = asyncio.create_task(at_once(id, int(count), lambda: clients[client].put_async(key, "v")))
+        case "escape", (text,):
+            emit(id, "done", name=escape(bytes.fromhex(text).decode()))
+        case "share", (client, name, count):
+            in_thread(id, lambda: {"entered": [share(clients[client].lock(name)) for _ in range(int(count))]})
+        case "fork", (client, kind):
+            fork(id, clients[client], with_hooks=kind == "python")
         case _:
             raise ValueError(f"unknown command: {verb} {words}")
 
 
 async def main():
+    asyncio.get_running_loop().set_default_executor(ThreadPoolExecutor(32))  # each block of a candidate needs a thread
     commands = asyncio.StreamReader()
     await asyncio.get_running_loop().connect_read_pipe(lambda: asyncio.StreamReaderProtocol(commands), sys.stdin)
     async for line in commands:

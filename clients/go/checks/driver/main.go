@@ -4,12 +4,14 @@ package main
 import (
 	"bufio"
 	"context"
+	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"log"
 	"os"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -86,6 +88,7 @@ func hold(ctx context.Context, c *synod.Client, words []string) {
 		before := micros()
 		if !h.Held() {
 			emit("unheld", id, nil)
+			<-ctx.Done()
 			return
 		}
 		emit("held", id, fields{"micros": before})
@@ -94,6 +97,89 @@ func hold(ctx context.Context, c *synod.Client, words []string) {
 		case <-time.After(10 * time.Millisecond):
 		}
 	}
+}
+
+// block is work under a lock or a leadership. It lasts until a command gives it an outcome.
+type block struct {
+	id      string
+	cancel  func()
+	outcome chan error
+	entered atomic.Bool
+	left    chan struct{}
+}
+
+func startBlock(c *synod.Client, verb, id, name string) *block {
+	ctx, cancel := context.WithCancel(context.Background())
+	b := &block{id: id, cancel: cancel, outcome: make(chan error, 1), left: make(chan struct{})}
+	enter := func() error { return c.WithLock(ctx, name, b.work) }
+	if verb == "serve" {
+		k := c.Candidate(name)
+		b.cancel = func() { _ = k.Close() }
+		enter = func() error { return k.WhileLeading(ctx, b.work) }
+	}
+	go func() { report(id, enter(), nil); close(b.left) }()
+	return b
+}
+
+// work starts steps, which only the signal or a normal end stops.
+func (b *block) work(ctx context.Context, h *synod.Hold) error {
+	b.entered.Store(true)
+	emit("granted", b.id, fields{"token": h.Token()})
+	var finished atomic.Bool
+	go func() {
+		for before := micros(); ctx.Err() == nil && !finished.Load(); before = micros() {
+			emit("step", b.id, fields{"micros": before})
+			time.Sleep(10 * time.Millisecond)
+		}
+		if !finished.Load() {
+			emit("signal", b.id, nil)
+		}
+	}()
+	err := <-b.outcome
+	finished.Store(err == nil && ctx.Err() == nil)
+	return err
+}
+
+func (b *block) release() {
+	if !b.entered.Load() {
+		go b.cancel()
+	}
+	b.outcome <- nil
+	<-b.left
+	b.cancel()
+	emit("released", b.id, nil)
+}
+
+func first(c *synod.Client, id, name string) {
+	k := c.Candidate(name)
+	ran := k.IsLeader(context.Background()) == nil
+	report(id, k.Close(), fields{"ran": ran})
+}
+
+// atOnce makes simultaneous calls, and reports the first error.
+func atOnce(id string, count int, call func() error) {
+	results := make(chan error, count)
+	for range count {
+		go func() { results <- call() }()
+	}
+	emit("asked", id, nil)
+	var err error
+	for i := 0; i < count && err == nil; i++ {
+		err = <-results
+	}
+	report(id, err, nil)
+}
+
+func crowd(c *synod.Client, id, name string, count int) {
+	var served atomic.Int64
+	atOnce(id, count, func() error {
+		return c.WithLock(context.Background(), name, func(context.Context, *synod.Hold) error {
+			if n := served.Add(1); n%100 == 0 {
+				emit("served", id, fields{"count": n})
+			}
+			return nil
+		})
+	})
 }
 
 func watch(c *synod.Client, id, prefix string) {
@@ -124,6 +210,7 @@ func cycles(c *synod.Client, id, name string, count int) {
 func main() {
 	clients := map[string]*synod.Client{}
 	releases := map[string]func(){}
+	blocks := map[string]*block{}
 	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
 		words := append(strings.Split(lines.Text(), " "), "")
 		id, c := words[1], clients[words[2]]
@@ -140,6 +227,25 @@ func main() {
 			done := make(chan struct{})
 			releases[id] = func() { cancel(); <-done; emit("released", id, nil) }
 			go func() { hold(ctx, c, words); close(done) }()
+		case "work", "serve":
+			blocks[id] = startBlock(c, words[0], id, words[3])
+			releases[id] = blocks[id].release
+		case "cancel":
+			go blocks[id].cancel()
+		case "fail":
+			blocks[id].outcome <- errors.New("the work has failed")
+		case "first":
+			go first(c, id, words[3])
+		case "crowd":
+			go crowd(c, id, words[3], number(words[4]))
+		case "puts":
+			go atOnce(id, number(words[4]), func() error {
+				_, err := c.Put(context.Background(), words[3], []byte("v"))
+				return err
+			})
+		case "escape":
+			text, err := hex.DecodeString(words[2])
+			report(id, err, fields{"name": synod.Escape(string(text))})
 		case "release":
 			go releases[id]()
 		case "put":

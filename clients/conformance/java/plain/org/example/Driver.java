@@ -11,6 +11,7 @@ import dev.synod.client.LockHandle;
 import dev.synod.client.LockTimeoutException;
 import dev.synod.client.Loss;
 import dev.synod.client.NamedLock;
+import dev.synod.client.Names;
 import dev.synod.client.SessionState;
 import dev.synod.client.Value;
 import dev.synod.client.ValueChange;
@@ -20,15 +21,18 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** The Java client for the conformance suite. It reads commands, and prints events as lines of JSON. */
@@ -36,10 +40,11 @@ public final class Driver {
     private static final Map<String, FutureTask<Coordination>> CLIENTS = new ConcurrentHashMap<>();
     /** The thread of each lock or leadership. An interrupt cancels its wait, or releases it. */
     private static final Map<String, Thread> HOLDS = new ConcurrentHashMap<>();
+    private static final Map<String, Block> BLOCKS = new ConcurrentHashMap<>();
 
     private final String[] words;
     private final String id;
-    private final CountDownLatch signalled = new CountDownLatch(1);
+    private boolean signalled;
 
     private Driver(String[] words) {
         this.words = words;
@@ -55,6 +60,7 @@ public final class Driver {
             switch (command.words[0]) {
                 case "connect" -> CLIENTS.put(command.id, new FutureTask<>(command::connect));
                 case "lock", "lead" -> HOLDS.put(command.id, thread);
+                case "work", "serve" -> BLOCKS.put(command.id, new Block(command, thread));
                 default -> {}
             }
             thread.start();
@@ -71,6 +77,20 @@ public final class Driver {
                 case "close" -> close();
                 case "lock" -> lock(client().lock(words[3]), Long.parseLong(words[4]));
                 case "lead" -> lead();
+                case "work" -> BLOCKS.get(id).work(client().lock(words[3]));
+                case "serve" -> BLOCKS.get(id).serve(client().election(words[3]).candidate(id));
+                case "cancel" -> BLOCKS.get(id).cancel();
+                case "fail" -> BLOCKS.get(id).fail();
+                case "first" -> first();
+                case "crowd" -> crowd(client().lock(words[3]));
+                case "puts" -> {
+                    Coordination client = client();
+                    atOnce(() -> client.values().putAsync(words[3], Value.of("v")));
+                }
+                case "escape" -> {
+                    String text = new String(HexFormat.of().parseHex(words[2]), StandardCharsets.UTF_8);
+                    print("done", ",\"name\":" + quoted(Names.escape(text)));
+                }
                 case "release" -> release();
                 case "put" -> {
                     client().values().put(words[3], Value.of(words[4]));
@@ -82,8 +102,8 @@ public final class Driver {
             }
         } catch (InterruptedException released) {
             // the command "release" reports this
-        } catch (ExecutionException notConnected) {
-            failed(notConnected.getCause());
+        } catch (ExecutionException failure) {
+            failed(failure.getCause());
         } catch (RuntimeException failure) {
             failed(failure);
         }
@@ -159,23 +179,67 @@ public final class Driver {
             Thread.sleep(10);
         }
         print("unheld", "");
-        signalled.await(); // a check can fail before the signal of loss, which a closed handle does not get
+        Thread.sleep(Long.MAX_VALUE); // until the command "release"
     }
 
     private synchronized void lost(Loss loss) {
-        if (signalled.getCount() > 0) {
+        if (!signalled) {
             print("lost", ",\"reason\":" + quoted(loss.kind() + ": " + loss.text()));
-            signalled.countDown();
+            signalled = true;
         }
     }
 
     private void release() throws InterruptedException {
-        Thread hold = HOLDS.remove(id);
+        Thread hold = HOLDS.get(id);
         if (hold != null) {
             hold.interrupt();
             hold.join();
+        } else {
+            BLOCKS.get(id).release();
         }
         print("released", "");
+    }
+
+    private void first() throws InterruptedException, ExecutionException {
+        LeadershipListener listener = new LeadershipListener() {
+            @Override
+            public void onElected(Leadership leadership) {}
+
+            @Override
+            public void onDeposed(Leadership leadership, Loss why) {}
+        };
+        try (Candidacy candidacy = client().election(words[3]).candidate(id).start(listener)) {
+            print("done", ",\"ran\":" + candidacy.await(Duration.ofDays(1)).orElseThrow().isHeld());
+        }
+    }
+
+    private void crowd(NamedLock lock) throws InterruptedException, ExecutionException {
+        AtomicInteger served = new AtomicInteger();
+        atOnce(() -> lock.acquireAsync().thenCompose(handle -> {
+            if (served.incrementAndGet() % 100 == 0) {
+                print("served", ",\"count\":" + served);
+            }
+            return handle.closeAsync();
+        }));
+    }
+
+    /** Makes simultaneous calls, and throws the first failure. */
+    private void atOnce(Supplier<CompletableFuture<?>> call) throws InterruptedException, ExecutionException {
+        int count = Integer.parseInt(words[4]);
+        AtomicInteger succeeded = new AtomicInteger();
+        CompletableFuture<Void> all = new CompletableFuture<>();
+        for (int i = 0; i < count; i++) {
+            call.get().whenComplete((result, failure) -> {
+                if (failure != null) {
+                    all.completeExceptionally(failure);
+                } else if (succeeded.incrementAndGet() == count) {
+                    all.complete(null);
+                }
+            });
+        }
+        print("asked", "");
+        all.get();
+        print("done", "");
     }
 
     private void watch(Coordination client, KeyRange range) {
@@ -225,11 +289,11 @@ public final class Driver {
                 ",\"kind\":\"%s\",\"reason\":\"%s\",\"message\":%s".formatted(kind, reason, quoted(message)));
     }
 
-    private void print(String event, String fields) {
+    void print(String event, String fields) {
         print(event, micros(), fields);
     }
 
-    private void print(String event, long micros, String fields) {
+    void print(String event, long micros, String fields) {
         System.out.println(
                 "{\"event\":\"" + event + "\",\"id\":\"" + id + "\",\"micros\":" + micros + fields + "}");
     }
@@ -238,7 +302,7 @@ public final class Driver {
         return '"' + text.replaceAll("[\"\\\\]", "\\\\$0").replaceAll("\\p{Cntrl}", " ") + '"';
     }
 
-    private static long micros() {
+    static long micros() {
         return System.nanoTime() / 1000;
     }
 }
