@@ -31,7 +31,7 @@ final class FullDisks {
     }
 
     private boolean tells() {
-        return member.replica().diskFull() && member.options().levelMax() > Level.FIRST;
+        return member.replica().spaceExhausted() && member.options().levelMax() > Level.FIRST;
     }
 
     /** Called in every step. */
@@ -57,7 +57,7 @@ final class FullDisks {
      * others.
      */
     boolean preventGrowth() {
-        if (member.replica().diskFull()) {
+        if (member.replica().spaceExhausted()) {
             return true;
         }
         if (heardNanos.isEmpty()) {

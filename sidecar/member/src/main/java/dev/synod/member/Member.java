@@ -593,7 +593,8 @@ public final class Member {
         return levels;
     }
 
-    boolean restoring() {
+    /** Whether a received snapshot is being read, to replace the state. */
+    public boolean restoring() {
         return restoring != null;
     }
 }

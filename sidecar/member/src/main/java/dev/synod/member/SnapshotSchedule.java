@@ -80,6 +80,9 @@ final class SnapshotSchedule {
         wanted = true;
         againAtNanos = member.nowNanos() + AGAIN_AFTER_NANOS;
         member.paxos(new Event.SnapshotNotTaken());
+        if (member.replica().spaceExhausted()) {
+            diskFull();
+        }
     }
 
     void restored(long index) {

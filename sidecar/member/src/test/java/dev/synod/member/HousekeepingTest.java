@@ -68,6 +68,45 @@ final class HousekeepingTest {
     }
 
     @Test
+    void aLeaderWithoutSpaceForSnapshotsHandsOverBeforeItsLogIsFull() {
+        Cluster cluster = new Cluster(3);
+        Cluster.Node first = cluster.leader();
+        exhaust(cluster, first);
+
+        cluster.pass(2_000);
+
+        assertThat(cluster.leader()).isNotSameAs(first);
+        for (int i = 0; i < 8; i++) {
+            put(cluster.leader(), "k", MEBIBYTE / 2);
+        }
+    }
+
+    @Test
+    void withoutSpaceForSnapshotsTheEndOfTheLogIsKeptForDeletions() {
+        Cluster cluster = new Cluster(1);
+        Cluster.Node node = cluster.leader();
+        exhaust(cluster, node);
+
+        Command larger = Command.Commit.of(Request.NONE, new Operation.Put("l", Bytes.of(new byte[1])));
+        assertThat(node.failureOf(node.submit(larger)).reason()).isEqualTo(Failure.DISK_FULL);
+        Command delete = Command.Commit.of(Request.NONE, new Operation.Delete(KeyRange.of("k")));
+        assertThat(node.reply(delete)).isInstanceOf(Reply.Committed.class);
+
+        node.snapshotsWithoutSpace = 0;
+        cluster.await(() -> !node.member.replica().spaceExhausted());
+        assertThat(node.reply(larger)).isInstanceOf(Reply.Committed.class);
+    }
+
+    /** Fills seven eighths of the log, while every snapshot fails. */
+    private static void exhaust(Cluster cluster, Cluster.Node node) {
+        node.snapshotsWithoutSpace = Integer.MAX_VALUE;
+        for (int i = 0; i < 28; i++) {
+            put(node, "k", MEBIBYTE / 2);
+            cluster.pass(200);
+        }
+    }
+
+    @Test
     void nothingGrowsWhenTooFewOtherMembersHaveSpace() {
         Cluster cluster = new Cluster(3);
         Cluster.Node leader = cluster.leader();

@@ -452,7 +452,7 @@ final class Acceptor {
      */
     void onTransfer(UUID from, Message.Transfer transfer) {
         if (core.role == Role.FOLLOWER
-                && !core.space.diskFull()
+                && !core.space.isExhausted()
                 && core.promised.equals(transfer.ballot())
                 && isOwner(from, transfer.ballot())
                 && core.accepted.equals(transfer.ballot())) {

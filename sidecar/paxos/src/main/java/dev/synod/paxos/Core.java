@@ -491,6 +491,7 @@ final class Core {
         }
         write(new WalRecord.SnapshotInstalled(installed));
         snapshot = installed;
+        space.snapshotFailed(false);
         log.restartAfter(installed.index());
         decided = installed.index();
         configuration = installed.configuration();

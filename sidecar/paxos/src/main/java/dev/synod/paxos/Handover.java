@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
  * with this leader's ballot as a token. A dead target must not stop writes for longer than an election would
  * (openraft#1747).
  *
- * <p>A leader whose disk is full takes no commands, so it passes leadership on by itself. It continues to
- * serve reads meanwhile, because no voter takes over when all disks are full.
+ * <p>A leader whose space {@linkplain LogSpace#isExhausted is exhausted} takes no commands, so it passes
+ * leadership on by itself. It continues to serve reads meanwhile, because no voter takes over when all disks
+ * are full.
  */
 final class Handover {
     private final Core core;
@@ -91,7 +92,7 @@ final class Handover {
      * voter with a full disk ignores the request.
      */
     void leaveFullDisk(Ballot ballot) {
-        if (!core.space.diskFull()
+        if (!core.space.isExhausted()
                 || core.nowNanos < nextRescueNanos
                 || core.leadership.refusalOfTransfer() != null) {
             return;

@@ -224,7 +224,7 @@ final class LeaderElection {
         if (core.diskStuck() || core.space.diskShut() || core.enteringEpoch()) {
             return;
         }
-        if (core.space.diskFull() && !gaveWay && core.electorate().size() > 1) {
+        if (core.space.isExhausted() && !gaveWay && core.electorate().size() > 1) {
             gaveWay = true; // only once, so that a voter with space can become leader
             deadlineNanos = core.nowNanos + timeout() + jitter(timeout());
             return;
@@ -417,7 +417,7 @@ final class LeaderElection {
             // the probe, and a higher ballot brings that voter back without an election by timer. Not done
             // against a voter that this leader handed over to, nor with a full disk, on which it could not
             // adopt a log.
-            boolean leaves = core.handover.underWay() || core.space.diskFull();
+            boolean leaves = core.handover.underWay() || core.space.isExhausted();
             core.stepDown();
             if (!leaves && core.options.timersOff()) {
                 campaign(null);

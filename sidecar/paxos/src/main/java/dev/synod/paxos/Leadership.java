@@ -29,6 +29,7 @@ final class Leadership {
     /** Own writes that are not durable yet, oldest first, each as (batch, index of its last entry). */
     private ArrayDeque<long[]> ownWrites = new ArrayDeque<>();
     private final Followers followers;
+    private final SyncSender syncs;
     private long heartbeatNanos;
 
     Leadership(Core core) {
@@ -38,6 +39,7 @@ final class Leadership {
     private Leadership(Core core, Followers followers) {
         this.core = core;
         this.followers = followers;
+        this.syncs = new SyncSender(core);
     }
 
     Leadership copy(Core copied) {
@@ -163,44 +165,9 @@ final class Leadership {
         if (promise == null) {
             return;
         }
-        peer.stream++;
-        peer.state = Progress.State.SYNCING;
-        peer.syncedNanos = core.nowNanos;
-        peer.movedNanos = core.nowNanos;
-        long from = commonPrefix(peer, promise);
-        SnapshotRef begun = peer.snapshot;
-        SnapshotRef snapshot = null;
-        Snapshot newest = core.snapshot;
         // I7: a voter accepts this ballot only together with the whole log that this leader began with.
         boolean accepted = peer.match > 0 || promise.accepted().equals(ballot);
-        long required = accepted ? 0 : Math.max(adoptedLast, startIndex);
-        long bytesMax = core.options.stagedBytesMax();
-        boolean shorter = newest != null && newest.index() > from
-                && (core.log.weightBytes(from + 1, required) > bytesMax
-                        || core.log.weightBytesFrom(from + 1)
-                                > Math.max(bytesMax, newest.ref().lengthBytes()));
-        if (from < core.log.base() || shorter) {
-            if (newest == null) {
-                return;
-            } else {
-                // The snapshot that the follower is already fetching: with each newer one it would have to
-                // start again.
-                boolean goesOn = begun != null && begun.index() > from && begun.index() >= core.log.base();
-                snapshot = goesOn && begun != null ? begun : newest.ref();
-                from = snapshot.index();
-            }
-        }
-        if (core.decided > from && core.log.weightBytes(from + 1, required) > bytesMax) {
-            // The follower treats this Sync as lost, and asks again until there is a newer snapshot.
-            peer.snapshot = null;
-            core.out.act(new SnapshotAction.Take());
-            return;
-        }
-        boolean whole = core.log.weightBytesFrom(from + 1) <= core.options.windowBytes();
-        long through = whole ? core.log.last() : Math.max(from, required); // Accepts bring the rest
-        peer.snapshot = snapshot;
-        sendSync(peer, from, through, snapshot);
-        peer.next = through + 1;
+        syncs.begin(peer, commonPrefix(peer, promise), accepted ? 0 : Math.max(adoptedLast, startIndex));
     }
 
     /**
@@ -221,35 +188,6 @@ final class Leadership {
                     Math.max(promise.decided(), Math.min(promise.last(), adoptedLast)));
         }
         return Math.min(promise.decided(), core.log.last());
-    }
-
-    private void sendSync(Progress peer, long from, long through, @Nullable SnapshotRef snapshot) {
-        long sent = from;
-        do {
-            List<Entry> piece = sent < through
-                    ? core.log.slice(sent + 1, through, core.options.frameBytesMax())
-                    : List.of();
-            core.send(
-                    peer.uuid,
-                    new Message.Sync(ballot, peer.stream, from, snapshot, through, piece, core.decided));
-            sent += piece.size();
-        } while (sent < through);
-    }
-
-    /** A peer that fetches the snapshot of its Sync is not stalled. */
-    void onChunkRequest(UUID from, SnapshotRef snapshot) {
-        Progress peer = followers.of(from);
-        if (core.role == Role.LEADER && peer != null && snapshot.equals(peer.snapshot)) {
-            peer.movedNanos = core.nowNanos;
-        }
-    }
-
-    /** The store no longer has this snapshot: the peer's next Sync names the newest one. */
-    void onSnapshotGone(UUID from, SnapshotRef snapshot) {
-        Progress peer = followers.of(from);
-        if (peer != null && snapshot.equals(peer.snapshot)) {
-            peer.snapshot = null;
-        }
     }
 
     void onPrepareRequest(UUID from, Message.PrepareRequest request) {
@@ -403,6 +341,7 @@ final class Leadership {
         boolean synchronised = accepted.stream() == peer.stream && peer.state == Progress.State.SYNCING;
         if (synchronised) {
             peer.state = Progress.State.STREAMING;
+            peer.forgetFetches();
         }
         peer.next = Math.max(peer.next, peer.match + 1);
         long decidedBefore = core.decided;
@@ -495,6 +434,7 @@ final class Leadership {
         if (ack.readSequence() > peer.readSequence) {
             peer.readSequence = ack.readSequence();
             core.reads.confirmed(followers.confirmedByQuorum());
+            syncs.onRoundAcknowledged(peer);
         }
     }
 
@@ -572,6 +512,10 @@ final class Leadership {
 
     Ballot ballot() {
         return ballot;
+    }
+
+    SyncSender syncs() {
+        return syncs;
     }
 
     Followers followers() {

@@ -10,10 +10,13 @@ final class LogSpace {
     private static final int BATCH_BYTES = 512;
     /** Reserved on a full disk for other records: ballots, snapshots, and the first entry of a leader. */
     private static final int DISK_MARGIN_BYTES = 16 << 10;
+    /** While no snapshot can be written, this part of the log in memory is for commands that free space. */
+    private static final int FREEING_PART = 8;
 
     private final Log log;
     private final Options options;
     private boolean diskFull;
+    private boolean snapshotFailed;
     private long diskSpaceBytes;
     /** Sequence and bytes of each batch with entries that is not durable: the volume has not counted it. */
     private final ArrayDeque<long[]> underWay = new ArrayDeque<>();
@@ -24,6 +27,7 @@ final class LogSpace {
         this.options = options;
         if (copied != null) {
             diskFull = copied.diskFull;
+            snapshotFailed = copied.snapshotFailed;
             diskSpaceBytes = copied.diskSpaceBytes;
             underWayBytes = copied.underWayBytes;
             copied.underWay.forEach(batch -> underWay.addLast(batch.clone()));
@@ -46,6 +50,29 @@ final class LogSpace {
     void diskFull(boolean full, long spaceBytes) {
         diskFull = full;
         diskSpaceBytes = spaceBytes - underWayBytes;
+    }
+
+    /** Whether the last attempt to take an own snapshot failed. */
+    boolean snapshotFailed() {
+        return snapshotFailed;
+    }
+
+    void snapshotFailed(boolean failed) {
+        snapshotFailed = failed;
+    }
+
+    /** Whether a new snapshot may fit on the disk. */
+    boolean holdsSnapshot() {
+        return !diskFull && !snapshotFailed;
+    }
+
+    /**
+     * Whether the log can hardly grow until the disk has more space, so that another voter should lead: the
+     * disk is full, or the log nearly fills its memory and no snapshot can shorten it.
+     */
+    boolean isExhausted() {
+        long freeBytes = options.logBytesMax() - log.weightBytes();
+        return diskFull || (snapshotFailed && freeBytes < options.logBytesMax() / FREEING_PART);
     }
 
     /** Whether the disk is so full that it has space only for promises, not for any entry. */

@@ -15,6 +15,9 @@ final class Progress {
         STREAMING
     }
 
+    /** A Sync whose entries after {@code sent} are still to be sent. */
+    record Unsent(long from, @Nullable SnapshotRef snapshot, long sent, long through) {}
+
     final UUID uuid;
     State state = State.UNPREPARED;
     /** The peer's log is durable up to this index at this ballot. */
@@ -34,6 +37,13 @@ final class Progress {
     Message.@Nullable Promise promise;
     /** The snapshot that its last Sync named, for as long as the own store has it. */
     @Nullable SnapshotRef snapshot;
+    /** The stream in which it last requested the end of a snapshot; 0 for none. */
+    long fetchedStream;
+    /** It could not store a snapshot, so it gets entries as long as the log has them. */
+    boolean fetchFailed;
+    /** The rest of its Sync, which waits until the peer acknowledges {@link #pausedRound}. */
+    @Nullable Unsent paused;
+    long pausedRound;
     /** Highest read confirmation that the peer acknowledged. */
     long readSequence;
     /** An observer has asked for entries from {@link #next} on and waits for them. */
@@ -41,6 +51,11 @@ final class Progress {
 
     Progress(UUID uuid) {
         this.uuid = uuid;
+    }
+
+    void forgetFetches() {
+        fetchedStream = 0;
+        fetchFailed = false;
     }
 
     Progress copy() {
@@ -55,6 +70,10 @@ final class Progress {
         copy.retries = retries;
         copy.promise = promise;
         copy.snapshot = snapshot;
+        copy.fetchedStream = fetchedStream;
+        copy.fetchFailed = fetchFailed;
+        copy.paused = paused;
+        copy.pausedRound = pausedRound;
         copy.readSequence = readSequence;
         copy.fetching = fetching;
         return copy;
@@ -64,6 +83,13 @@ final class Progress {
         long h = Fingerprint.add(Fingerprint.add(Fingerprint.add(hash, uuid), state.ordinal()), match);
         h = Fingerprint.add(Fingerprint.add(Fingerprint.add(h, next), stream), readSequence);
         h = Fingerprint.add(Fingerprint.add(h, fetching ? 1 : 0), snapshot);
+        h = Fingerprint.add(Fingerprint.add(h, fetchedStream), fetchFailed ? 1 : 0);
+        Unsent rest = paused;
+        if (rest != null) {
+            h = Fingerprint.add(Fingerprint.add(h, rest.from()), rest.snapshot());
+            h = Fingerprint.add(Fingerprint.add(Fingerprint.add(h, rest.sent()), rest.through()),
+                    pausedRound);
+        }
         Message.Promise last = promise;
         if (last == null) {
             return h;

@@ -161,7 +161,8 @@ final class ReadIndex {
         }
     }
 
-    private void nextRound() {
+    /** Begins a round, also while another is under way: a later round confirms the earlier ones. */
+    void nextRound() {
         sequence++;
         core.leadership.confirm();
     }

@@ -68,7 +68,7 @@ public final class Replica {
             case Event.Campaign campaign -> core.election.campaign(null);
             case Event.Activate activate -> activate();
             case Event.SnapshotTaken taken -> snapshotTaken(taken);
-            case Event.SnapshotNotTaken failed -> core.transfer.takingFailed(true);
+            case Event.SnapshotNotTaken failed -> core.space.snapshotFailed(true);
             case Event.SnapshotStaged staged -> snapshotStaged(staged.snapshot());
             case Event.StagingFailed failed -> core.transfer.onFailed(failed.snapshot());
             case Event.ChunkRead read -> core.transfer.onChunkRead(read);
@@ -149,7 +149,9 @@ public final class Replica {
         }
         long base = Math.max(core.log.base(), Math.min(taken.base(), snapshot.index()));
         core.snapshot = snapshot;
-        core.transfer.takingFailed(false);
+        if (!dropsMore) {
+            core.space.snapshotFailed(false);
+        }
         core.write(new WalRecord.SnapshotTaken(snapshot, base));
         core.log.dropUpTo(base);
     }
@@ -360,6 +362,11 @@ public final class Replica {
     /** Whether the disk is full; see {@link Event.DiskFull}. */
     public boolean diskFull() {
         return core.space.diskFull();
+    }
+
+    /** Whether the disk is full, or the log is nearly full and there is no space for a snapshot. */
+    public boolean spaceExhausted() {
+        return core.space.isExhausted();
     }
 
     /** Whether the log accepts no more entries until a snapshot allows the oldest to be dropped. */

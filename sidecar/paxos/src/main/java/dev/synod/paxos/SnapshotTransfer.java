@@ -20,8 +20,6 @@ final class SnapshotTransfer {
     private int attempts;
     private @Nullable Snapshot complete;
     private Recovered.@Nullable Staged resumable;
-    /** Whether the last attempt to take an own snapshot failed. */
-    private boolean takingFailed;
 
     SnapshotTransfer(Core core, Recovered.@Nullable Staged resumable) {
         this.core = core;
@@ -37,7 +35,6 @@ final class SnapshotTransfer {
         copy.askedNanos = askedNanos;
         copy.attempts = attempts;
         copy.complete = complete;
-        copy.takingFailed = takingFailed;
         return copy;
     }
 
@@ -176,31 +173,29 @@ final class SnapshotTransfer {
 
     /** The store may hold an older snapshot than the newest; it answers with no bytes when it does not. */
     void onChunkRequest(UUID from, Message.ChunkRequest request) {
-        core.leadership.onChunkRequest(from, request.snapshot());
+        core.leadership.syncs().onChunkRequest(from, request);
         core.out.act(new SnapshotAction.ReadChunk(
                 from, request.snapshot(), request.offsetBytes(), core.options.chunkBytes()));
     }
 
     void onChunkRead(Event.ChunkRead read) {
         if (read.data().length() == 0) {
-            core.leadership.onSnapshotGone(read.peer(), read.snapshot());
+            core.leadership.syncs().onSnapshotGone(read.peer(), read.snapshot());
         }
         core.send(read.peer(), new Message.Chunk(read.snapshot(), read.offsetBytes(), read.data()));
     }
 
     /**
-     * The base that this member reports to a peer that keeps all entries up to {@code through} in memory
-     * before it writes them. The peer gets a snapshot instead of the entries up to that base. Without space
-     * for a new snapshot, this member sends all entries that it has.
+     * Decides between entries and a snapshot for a peer that keeps all entries up to {@code through} in
+     * memory before it writes them: a follower, a candidate, or a member of an older epoch. If the peer lacks
+     * an entry up to the returned index, it gets a snapshot that {@linkplain #reaching reaches} this index.
+     * Without space for a new snapshot, the existing one must be enough, however many entries follow it.
      */
     long baseFor(long through) {
-        return takingFailed || core.space.diskFull()
-                ? core.log.base()
-                : core.log.baseKeeping(through, Integer.MAX_VALUE, core.options.stagedBytesMax());
-    }
-
-    void takingFailed(boolean failed) {
-        takingFailed = failed;
+        long wanted = core.log.baseKeeping(through, Integer.MAX_VALUE, core.options.stagedBytesMax());
+        long existing = core.snapshot == null ? 0 : core.snapshot.index();
+        long possible = core.space.holdsSnapshot() ? core.decided : existing;
+        return Math.max(core.log.base(), Math.min(wanted, possible));
     }
 
     /** Returns the own snapshot if it reaches {@code index}; otherwise asks for one to be taken. */
@@ -218,7 +213,7 @@ final class SnapshotTransfer {
         long h = Fingerprint.add(Fingerprint.add(hash, wanted), source);
         h = Fingerprint.add(Fingerprint.add(h, receivedBytes), attempts + (finishing ? ATTEMPTS_MAX + 1 : 0));
         h = Fingerprint.add(h, complete == null ? null : complete.ref());
-        h = takingFailed ? Fingerprint.add(h, 1) : h;
+        h = core.space.snapshotFailed() ? Fingerprint.add(h, 1) : h;
         Recovered.Staged part = resumable;
         return part == null ? h : Fingerprint.add(Fingerprint.add(h, part.ref()), part.receivedBytes());
     }

@@ -40,6 +40,7 @@ public final class SimDisk implements Disk {
 
     private OperationHook hook = OperationHook.NONE;
     private long quotaBytes;
+    private boolean holdsSnapshots = true;
     private long operations;
     private long crashBefore = NEVER;
     private int generation;
@@ -220,6 +221,16 @@ public final class SimDisk implements Disk {
     /** Changes the size of the disk, which may be less than what is used. */
     public void quota(long bytes) {
         quotaBytes = bytes;
+    }
+
+    /** From now on, there is no space for the snapshots that the member takes, but for all other files. */
+    public void refuseSnapshots() {
+        holdsSnapshots = false;
+    }
+
+    /** Whether the disk has a complete snapshot. This is not an operation. */
+    public boolean hasSnapshot() {
+        return syncedFiles.keySet().stream().anyMatch(name -> name.endsWith(".snapshot"));
     }
 
     /** The used space, in whole pages. */
@@ -416,7 +427,7 @@ public final class SimDisk implements Disk {
         }
         long needed = pages((int) offset + length) - pages(file.size());
         if (needed > 0) {
-            long space = quotaBytes - usedBytes();
+            long space = holdsSnapshots || !name.equals("snapshot.writing") ? quotaBytes - usedBytes() : 0;
             if (needed > space) {
                 faults.count(DiskFault.FULL, true);
                 long reach = pages(file.size()) + Math.max(0, space);

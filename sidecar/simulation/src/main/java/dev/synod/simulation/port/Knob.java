@@ -195,6 +195,8 @@ public enum Knob {
 
     /** Whether the second phase repairs all members, and not only a majority. */
     HEAL_ALL("healAll", Unit.SWITCH, (r, k) -> r.chance(0.25) ? 1 : 0),
+    /** The share of machines whose disk is too small in the second phase. */
+    SMALL_DISKS("smallDisks", Unit.CHANCE, FaultFamily.FULL_DISK, (r, k) -> r.chance(0.4) ? 600_000 : 0),
     /** Whether all members of the core restart together when they are repaired. */
     HEAL_RESTART("healRestart", Unit.SWITCH, (r, k) -> r.chance(0.5) ? 1 : 0);
 

@@ -273,7 +273,9 @@ public final class RegisterMember
     }
 
     @Override
-    public void notWritten() {}
+    public void notWritten() {
+        step(new Event.SnapshotNotTaken());
+    }
 
     @Override
     public void staged(Snapshot snapshot) {

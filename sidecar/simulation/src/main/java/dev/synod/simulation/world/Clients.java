@@ -94,7 +94,7 @@ final class Clients {
     /** A machine that has the volume; if there is none, any other. */
     int machineOf(UUID member, SeededRandom ofClient) {
         int holder = world.holderOf(member);
-        return holder >= 0 && isServing(holder) ? holder : anyMachine(ofClient);
+        return holder >= 0 && (isServing(holder) || world.leadsCore(holder)) ? holder : anyMachine(ofClient);
     }
 
     /** Whether clients may use the machine. */

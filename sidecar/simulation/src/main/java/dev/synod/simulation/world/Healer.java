@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * core end. Outside the core, faults remain, and more are added: machines are off, disconnected, or
  * permanently disconnected in one direction. Then the core has a limited time to answer every client, agree
  * on a leader, and reach equal states.
+ *
+ * <p>Some disks stay too small. In the core, such a disk has space for the log, but not for a new snapshot.
+ * Outside the core, it has no free space at all, and its member is otherwise repaired, so that it may lead.
  */
 final class Healer {
     private static final long SECOND_NANOS = 1_000_000_000;
@@ -35,9 +39,14 @@ final class Healer {
 
     private static final long VALUES_MAX = 200;
 
+    private static final String SMALL = "in the core: no space for a snapshot";
+    private static final String FULL = "outside the core: no space";
+
     private final World world;
     private final SeededRandom random;
     private final TreeSet<Integer> core = new TreeSet<>();
+    /** The core, and the machines whose only fault is a full disk. */
+    private final TreeSet<Integer> connected = new TreeSet<>();
     private long deadlineNanos;
     private long nextCheckNanos;
     private boolean unrecoverable;
@@ -72,14 +81,20 @@ final class Healer {
         return unrecoverable;
     }
 
-    /** The names of everything that may happen to a machine outside the core, for the counts. */
-    static List<String> outsides() {
-        return Arrays.stream(OUTSIDE).map(Outside::text).toList();
+    /** The names of everything that may happen to a machine in this phase, for the counts. */
+    static List<String> consequences() {
+        return Stream.concat(Arrays.stream(OUTSIDE).map(Outside::text), Stream.of(SMALL, FULL)).toList();
     }
 
     /** The machines of the core. */
     SortedSet<Integer> core() {
         return core;
+    }
+
+    /** Whether the machine is connected to the core, and leads. */
+    boolean leads(int machine) {
+        ProgramView view = world.machine(machine).view();
+        return connected.contains(machine) && view != null && view.role() == Role.LEADER;
     }
 
     /** Heals. */
@@ -89,6 +104,9 @@ final class Healer {
         if (unrecoverable) {
             return;
         }
+        SortedSet<Integer> small = chooseSmallDisks();
+        connected.addAll(core);
+        connected.addAll(small);
         for (int index = 0; index < world.machines(); index++) {
             SimMachine machine = world.machine(index);
             machine.endWatches();
@@ -97,8 +115,11 @@ final class Healer {
             }
             if (machine.isSuperseded()) {
                 world.lifecycle().remove(machine, "the superseded process is gone");
-            } else if (core.contains(index)) {
+            } else if (connected.contains(index)) {
                 mend(machine);
+                if (small.contains(index)) {
+                    shrinkDisk(machine);
+                }
             } else {
                 breakForGood(machine);
             }
@@ -160,6 +181,35 @@ final class Healer {
         }
     }
 
+    /**
+     * The core needs new snapshots if large values fill its logs, and a new member needs at least an old one.
+     */
+    private SortedSet<Integer> chooseSmallDisks() {
+        Knobs knobs = world.knobs();
+        SeededRandom choice = random.child("small disks");
+        boolean needsSnapshots = knobs.get(Knob.VALUE_BYTES) > 0 || knobs.isOn(Knob.HEAL_ALL);
+        SortedSet<Integer> small = new TreeSet<>();
+        for (int index : world.existingMachines()) {
+            SimMachine machine = world.machine(index);
+            boolean allowed = !core.contains(index) || (!needsSnapshots && machine.disk().hasSnapshot());
+            if (allowed && isSound(machine) && choice.chance(knobs.chance(Knob.SMALL_DISKS))) {
+                small.add(index);
+            }
+        }
+        return small;
+    }
+
+    private void shrinkDisk(SimMachine machine) {
+        boolean inCore = core.contains(machine.index());
+        world.count(Group.CONSEQUENCE, inCore ? SMALL : FULL);
+        world.journal().note(TraceKind.FAULT, machine.index(), -1, 0, inCore ? SMALL : FULL, null);
+        if (inCore) {
+            machine.disk().refuseSnapshots();
+        } else {
+            machine.fillDisk(0, Long.MAX_VALUE);
+        }
+    }
+
     /** A cluster that is still being created needs all of its initial voters. */
     private void chooseEverybody() {
         for (int index : world.existingMachines()) {
@@ -178,7 +228,7 @@ final class Healer {
 
     private void mend(SimMachine machine) {
         machine.calm();
-        for (int other : core) {
+        for (int other : connected) {
             if (other != machine.index()) {
                 world.network().mend(machine.index(), other);
             }
@@ -203,7 +253,7 @@ final class Healer {
             machine.setHeld(true);
             return;
         }
-        for (int other : core) {
+        for (int other : connected) {
             world.network().mend(machine.index(), other);
             if (how != Outside.DEAF) {
                 world.network().cut(machine.index(), other);
@@ -250,8 +300,7 @@ final class Healer {
     }
 
     /**
-     * Whether a member of the core leads, and all members of its configuration in the core have the same
-     * state.
+     * Whether a connected member leads, and all members of its configuration in the core have the same state.
      */
     private boolean isConverged() {
         ProgramView leader = leader();
@@ -285,7 +334,7 @@ final class Healer {
     private @Nullable ProgramView leader() {
         @Nullable
         ProgramView leader = null;
-        for (int index : core) {
+        for (int index : connected) {
             ProgramView view = world.machine(index).view();
             if (view != null
                     && view.role() == Role.LEADER

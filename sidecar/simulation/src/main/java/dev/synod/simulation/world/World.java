@@ -219,7 +219,7 @@ final class World implements WorldFacts {
         demand(Group.EFFECT, subject.effects());
         demand(Group.FAILPOINT, subject.failpoints());
         demand(Group.CONSEQUENCE, Consequence.demanded());
-        demand(Group.CONSEQUENCE, Healer.outsides());
+        demand(Group.CONSEQUENCE, Healer.consequences());
         demand(Group.CONSEQUENCE, Partitioner.names());
         demand(Group.OPERATOR, Move.demanded());
     }
@@ -381,6 +381,11 @@ final class World implements WorldFacts {
             directory.setServing(known);
         }
         return known;
+    }
+
+    /** Whether the machine leads the repaired core. With a full disk, it is not part of that core. */
+    boolean leadsCore(int machine) {
+        return healer.leads(machine);
     }
 
     /** The machines that were not deleted. */
