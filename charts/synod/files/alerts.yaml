@@ -58,11 +58,11 @@ groups:
           summary: "Member {{ $labels.namespace }}/{{ $labels.pod }} is not ready."
           runbook_url: docs/operate/alerts.md#synodmembernotready
       - alert: SynodDiskFull
-        expr: synod_disk_full == 1
+        expr: synod_disk_full == 1 or synod_snapshot_failing == 1
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "A volume is full, as {{ $labels.namespace }}/{{ $labels.pod }} reports. Writes are refused."
+          summary: "A volume is full, as {{ $labels.namespace }}/{{ $labels.pod }} reports. Writes are or will be refused."
           runbook_url: docs/operate/alerts.md#synoddiskfull
       - alert: SynodStateNearlyFull
         expr: |-

@@ -33,6 +33,7 @@ SynodMemberNotReady:
 SynodDiskFull:
   fires:
     - ['synod_disk_full{MEMBER} 1']
+    - ['synod_disk_full{MEMBER} 0', 'synod_snapshot_failing{MEMBER} 1']
   silent:
     - ['synod_disk_full{MEMBER} 0']
 SynodStateNearlyFull:

@@ -39,9 +39,10 @@ final class Statuses {
             case PHASE_FAULTY -> ObservedMember.Phase.FAULTY;
             case PHASE_STARTING, PHASE_STOPPING, PHASE_UNSPECIFIED, UNRECOGNIZED -> ObservedMember.Phase.BUSY;
         };
+        boolean full = status.getDiskFull() || !status.getSnapshotFailure().isEmpty();
         return new ObservedMember(phase, uuid(status.getMemberId()), uuid(status.getClusterId()),
                 status.getActivated(), status.getReady(), status.getAppliedIndex(), log(status),
-                electorate(status), status.getDiskFull(), status.getVersion(), status.getFault(),
+                electorate(status), full, status.getVersion(), status.getFault(),
                 status.getSupportsInitialState() ? status.getLevelSupported() : 0);
     }
 

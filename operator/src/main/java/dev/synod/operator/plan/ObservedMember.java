@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param applied index of its last applied entry; low after a start, until it has read its log
  * @param log the end of its log
  * @param electorate the voters that it knows
- * @param diskFull whether it accepts no commands because its volume is full
+ * @param diskFull whether its volume has no space for commands or for a snapshot
  * @param version the version of its program; empty if unknown
  * @param fault why it is FAULTY; empty if it is not
  * @param startLevelMax the highest level of an initial state that it accepts while its volume is empty; 0 if

@@ -142,14 +142,27 @@ final class CheckedDisk {
         }
     }
 
+    /** Waits for some time; returns whether to try again. */
+    boolean awaitSpace(DiskFullException cause) {
+        return disk.awaitSpace(String.valueOf(cause.getMessage()));
+    }
+
     /**
-     * Makes a file durable. A failure is never retried: the pages then look clean although they never reached
-     * the disk.
+     * Makes a file durable. A failed sync alone is never retried: the pages then look clean although they
+     * never reached the disk.
+     *
+     * @return false after a wait for space; the caller must repeat its writes and the sync
      */
-    void sync(String name, DiskFile file) {
+    boolean sync(String name, DiskFile file) {
         alive();
         try {
             file.sync();
+            return true;
+        } catch (DiskFullException e) {
+            if (awaitSpace(e)) {
+                return false;
+            }
+            throw failed("sync " + name, e);
         } catch (IOException e) {
             throw failed("sync " + name, e);
         }

@@ -77,8 +77,15 @@ final class CheckedFile implements AutoCloseable {
         }
     }
 
-    void sync() {
-        disk.sync(name, file);
+    /**
+     * Makes the file durable, and waits if there is no space for that.
+     *
+     * @param rewrite repeats all writes since the last sync
+     */
+    void sync(Runnable rewrite) {
+        while (!disk.sync(name, file)) {
+            rewrite.run();
+        }
     }
 
     /** Like {@link #sync}, for a file that has grown; the caller removes it when there is no space. */

@@ -40,4 +40,14 @@ public interface Disk {
 
     /** Makes all previous creations, renames and removals durable. */
     void syncDirectory() throws IOException;
+
+    /**
+     * Waits for some time, because an operation that cannot be given up found no space.
+     *
+     * @param what the operation and the cause of its failure
+     * @return whether to try again
+     */
+    default boolean awaitSpace(String what) {
+        return false;
+    }
 }

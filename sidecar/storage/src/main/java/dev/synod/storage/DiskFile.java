@@ -31,8 +31,8 @@ public interface DiskFile extends Closeable {
      * unknown. A second attempt proves nothing, because the operating system may have discarded the data that
      * it failed to write (Rebello et al., "Can Applications Recover from fsync Failures?", ATC 2020).
      *
-     * @throws DiskFullException when there is no space for a file that has grown; the file must then be
-     *     removed
+     * @throws DiskFullException when there is no space; the file must then be removed, or all writes since
+     *     the last success must be repeated
      */
     void sync() throws IOException;
 

@@ -122,4 +122,9 @@ public final class EncryptedDisk implements Disk {
     public void syncDirectory() throws IOException {
         disk.syncDirectory();
     }
+
+    @Override
+    public boolean awaitSpace(String what) {
+        return disk.awaitSpace(what);
+    }
 }

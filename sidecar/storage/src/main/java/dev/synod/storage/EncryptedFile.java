@@ -9,7 +9,6 @@ import java.util.zip.CRC32C;
 import javax.crypto.Cipher;
 import javax.crypto.spec.ChaCha20ParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A file whose content is encrypted with ChaCha20. It begins with a page that names the key and contains a
@@ -54,16 +53,17 @@ final class EncryptedFile implements DiskFile {
     private final SecretKeySpec key;
     private final Cipher cipher;
     /**
-     * The first page, until it is written before the first content. That is also necessary for an existing
-     * file: after a failed sync of an earlier process, this page may be only in the page cache.
+     * The first page, which is written before the first content. That is also necessary for an existing file:
+     * after a failed sync, this page may be only in the page cache.
      */
-    private byte @Nullable [] unwritten;
+    private final byte[] firstPage;
+    private boolean firstPageWritten;
     private byte[] buffer = new byte[GROUP_BYTES];
 
-    private EncryptedFile(DiskFile file, SecretKeySpec key, byte[] unwritten) {
+    private EncryptedFile(DiskFile file, SecretKeySpec key, byte[] firstPage) {
         this.file = file;
         this.key = key;
-        this.unwritten = unwritten;
+        this.firstPage = firstPage;
         try {
             this.cipher = Cipher.getInstance("ChaCha20");
         } catch (GeneralSecurityException e) {
@@ -151,10 +151,9 @@ final class EncryptedFile implements DiskFile {
 
     @Override
     public void write(long offsetBytes, byte[] source, int from, int length) throws IOException {
-        byte[] first = unwritten;
-        if (first != null) {
-            file.write(0, first, 0, first.length);
-            unwritten = null;
+        if (!firstPageWritten) {
+            file.write(0, firstPage, 0, firstPage.length);
+            firstPageWritten = true;
         }
         boolean whole = offsetBytes % GROUP_BYTES == 0 && length % GROUP_BYTES == 0;
         if (whole && isZero(source, from, length)) {
@@ -238,7 +237,12 @@ final class EncryptedFile implements DiskFile {
 
     @Override
     public void sync() throws IOException {
-        file.sync();
+        try {
+            file.sync();
+        } catch (DiskFullException e) {
+            firstPageWritten = false;
+            throw e;
+        }
     }
 
     @Override

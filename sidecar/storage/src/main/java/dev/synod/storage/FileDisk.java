@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class FileDisk implements Disk, AutoCloseable {
     private static final int NAMES_SHOWN = 3;
 
-    /** Decides what happens when there is no space for a change that does not make a file larger. */
+    /** Decides what happens when there is no space for an operation that cannot be given up. */
     @FunctionalInterface
     public interface WhenFull {
         /**
@@ -60,9 +60,29 @@ public final class FileDisk implements Disk, AutoCloseable {
         return open(folder, FileDiskChannels.REAL);
     }
 
+    /** Like {@link #open(Path)}, with a reaction to missing space that also applies to this call. */
+    public static FileDisk openWaiting(Path folder, WhenFull whenFull) throws FolderRefusedException {
+        return openWaiting(folder, FileDiskChannels.REAL, whenFull);
+    }
+
+    static FileDisk openWaiting(Path folder, FileDiskChannels channels, WhenFull whenFull)
+            throws FolderRefusedException {
+        while (true) {
+            try {
+                FileDisk disk = open(folder, channels);
+                disk.whenFull(whenFull);
+                return disk;
+            } catch (FolderRefusedException e) {
+                if (!FileDiskErrors.isCausedByFullDisk(e)
+                        || !whenFull.tryAgain(String.valueOf(e.getMessage()))) {
+                    throw e;
+                }
+            }
+        }
+    }
+
     /**
-     * Sets the reaction to missing space for a change that does not make a file larger; by default the disk
-     * fails.
+     * Sets the reaction to missing space for an operation that cannot be given up; by default the disk fails.
      */
     public void whenFull(WhenFull asked) {
         space.whenFull(asked);
@@ -86,7 +106,7 @@ public final class FileDisk implements Disk, AutoCloseable {
             return new FileDisk(folder, lock, directory);
         } catch (IOException e) {
             closeAll(directory, lock, e);
-            throw refused(absolute, FileDiskErrors.failed("sync", absolute, e));
+            throw refused(absolute, FileDiskErrors.growing("sync", absolute, 1, e));
         }
     }
 
@@ -130,7 +150,8 @@ public final class FileDisk implements Disk, AutoCloseable {
             try (FileChannel names = channels.open(above, StandardOpenOption.READ)) {
                 names.force(true);
             } catch (IOException e) {
-                throw FileDiskErrors.failed("sync", above, e);
+                Files.delete(path); // the next attempt would treat the folder as durable
+                throw FileDiskErrors.growing("sync", above, 1, e);
             }
         }
     }
@@ -174,9 +195,18 @@ public final class FileDisk implements Disk, AutoCloseable {
 
     @Override
     public DiskFile open(String name) throws IOException {
-        FileChannel channel = folder.open(
-                name, StandardOpenOption.READ, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
-        return new FileDiskFile(folder.file(name), channel, false, space);
+        while (true) {
+            try {
+                FileChannel channel = folder.open(
+                        name, StandardOpenOption.READ, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
+                return new FileDiskFile(folder.file(name), channel, false, space);
+            } catch (DiskFullException e) {
+                // An overlay copies the file now. If this failed, the file would be reported as damaged.
+                if (!space.await(String.valueOf(e.getMessage()))) {
+                    throw e;
+                }
+            }
+        }
     }
 
     /** The names of all regular files except the lock. */
@@ -198,13 +228,18 @@ public final class FileDisk implements Disk, AutoCloseable {
         space.run("delete", file, 1, () -> Files.delete(file));
     }
 
+    /**
+     * Unlike the sync of a file, this one can be repeated: a file system that loses a change of names stops
+     * its journal, and then reports another error.
+     */
     @Override
     public void syncDirectory() throws IOException {
-        try {
-            directory.force(true);
-        } catch (IOException e) {
-            throw FileDiskErrors.failed("sync", folder.path(), e);
-        }
+        space.run("sync", folder.path(), 1, () -> directory.force(true));
+    }
+
+    @Override
+    public boolean awaitSpace(String what) {
+        return space.await(what);
     }
 
     /** Releases the lock of the folder; does not make anything durable or close files. */

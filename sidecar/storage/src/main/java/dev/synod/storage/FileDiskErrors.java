@@ -39,6 +39,12 @@ final class FileDiskErrors {
         return failed.getCause() instanceof AccessDeniedException;
     }
 
+    /** Whether missing space is among the causes of an error. */
+    static boolean isCausedByFullDisk(Throwable error) {
+        Throwable cause = error.getCause();
+        return error instanceof DiskFullException || (cause != null && isCausedByFullDisk(cause));
+    }
+
     /** For errors of a change that needs up to {@code bytes} more space. */
     static IOException growing(String what, Path path, long bytes, IOException cause) {
         return isFull(path, bytes, cause)
@@ -64,7 +70,8 @@ final class FileDiskErrors {
         if (FULL.contains(reason)) {
             return true;
         }
-        if (!advice(reason).isEmpty()) {
+        if (!advice(reason).isEmpty() || cause instanceof NoSuchFileException
+                || cause instanceof FileAlreadyExistsException || cause instanceof ClosedChannelException) {
             return false;
         }
         try {

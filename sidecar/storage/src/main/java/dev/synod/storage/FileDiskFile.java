@@ -116,10 +116,8 @@ final class FileDiskFile implements DiskFile {
             channel.force(resized);
             resized = false;
         } catch (IOException e) {
-            // A thinly provisioned volume may report only now that it has no space for a larger file.
-            throw resized
-                    ? FileDiskErrors.growing("sync", path, 1, e)
-                    : FileDiskErrors.failed("sync", path, e);
+            // A thinly provisioned volume or a network file system may report only now that it has no space.
+            throw FileDiskErrors.growing("sync", path, 1, e);
         }
     }
 

@@ -32,7 +32,7 @@ record FileDiskFolder(Path path, FileDiskChannels channels) {
         try {
             return channels.open(file, options);
         } catch (IOException e) {
-            throw FileDiskErrors.failed("open", file, e);
+            throw FileDiskErrors.growing("open", file, 1, e);
         }
     }
 

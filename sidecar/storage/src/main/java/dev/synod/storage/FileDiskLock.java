@@ -61,7 +61,7 @@ final class FileDiskLock implements AutoCloseable {
         } catch (FolderRefusedException e) {
             throw e;
         } catch (IOException e) {
-            IOException told = FileDiskErrors.failed("lock", folder.resolve(NAME), e);
+            IOException told = FileDiskErrors.growing("lock", folder.resolve(NAME), 1, e);
             throw new FolderRefusedException("cannot take the volume: " + told.getMessage(), e);
         }
     }

@@ -21,6 +21,11 @@ final class FileDiskSpaceWait {
         whenFull = asked;
     }
 
+    /** Waits for some time; returns whether to try again. */
+    boolean await(String what) {
+        return whenFull.tryAgain(what);
+    }
+
     /** Runs {@code change}, of up to {@code bytes} bytes, until there is space for it. */
     void run(String what, Path path, long bytes, Change change) throws IOException {
         while (true) {
@@ -30,7 +35,7 @@ final class FileDiskSpaceWait {
             } catch (IOException e) {
                 IOException failed = FileDiskErrors.failed(what, path, e);
                 if (!FileDiskErrors.isFull(path, bytes, e)
-                        || !whenFull.tryAgain(String.valueOf(failed.getMessage()))) {
+                        || !await(String.valueOf(failed.getMessage()))) {
                     throw failed;
                 }
             }

@@ -157,8 +157,7 @@ final class SlotFile implements AutoCloseable {
         Slot a = slots[0];
         Slot b = slots[1];
         boolean first = a == null || (b != null && a.sequence < b.sequence);
-        write(first ? 0 : 1, newest().sequence + 1, value);
-        file.sync();
+        storeIn(first ? 0 : 1, value);
     }
 
     /**
@@ -171,8 +170,13 @@ final class SlotFile implements AutoCloseable {
         Slot a = slots[0];
         Slot b = slots[1];
         boolean first = a == null || (b != null && a.sequence >= b.sequence);
-        write(first ? 0 : 1, newest().sequence + 1, value);
-        file.sync();
+        storeIn(first ? 0 : 1, value);
+    }
+
+    private void storeIn(int number, Bytes value) {
+        long sequence = newest().sequence + 1;
+        write(number, sequence, value);
+        file.sync(() -> write(number, sequence, value));
     }
 
     private void write(int number, long sequence, Bytes value) {

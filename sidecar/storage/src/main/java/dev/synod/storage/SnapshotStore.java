@@ -204,12 +204,17 @@ final class SnapshotStore implements AutoCloseable {
         try {
             staging.sync();
         } catch (DiskFullException e) {
-            staging.drop();
+            staging.giveUp(e);
             return null;
         }
         complete(Staging.PART, ref);
         staging.forget();
         return new Snapshot(ref, header.configuration(), header.seal());
+    }
+
+    @Nullable
+    DiskFullException receivingFailure() {
+        return staging.failure();
     }
 
     /** The header of the received file, if it is the snapshot that {@code ref} names; else null. */

@@ -141,7 +141,9 @@ final class Spares {
         Spare begun = unfinished == null ? new Spare(PREFIX + nextNumber++, 0) : unfinished;
         Spare grown = new Spare(begun.name, begun.bytes + Math.min(stepBytes, bytes - begun.bytes));
         unfinished = null;
-        try (CheckedFile file = begun.bytes == 0 ? disk.create(begun.name) : disk.reopen(begun.name)) {
+        // If there is no space even for an empty file, there is nothing to delete.
+        CheckedFile file = begun.bytes == 0 ? disk.create(begun.name) : disk.reopen(begun.name);
+        try (file) {
             file.fill(begun.bytes, grown.bytes);
             file.syncGrown();
         } catch (DiskFullException e) {

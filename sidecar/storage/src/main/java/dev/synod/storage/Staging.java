@@ -33,6 +33,7 @@ final class Staging implements AutoCloseable {
     private @Nullable SnapshotRef current;
     private @Nullable CheckedFile part;
     private @Nullable CheckedFile list;
+    private @Nullable DiskFullException failure;
     private long receivedBytes;
     private long listBytes;
 
@@ -137,6 +138,7 @@ final class Staging implements AutoCloseable {
             return;
         }
         drop();
+        failure = null;
         if (offsetBytes != 0 || ref.lengthBytes() < 1 || ref.lengthBytes() > limits.snapshotBytesMax()) {
             return;
         }
@@ -153,7 +155,7 @@ final class Staging implements AutoCloseable {
             list.extend(0, out.array(), 0, out.size());
             listBytes = HEADER_BYTES;
         } catch (DiskFullException e) {
-            drop();
+            giveUp(e);
         }
     }
 
@@ -178,7 +180,7 @@ final class Staging implements AutoCloseable {
             into.extend(offsetBytes, data.array(), 0, length);
             listed.extend(listBytes, out.array(), 0, out.size());
         } catch (DiskFullException e) {
-            drop();
+            giveUp(e);
             return;
         }
         listBytes += PIECE_BYTES;
@@ -194,6 +196,17 @@ final class Staging implements AutoCloseable {
         if (part != null) {
             part.syncGrown();
         }
+    }
+
+    /** Deletes the received part, because there is no space for it. */
+    void giveUp(DiskFullException cause) {
+        failure = cause;
+        drop();
+    }
+
+    @Nullable
+    DiskFullException failure() {
+        return failure;
     }
 
     /** Deletes the received part. */

@@ -227,8 +227,8 @@ public final class Volume implements AutoCloseable {
      * @param nonce copied to the result
      * @param restored receives the state in the snapshot, piece by piece, while its digest is verified. The
      *     pieces are intact only if the result has no fault
-     * @throws DiskFullException if there is no spare segment and no space for one; nothing is lost. Open the
-     *     volume again when there is space
+     * @throws DiskFullException if there is no spare segment and no space for one, and the disk does not
+     *     {@linkplain Disk#awaitSpace wait}; nothing is lost. Open the volume again when there is space
      */
     public Recovered recover(long nonce, Consumer<Bytes> restored) throws DiskFullException {
         require(state == VolumeState.FORMATTED || state == VolumeState.ACTIVATED,
@@ -254,9 +254,9 @@ public final class Volume implements AutoCloseable {
         DurableState fold = log.fold();
         spares = new Spares(disk, limits);
         spares.adopt(names);
+        Recovered.Staged staged = store.adopt(names); // first: an unfinished snapshot may fill the disk
         wal = Wal.resume(disk, owner.identity(), spares, log, names);
         promiseFile.attest(fold.promised(), wal.sequence());
-        Recovered.Staged staged = store.adopt(names);
         referenced = fold.snapshot();
         store.retire(referenced);
         state = fold.activated() ? VolumeState.ACTIVATED : VolumeState.FORMATTED;
@@ -508,6 +508,11 @@ public final class Volume implements AutoCloseable {
     public @Nullable Snapshot finish(SnapshotRef snapshot) {
         wal();
         return snapshots().finish(snapshot);
+    }
+
+    /** Why there was no space for the snapshot that was received last; null if there was space. */
+    public @Nullable DiskFullException receivingFailure() {
+        return snapshots().receivingFailure();
     }
 
     /** Closes the files; does not make anything durable. */

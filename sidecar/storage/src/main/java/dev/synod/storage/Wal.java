@@ -29,11 +29,14 @@ final class Wal implements AutoCloseable {
     private final DurableState fold;
     private final List<SealedSegment> older;
     private final List<Long> obsolete = new ArrayList<>();
+    private final Runnable rewriting = this::rewrite;
 
     private @Nullable CheckedFile file;
     private long sequence;
     private int capacity;
     private int end;
+    /** The size of the last batch until it is synced. The writer has its bytes for that long. */
+    private int unsyncedBytes;
     private long ordinal;
     private long batch;
     private int chain;
@@ -128,7 +131,7 @@ final class Wal implements AutoCloseable {
         } catch (DiskFullException e) {
             // The last batch does not fit a reserve file, but the unused end of its segment can be freed.
             wal.cut(SegmentNames.of(log.headSequence()), log.headEnd());
-            wal.rotate(log.lastBatch());
+            wal.rotateWhenThereIsSpace(log.lastBatch());
         }
         wal.collect(names);
         for (WalRecord record : log.lastBatch()) {
@@ -139,6 +142,19 @@ final class Wal implements AutoCloseable {
         wal.seal();
         wal.trim();
         return wal;
+    }
+
+    private void rotateWhenThereIsSpace(List<WalRecord> records) throws DiskFullException {
+        while (true) {
+            try {
+                rotate(records);
+                return;
+            } catch (DiskFullException e) {
+                if (!disk.awaitSpace(e)) {
+                    throw e;
+                }
+            }
+        }
     }
 
     /** Marks every segment that the current one does not depend on. */
@@ -236,10 +252,15 @@ final class Wal implements AutoCloseable {
 
     private void write(int chained) {
         current().overwrite(end, writer.array(), 0, writer.size());
+        unsyncedBytes = writer.size();
         end += writer.size();
         ordinal++;
         batch++;
         chain = chained;
+    }
+
+    private void rewrite() {
+        current().overwrite(end - unsyncedBytes, writer.array(), 0, unsyncedBytes);
     }
 
     private CheckedFile current() {
@@ -310,7 +331,8 @@ final class Wal implements AutoCloseable {
 
     /** Makes all written batches durable. */
     void sync() {
-        current().sync();
+        current().sync(rewriting);
+        unsyncedBytes = 0;
         synced = true;
         retire();
     }

@@ -5,12 +5,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** No space: by a count in the channels, by a limit of the shell, and on a real file system that is full. */
 @Timeout(60)
@@ -147,6 +152,69 @@ final class FullDiskTest {
                 assertThat(life.volume.replenish()).isFalse();
                 life.appendEntries(3);
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void noSpaceAtAnyOneOperationNeitherFailsTheDiskNorLosesAnything(boolean encrypted) throws Exception {
+        VolumeKeys keys = encrypted
+                ? VolumeKeys.parse(Base64.getEncoder().encodeToString(new byte[32]), "a key",
+                        new Random(1)::nextBytes)
+                : VolumeKeys.NONE;
+        boolean reached = true;
+        for (int call = 1; reached; call++) {
+            Path volume = folder.resolve("volume-" + call);
+            ScriptedChannels channels = new ScriptedChannels(volume);
+            channels.syncs = false;
+            channels.callsUntilFull = call;
+            try (FileDisk files = FileDisk.openWaiting(volume, channels, what -> true)) {
+                Disk disk = EncryptedDisk.of(files, keys);
+                repeatIfFull(() -> Life.start(disk).close());
+                try (Life life = Life.start(disk)) {
+                    life.promise();
+                    life.appendEntries(6);
+                    life.volume.replenish();
+                    repeatIfFull(life::snapshot);
+                }
+                try (Life life = Life.start(disk)) {
+                    assertThat(life.wrong(6, 1)).as("call %s", call).isNull();
+                    assertThat(life.snapshotIndex()).isEqualTo(6);
+                }
+            }
+            reached = channels.callsUntilFull <= 0;
+        }
+    }
+
+    private static void repeatIfFull(CheckedDisk.Change change) throws IOException {
+        try {
+            change.run();
+        } catch (DiskFullException e) {
+            change.run();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aStartWithoutSpaceDeletesAnUnfinishedSnapshotOrWaits(boolean unfinished) throws Exception {
+        ScriptedChannels channels = new ScriptedChannels(folder);
+        try (FileDisk disk = FileDisk.open(folder, channels)) {
+            try (Life life = Life.start(disk)) {
+                life.appendEntries(200); // a start writes this batch again, and no spare file holds it
+            }
+            if (unfinished) {
+                Files.write(folder.resolve(SnapshotNames.WRITING), new byte[100_000]);
+            }
+            channels.leaveSpace(0);
+            List<String> waits = new ArrayList<>();
+            disk.whenFull(what -> {
+                channels.quotaBytes = Long.MAX_VALUE;
+                return waits.add(what);
+            });
+            try (Life life = Life.start(disk)) {
+                assertThat(life.wrong(200, 0)).isNull();
+            }
+            assertThat(waits).hasSize(unfinished ? 0 : 1);
         }
     }
 

@@ -13,6 +13,8 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Stands between a {@link FileDisk} and the operating system: writes down what was asked of it, and can move
@@ -34,8 +36,17 @@ final class ScriptedChannels implements FileDiskChannels {
     /** Whether only a sync reports that space is missing, as on thin volumes. */
     boolean isThin;
 
+    /** Whether a sync reaches the disk, which takes time. */
+    boolean syncs = true;
+
     /** The call that fails with an input/output error, in the form of the log. */
     String failing = "";
+
+    /**
+     * Counts down with each opening, write, truncation and sync. The call that reaches 0 finds no space, and
+     * a sync then loses the writes since the last one.
+     */
+    long callsUntilFull = Long.MAX_VALUE;
 
     private final Path folder;
 
@@ -67,7 +78,14 @@ final class ScriptedChannels implements FileDiskChannels {
     @Override
     public FileChannel open(Path path, OpenOption... options) throws IOException {
         String name = path.equals(folder) ? "folder" : String.valueOf(path.getFileName());
+        countDown();
         return new Recorded(name, REAL.open(path, options));
+    }
+
+    private void countDown() throws IOException {
+        if (--callsUntilFull == 0) {
+            throw new IOException("No space left on device");
+        }
     }
 
     private void record(String what, String name) throws IOException {
@@ -80,6 +98,8 @@ final class ScriptedChannels implements FileDiskChannels {
     private final class Recorded extends FileChannel {
         private final String name;
         private final FileChannel channel;
+        /** The length of each write since the last sync, by its position. */
+        private final Map<Long, Integer> unsynced = new TreeMap<>();
 
         Recorded(String name, FileChannel channel) {
             this.name = name;
@@ -99,6 +119,7 @@ final class ScriptedChannels implements FileDiskChannels {
         @Override
         public int write(ByteBuffer source, long position) throws IOException {
             record("write", name);
+            countDown();
             int wanted = Math.min(source.remaining(), pieceBytes);
             long growth = Math.max(0, position + wanted - channel.size());
             if (copiesOnWrite && growth == 0 && usedBytes() + wanted > quotaBytes) {
@@ -111,21 +132,32 @@ final class ScriptedChannels implements FileDiskChannels {
                 throw new IOException("No space left on device");
             }
             source.limit(source.position() + wanted);
+            unsynced.merge(position, wanted, Math::max);
             return channel.write(source, position);
         }
 
         @Override
         public void force(boolean metaData) throws IOException {
             record(metaData ? "forceAll" : "force", name);
+            if (callsUntilFull == 1) {
+                for (var write : unsynced.entrySet()) {
+                    channel.write(ByteBuffer.allocate(write.getValue()), write.getKey());
+                }
+            }
+            unsynced.clear();
+            countDown();
             if (isThin && metaData && usedBytes() > quotaBytes) {
                 throw new IOException("No space left on device");
             }
-            channel.force(metaData);
+            if (syncs) {
+                channel.force(metaData);
+            }
         }
 
         @Override
         public FileChannel truncate(long size) throws IOException {
             record("truncate", name);
+            countDown();
             channel.truncate(size);
             return this;
         }

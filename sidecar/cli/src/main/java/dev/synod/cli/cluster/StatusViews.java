@@ -69,6 +69,7 @@ final class StatusViews {
                 .with("watches", status.getWatches())
                 .with("requestsWaiting", status.getRequestsWaiting())
                 .with("diskFull", status.getDiskFull())
+                .with("snapshotFailure", status.getSnapshotFailure())
                 .with("fault", status.getFault())
                 .with("ready", status.getReady())
                 .with("version", status.getVersion())
@@ -85,6 +86,9 @@ final class StatusViews {
                 + (status.getMemberId().isEmpty() ? "" : ", " + status.getMemberId()));
         line(text, "phase", phase(status) + (status.getReady() ? ", ready" : ", not ready") + ", up "
                 + Spans.rough(uptime(status)) + ", version " + status.getVersion());
+        if (!status.getSnapshotFailure().isEmpty()) {
+            line(text, "NO SPACE", status.getSnapshotFailure());
+        }
         if (!status.getFault().isEmpty()) {
             line(text, "FAULT", status.getFault());
         }

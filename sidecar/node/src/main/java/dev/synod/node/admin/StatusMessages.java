@@ -11,6 +11,7 @@ import dev.synod.node.tls.PeerSecurity;
 import dev.synod.paxos.MemberRef;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the status of a member to messages of the API. */
@@ -57,6 +58,7 @@ final class StatusMessages {
                 .setWatches(status.watches())
                 .setRequestsWaiting(status.requestsWaiting())
                 .setDiskFull(status.diskFull())
+                .setSnapshotFailure(Objects.requireNonNullElse(status.snapshotFailure(), ""))
                 .setReady(status.ready())
                 .setCertificate(security.certificate())
                 .setCertificateRequest(security.request())

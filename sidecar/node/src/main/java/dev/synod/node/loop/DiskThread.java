@@ -124,10 +124,15 @@ final class DiskThread {
         writingSnapshot = writing;
     }
 
-    /** Reports that the volume is recovered and accepts batches. Call on this thread. */
-    void recovered(Listener reportsTo) {
+    /** Sets the listener. Call on this thread before the recovery, which may have to wait for space. */
+    void reportTo(Listener reportsTo) {
         listener = reportsTo;
+    }
+
+    /** Reports that the volume is recovered and accepts batches. Call on this thread. */
+    void recovered() {
         recovered = true;
+        reportedBytes = NOT_REPORTED; // no member has received the earlier reports
         checkFull();
     }
 
@@ -230,7 +235,7 @@ final class DiskThread {
             return;
         }
         long from = System.nanoTime();
-        volume.append(records);
+        append(records);
         volume.sync();
         long now = System.nanoTime();
         meters.synced(now - from, records.size());
@@ -240,6 +245,25 @@ final class DiskThread {
         }
         reportedBytes = NOT_REPORTED; // again, because the member subtracted entries that now count
         checkFull();
+    }
+
+    /**
+     * Waits if a snapshot takes the space for a moment, or if only this batch is too large: after a restart,
+     * the member would get the same batch again. Otherwise a restart is better, because it drops the batch
+     * and allows the writes that free space.
+     */
+    private void append(List<WalRecord> records) throws DiskFullException {
+        while (true) {
+            try {
+                volume.append(records);
+                return;
+            } catch (DiskFullException e) {
+                boolean restartHelps = !writingSnapshot && volume.replenish();
+                if (restartHelps || !awaitSpace(String.valueOf(e.getMessage()))) {
+                    throw e;
+                }
+            }
+        }
     }
 
     /** The work at the end of a burst, or after the disk was full. */
@@ -262,8 +286,8 @@ final class DiskThread {
     }
 
     /**
-     * Not even existing space can be overwritten. Nothing is acknowledged until there is space, and the
-     * member refuses requests meanwhile. The process does not exit, because its next start would find the
+     * An operation that cannot be given up found no space. Nothing is acknowledged until there is space, and
+     * the member refuses requests meanwhile. The process does not exit, because its next start would find the
      * same disk.
      */
     boolean awaitSpace(String what) {
@@ -279,7 +303,9 @@ final class DiskThread {
     }
 
     private void reportStuck(String what) {
-        replenishAtNanos = System.nanoTime(); // afterwards the member is notified that there is space again
+        if (recovered) {
+            replenishAtNanos = System.nanoTime(); // afterwards the member learns that there is space again
+        }
         if (!reportedStuck) {
             reportedStuck = true;
             LOG.warn("the volume waits for space: {}", what);

@@ -39,9 +39,14 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A member with its volume and threads, from the start of its process to the end. */
 public final class MemberHost {
+    private static final Logger LOG = LoggerFactory.getLogger(MemberHost.class);
+    private static final Duration SPACE_WAIT = Duration.ofSeconds(2);
+
     private final DiskThread disk;
     private final MemberLoop loop;
     private final LoopCoordinator coordinator;
@@ -67,7 +72,7 @@ public final class MemberHost {
             throws StartException {
         FileDisk files;
         try {
-            files = FileDisk.open(folder);
+            files = FileDisk.openWaiting(folder, MemberHost::awaitSpace);
         } catch (FolderRefusedException e) {
             throw new StartException(ExitCode.FOLDER_REFUSED, String.valueOf(e.getMessage()), e);
         }
@@ -96,6 +101,18 @@ public final class MemberHost {
         DiskThread disk = new DiskThread(name, files, volume, halt, meters);
         MemberLoop loop = new MemberLoop(eventLoop, disk, sender, options, halt, meters);
         return new MemberHost(disk, loop, found);
+    }
+
+    /** Used until the volume has its own thread. */
+    private static boolean awaitSpace(String what) {
+        LOG.warn("the start waits for space: {}", what);
+        try {
+            Thread.sleep(SPACE_WAIT);
+            return true;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
     }
 
     private static void close(FileDisk files) throws StartException {
@@ -127,6 +144,7 @@ public final class MemberHost {
     }
 
     private void recover(Volume volume) throws DiskFullException {
+        disk.reportTo(new Reporter());
         StateDecoder decoder = new StateDecoder();
         Recovered recovered = volume.recover(new SecureRandom().nextLong(), decoder);
         Snapshot snapshot = recovered.snapshot();
@@ -148,7 +166,7 @@ public final class MemberHost {
         }
         begin(recovered, restored);
         if (recovered.fault() == null) {
-            disk.recovered(new Reporter());
+            disk.recovered();
         }
     }
 

@@ -36,6 +36,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -82,6 +83,7 @@ public final class MemberLoop {
     private volatile boolean ready;
     private boolean diskFull;
     private Runnable onReadiness = () -> {};
+    private volatile Consumer<Member> afterStep = stepped -> {};
     private final List<Awaited> awaited = new ArrayList<>();
     private long wakeAtNanos = Long.MAX_VALUE;
     private @Nullable ScheduledFuture<?> wake;
@@ -263,6 +265,7 @@ public final class MemberLoop {
         effects.clear();
         running.step(from, happened, effects);
         carryOut(running);
+        afterStep.accept(running);
         noteChanges();
         schedule();
         meters.turned(System.nanoTime() - from, happened.size());
@@ -429,6 +432,11 @@ public final class MemberLoop {
         return ready;
     }
 
+    /** Calls {@code listener} after each step of the member. Any thread may call it. */
+    public void afterStep(Consumer<Member> listener) {
+        afterStep = listener;
+    }
+
     /** Calls {@code listener} after each change of {@link #ready}. */
     public void onReadiness(Runnable listener) {
         onReadiness = listener;
@@ -507,7 +515,8 @@ public final class MemberLoop {
                 running == null ? 0 : running.watches(),
                 replica == null ? 0 : replica.followersInSync(),
                 running == null ? 0 : running.requestsWaiting(),
-                diskFull,
+                diskFull || (replica != null && replica.spaceExhausted()),
+                snapshots.failure(state.appliedIndex()),
                 fault,
                 ready);
     }

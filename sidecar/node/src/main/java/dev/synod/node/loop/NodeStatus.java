@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param stateBytes size of the state, limited by {@code stateBytesMax}
  * @param stateMemoryBytes memory that the state uses, limited by {@code stateMemoryBytesMax}
  * @param followersInSync other voters that answer this leader and receive its entries
+ * @param snapshotFailure why it cannot write a snapshot; otherwise null
  * @param fault why it is FAULTY; otherwise null
  * @param ready whether it can serve requests
  */
@@ -60,6 +61,7 @@ public record NodeStatus(
         int followersInSync,
         int requestsWaiting,
         boolean diskFull,
+        @Nullable String snapshotFailure,
         @Nullable String fault,
         boolean ready) {
     /** The phases of the process. */

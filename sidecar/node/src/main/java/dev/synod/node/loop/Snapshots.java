@@ -6,20 +6,29 @@ import dev.synod.paxos.Bytes;
 import dev.synod.paxos.MalformedException;
 import dev.synod.paxos.Snapshot;
 import dev.synod.paxos.SnapshotAction;
+import dev.synod.paxos.SnapshotRef;
 import dev.synod.state.StateSnapshot;
 import dev.synod.storage.DamagedException;
 import dev.synod.storage.DiskFullException;
 import dev.synod.storage.SnapshotFormat;
 import dev.synod.storage.SnapshotReader;
 import dev.synod.storage.SnapshotWriter;
+import dev.synod.storage.Volume;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Carries out the snapshot operations of the member on the {@link SnapshotThread}. A state is written or
  * restored one piece at a time, so that peers get their chunks in between. Call on the event loop.
  */
 final class Snapshots {
+    private static final Logger LOG = LoggerFactory.getLogger(Snapshots.class);
+
+    /** @param neededBelow the member no longer needs the snapshot when it has applied this index */
+    private record Failure(String text, long neededBelow) {}
+
     private final DiskThread disk;
     private final LoopMeters meters;
     private final Consumer<MemberEvent> report;
@@ -27,6 +36,8 @@ final class Snapshots {
     private final Consumer<String> outdated;
     /** The newest snapshot to restore. Reading an earlier one stops, because both would not fit the heap. */
     private volatile @Nullable Snapshot restoring;
+    /** Written only on the thread of the snapshots. */
+    private volatile @Nullable Failure failure;
 
     /**
      * @param report receives events on any thread
@@ -47,13 +58,7 @@ final class Snapshots {
             case SnapshotAction.Begin begin -> disk.executeOnSnapshots(volume -> volume.begin(begin));
             case SnapshotAction.Store store -> disk.executeOnSnapshots(volume -> volume.store(store));
             case SnapshotAction.Finish finish ->
-                    disk.executeOnSnapshots(volume -> {
-                        Snapshot staged = volume.finish(finish.snapshot());
-                        report.accept(
-                                staged == null
-                                        ? new MemberEvent.StagingFailed(finish.snapshot())
-                                        : new MemberEvent.SnapshotStaged(staged));
-                    });
+                    disk.executeOnSnapshots(volume -> finish(volume, finish.snapshot()));
             case SnapshotAction.ReadChunk read ->
                     disk.executeOnSnapshots(volume -> {
                         Bytes data = volume.readChunk(
@@ -65,6 +70,20 @@ final class Snapshots {
                     throw new IllegalStateException("the member takes its snapshots itself");
             case SnapshotAction.Restore restore -> restore(restore.snapshot());
         }
+    }
+
+    private void finish(Volume volume, SnapshotRef received) {
+        Snapshot staged = volume.finish(received);
+        if (staged != null) {
+            succeeded();
+            report.accept(new MemberEvent.SnapshotStaged(staged));
+            return;
+        }
+        DiskFullException full = volume.receivingFailure();
+        if (full != null) {
+            failed(full, received.lengthBytes(), received.index());
+        }
+        report.accept(new MemberEvent.StagingFailed(received));
     }
 
     private void restore(Snapshot snapshot) {
@@ -116,7 +135,7 @@ final class Snapshots {
                 writeOn(wanted, volume.beginSnapshot(SnapshotFormat.ofLevel(wanted.level()), state.index(),
                         wanted.configuration(), wanted.seal(), state.lengthBytes()));
             } catch (DiskFullException e) {
-                notWritten(wanted);
+                notWritten(wanted, e);
             }
         });
     }
@@ -129,17 +148,42 @@ final class Snapshots {
             } else {
                 Snapshot written = writer.finish();
                 disk.writingSnapshot(false);
+                succeeded();
                 meters.snapshotWritten(written.ref().lengthBytes());
                 report.accept(new MemberEvent.SnapshotWritten(written, wanted.base()));
             }
         } catch (DiskFullException e) {
-            notWritten(wanted);
+            notWritten(wanted, e);
         }
     }
 
-    private void notWritten(WriteSnapshot wanted) {
+    private void notWritten(WriteSnapshot wanted, DiskFullException cause) {
+        failed(cause, wanted.state().lengthBytes(), Long.MAX_VALUE);
         wanted.state().close();
         disk.writingSnapshot(false);
         report.accept(new MemberEvent.SnapshotNotWritten());
+    }
+
+    private void failed(DiskFullException cause, long lengthBytes, long neededBelow) {
+        String text =
+                "a snapshot of %s bytes cannot be written: %s".formatted(lengthBytes, cause.getMessage());
+        if (failure == null) {
+            LOG.warn("{}; the member tries again, and accepts no more writes when its log is full", text);
+        }
+        failure = new Failure(text, neededBelow);
+    }
+
+    private void succeeded() {
+        if (failure != null) {
+            failure = null;
+            LOG.info("there is space for snapshots again");
+        }
+    }
+
+    /** Why the last snapshot was not written; null if it was, or if the member caught up without it. */
+    @Nullable
+    String failure(long appliedIndex) {
+        Failure last = failure;
+        return last == null || appliedIndex >= last.neededBelow() ? null : last.text();
     }
 }

@@ -103,6 +103,8 @@ public final class Metrics implements AutoCloseable {
         gauge("synod.requests.waiting", "requests waiting on this member", NodeStatus::requestsWaiting);
         gauge("synod.disk.full", "1 while commands are refused because a disk is full",
                 s -> s.diskFull() ? 1 : 0);
+        gauge("synod.snapshot.failing", "1 while the disk has no space for a snapshot",
+                s -> s.snapshotFailure() == null ? 0 : 1);
     }
 
     private void gauge(String name, String description, ToDoubleFunction<NodeStatus> value) {

@@ -31,7 +31,7 @@ final class DiskThreadTest {
                 new LoopMeters(new SimpleMeterRegistry()));
         disk.execute(used -> {
             used.recover(1);
-            disk.recovered(new DiskThread.Listener() {
+            disk.reportTo(new DiskThread.Listener() {
                 @Override
                 public void durable(long sequence) {}
 
@@ -40,6 +40,7 @@ final class DiskThreadTest {
                     told.add(full);
                 }
             });
+            disk.recovered();
             disk.awaitSpace("a removal found no space");
         });
         disk.start();
