@@ -23,7 +23,9 @@ import dev.synod.admin.v1.Role;
 import dev.synod.admin.v1.StreamBackupRequest;
 import dev.synod.admin.v1.StreamBackupResponse;
 import dev.synod.admin.v1.TransferLeadershipRequest;
+import dev.synod.member.Answer;
 import dev.synod.state.Level;
+import dev.synod.state.Reply;
 import dev.synod.state.Restore;
 import dev.synod.state.StateMachine;
 import dev.synod.state.registry.StoreRegistry;
@@ -35,6 +37,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.StatusProto;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -290,6 +293,39 @@ final class AdminTest {
 
             client.cancel(null);
             await().ignoreExceptions().until(() -> backup.get().hasNext());
+        }
+    }
+
+    @Test
+    void theOldestBackupIsEndedWhenSlowBackupsKeepMoreThanOneState() throws Exception {
+        try (var cluster = new Cluster(folder, 1)) {
+            cluster.awaitLeader();
+            var admin = admin(cluster.nodes.getFirst());
+            replaceAllValues(cluster);
+            var older = admin.streamBackup(StreamBackupRequest.getDefaultInstance());
+            older.next();
+            replaceAllValues(cluster);
+            var newer = admin.streamBackup(StreamBackupRequest.getDefaultInstance());
+            newer.next();
+            replaceAllValues(cluster);
+
+            assertRefused(() -> older.forEachRemaining(part -> {}), Status.Code.UNAVAILABLE, "BUSY",
+                    "needs the memory");
+            StreamBackupResponse last = newer.next();
+            while (newer.hasNext()) {
+                last = newer.next();
+            }
+            assertThat(last.hasEnd()).isTrue();
+        }
+    }
+
+    /** A write is refused until the leader has dropped the history of the earlier ones. */
+    private static void replaceAllValues(Cluster cluster) {
+        for (int i = 0; i < 13; i++) {
+            String key = "key-" + i;
+            await().atMost(Duration.ofMinutes(1)).pollDelay(Duration.ZERO).until(
+                    () -> cluster.put(0, key, "x".repeat(1_000_000))
+                            .get() instanceof Answer.Replied(long _, Reply.Committed _));
         }
     }
 

@@ -449,6 +449,16 @@ public final class StateMachine {
         return new StateSnapshot(header(), elements, bytes(), digest());
     }
 
+    /** The memory of the pages that the state has replaced, and that open captures still need. */
+    public long capturedBytes() {
+        return ledger.pages().capturedBytes();
+    }
+
+    /** The part of {@link #memoryBytes()} outside pages. A capture may keep that much besides its pages. */
+    public long objectBytes() {
+        return Math.max(0, memoryBytes() - ledger.pages().liveBytes());
+    }
+
     /** Leaves the free pages of the state to the garbage collector, when their memory is needed elsewhere. */
     public void trimMemory() {
         ledger.pages().trim();

@@ -73,7 +73,6 @@ import org.jspecify.annotations.Nullable;
 public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final int BACKUP_FORMAT = 1;
-    /** Data that is changed or deleted during a backup stays in memory until that backup ends. */
     private static final int BACKUPS_MAX = 2;
 
     private final MemberHost host;
@@ -83,6 +82,7 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
     private final AdminIdentity identity;
     private final PeerSecurity security;
     private final StatusMessages statuses;
+    private final BackupMemory backupMemory = new BackupMemory();
     private int backups;
 
     /**
@@ -101,6 +101,7 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
         this.identity = identity;
         this.security = security;
         this.statuses = new StatusMessages(identity, security);
+        host.loop().afterStep(backupMemory::check);
     }
 
     /** The status of a call whose client does not have a required role. */
@@ -475,7 +476,9 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
                             .setConfiguration(StatusMessages.of(status.configuration()))
                             .setVersion(identity.version()))
                     .build());
-            return new BackupStream(stream, bulk, loop, snapshot);
+            var backup = new BackupStream(stream, bulk, loop, snapshot);
+            backupMemory.add(backup, state);
+            return backup;
         }).whenComplete((backup, thrown) -> {
             if (thrown != null) {
                 stream.onError(error(thrown));

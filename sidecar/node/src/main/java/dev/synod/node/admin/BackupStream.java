@@ -10,12 +10,16 @@ import io.grpc.stub.ServerCallStreamObserver;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Sends the state to one client in chunks. The bulk thread encodes a chunk only after the client has received
  * the previous one, so a slow client uses the memory of one chunk. Call it on the event loop.
  */
 final class BackupStream {
+    private static final Logger LOG = LoggerFactory.getLogger(BackupStream.class);
+
     private final ServerCallStreamObserver<StreamBackupResponse> stream;
     private final BulkThread bulk;
     private final Executor loop;
@@ -23,6 +27,7 @@ final class BackupStream {
     private final MessageDigest digest;
     private long lengthBytes;
     private boolean encoding;
+    /** Set on the event loop, under the lock with which the bulk thread reads it. */
     private boolean ended;
 
     BackupStream(ServerCallStreamObserver<StreamBackupResponse> stream, BulkThread bulk, Executor loop,
@@ -44,7 +49,7 @@ final class BackupStream {
             return;
         }
         if (stream.isCancelled()) {
-            snapshot.close();
+            end();
             return;
         }
         if (!stream.isReady()) {
@@ -52,16 +57,36 @@ final class BackupStream {
         }
         encoding = true;
         bulk.execute(() -> {
-            Bytes chunk = snapshot.hasNext() ? snapshot.next() : Bytes.EMPTY;
+            Bytes chunk = nextChunk();
             digest.update(chunk.array());
             loop.execute(() -> send(chunk));
         });
     }
 
+    private synchronized Bytes nextChunk() {
+        return !ended && snapshot.hasNext() ? snapshot.next() : Bytes.EMPTY;
+    }
+
+    private synchronized void end() {
+        ended = true;
+        snapshot.close();
+    }
+
+    boolean hasEnded() {
+        return ended;
+    }
+
+    /** Gives up the snapshot at once. The client gets the error after the chunks that it has not read yet. */
+    void abort(String why) {
+        LOG.warn("{}", why);
+        end();
+        stream.onError(AdminErrors.busy(why));
+    }
+
     private void send(Bytes chunk) {
         encoding = false;
-        if (stream.isCancelled()) {
-            snapshot.close();
+        if (ended || stream.isCancelled()) {
+            end();
             return;
         }
         if (chunk.length() > 0) {
@@ -71,7 +96,7 @@ final class BackupStream {
             pump();
             return;
         }
-        ended = true;
+        end();
         stream.onNext(StreamBackupResponse.newBuilder().setEnd(StreamBackupResponse.End.newBuilder()
                 .setLengthBytes(lengthBytes).setSha256(ByteString.copyFrom(digest.digest()))).build());
         stream.onCompleted();

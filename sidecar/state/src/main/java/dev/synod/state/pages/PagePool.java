@@ -31,6 +31,8 @@ public final class PagePool {
     private final List<PageList> returned = new ArrayList<>();
     private volatile boolean anyReturned;
     private int livePages;
+    /** The pages that the state or a capture refers to. */
+    private int usedPages;
     private long createdPages;
 
     /** A pool with pages of {@link #PAGE_BYTES}. */
@@ -62,6 +64,17 @@ public final class PagePool {
         return livePages;
     }
 
+    /** The size of the pages with current elements. */
+    public long liveBytes() {
+        return (long) livePages * pageBytes;
+    }
+
+    /** The size of the pages that only open captures need. */
+    public long capturedBytes() {
+        collect();
+        return (long) (usedPages - livePages) * pageBytes;
+    }
+
     /** The number of pages that were allocated because none was free. */
     public long createdPages() {
         return createdPages;
@@ -82,6 +95,7 @@ public final class PagePool {
         }
         page.references = 1;
         livePages++;
+        usedPages++;
         return page;
     }
 
@@ -94,6 +108,7 @@ public final class PagePool {
     private void release(Page page) {
         page.references--;
         if (page.references == 0) {
+            usedPages--;
             page.clear();
             if (overwritesFreed) {
                 Arrays.fill(page.array, GARBAGE);
