@@ -59,7 +59,11 @@ final class LockWork implements Work {
             journalled.acquired(operation, handle.fencingToken().value());
             return handle;
         } catch (LockTimeoutException busy) {
-            journalled.acquired(operation, 0);
+            if (busy.getCause() instanceof CoordinationException unanswered) {
+                journal.write(Journalled.failed(operation, unanswered));
+            } else {
+                journalled.acquired(operation, 0);
+            }
             return null;
         } catch (CoordinationException failed) {
             journal.write(Journalled.failed(operation, failed));

@@ -29,8 +29,10 @@ public record CallError(String code, String reason, String cause, boolean maybeA
         TIMED_OUT,
         /** The claim does not exist, or cannot exist. */
         ABSENT,
-        /** Another call would fail too. */
-        FINAL
+        /** The client does not have the right to hold. */
+        DENIED,
+        /** Any other refusal. */
+        OTHER
     }
 
     Kind kind() {
@@ -43,19 +45,22 @@ public record CallError(String code, String reason, String cause, boolean maybeA
             case "CONNECTION_LIMIT" -> Kind.CONNECTION_FULL;
             case "STATE_DIVERGED", "DEFECT" -> Kind.NEEDS_REPAIR;
             case "LOCK_WAIT_TIMEOUT" -> Kind.TIMED_OUT;
-            case "LOCK_NOT_HELD", "SESSION_EXPIRED", "SESSION_NOT_FOUND" -> Kind.ABSENT;
+            case "LOCK_NOT_HELD", "CANDIDATE_NOT_FOUND" -> Kind.ABSENT;
+            case "SESSION_EXPIRED", "SESSION_NOT_FOUND" -> Kind.ABSENT;
             default -> switch (code) {
                 case "UNAVAILABLE", "CANCELLED", "UNKNOWN", "INTERNAL", "DEADLINE_EXCEEDED" -> Kind.TEMPORARY;
                 case "RESOURCE_EXHAUSTED" -> Kind.NEEDS_REPAIR;
                 case "UNAUTHENTICATED" -> Kind.UNAUTHENTICATED;
                 case "INVALID_ARGUMENT" -> Kind.ABSENT;
-                default -> Kind.FINAL;
+                case "PERMISSION_DENIED" -> Kind.DENIED;
+                default -> Kind.OTHER;
             };
         };
     }
 
     /** Whether the call may have taken effect, or may still do so. */
     boolean hasUnknownOutcome() {
-        return maybeApplied || kind() == Kind.TEMPORARY || code.equals("INTERNAL");
+        boolean wasTurnedAway = code.equals("UNAVAILABLE") && !reason.isEmpty(); // by a sidecar, which knows
+        return maybeApplied || kind() == Kind.TEMPORARY && !wasTurnedAway || code.equals("INTERNAL");
     }
 }

@@ -66,8 +66,8 @@ public final class Claim {
     private boolean needsCheck;
 
     private @Nullable Call call;
-    /** When the sidecar began to refuse the token; null while it accepts it. */
-    private @Nullable Long unauthenticatedNanos;
+    /** When the sidecar began to refuse the calls; null while it answers them. */
+    private @Nullable Long refusedNanos;
     private boolean isWithdrawing;
     private boolean isStopped;
 
@@ -306,8 +306,8 @@ public final class Claim {
             case TEMPORARY, OVERLOADED -> true;
             case CONNECTION_FULL -> exists || !isElection; // waits for locks end, but campaigns stay open
             case NEEDS_REPAIR -> exists;
-            case UNAUTHENTICATED -> (exists || isUncertain) && mayGetToken();
-            case TIMED_OUT, ABSENT, FINAL -> false;
+            case UNAUTHENTICATED -> (exists || isUncertain) && isRefusedOnlyRecently();
+            case TIMED_OUT, ABSENT, DENIED, OTHER -> false;
         };
         if (repeats) {
             repeat(step, error);
@@ -330,9 +330,10 @@ public final class Claim {
 
     private void withdrawalFailed(Step step, CallError error) {
         CallError.Kind kind = error.kind();
+        boolean mayLast = kind == CallError.Kind.UNAUTHENTICATED || kind == CallError.Kind.OTHER;
         if (kind == CallError.Kind.ABSENT && !error.maybeApplied()) {
             withdrawn(step, 0);
-        } else if (kind == CallError.Kind.FINAL || kind == CallError.Kind.UNAUTHENTICATED && !mayGetToken()) {
+        } else if (kind == CallError.Kind.DENIED || mayLast && !isRefusedOnlyRecently()) {
             isStopped = true;
             endRequest();
             session.giveUp(error);
@@ -343,12 +344,12 @@ public final class Claim {
         }
     }
 
-    /** A client and its sidecar do not get a new token at the same moment, so they have one TTL for it. */
-    private boolean mayGetToken() {
-        if (unauthenticatedNanos == null) {
-            unauthenticatedNanos = session.nowNanos();
+    /** A refusal has one TTL to pass: a client and its sidecar do not get a new token at the same moment. */
+    private boolean isRefusedOnlyRecently() {
+        if (refusedNanos == null) {
+            refusedNanos = session.nowNanos();
         }
-        return session.nowNanos() - unauthenticatedNanos < session.ttlNanos();
+        return session.nowNanos() - refusedNanos < session.ttlNanos();
     }
 
     /** One call. Results that arrive after the claim has cancelled it are ignored. */
@@ -398,7 +399,9 @@ public final class Claim {
          */
         public void answered(long current) {
             ifCurrent(() -> {
-                unauthenticatedNanos = null;
+                if (step != Step.CANCEL) { // the release that follows may be the call that is refused
+                    refusedNanos = null;
+                }
                 if (step == Step.CAMPAIGN) {
                     endRequestId();
                 } else {

@@ -46,7 +46,7 @@ class ClaimTest {
 
         failFor(1, "UNAVAILABLE", "NO_LEADER");
 
-        assertThat(seen).containsExactly("ACQUIRE", "unanswered NO_LEADER", "CANCEL");
+        assertThat(seen).containsExactly("ACQUIRE", "unanswered NO_LEADER", "idle");
     }
 
     @Test

@@ -32,6 +32,8 @@ public final class Coordination implements AutoCloseable {
     private final Duration connectTimeout;
     private final ReentrantLock renewing = new ReentrantLock();
     private volatile @Nullable Session session;
+    /** A session that was given up still needs the connection while its work stops. */
+    private volatile CompletableFuture<Void> earlierSessions = CompletableFuture.completedFuture(null);
     private volatile boolean closed;
 
     private Coordination(Client client, Session.@Nullable Settings settings, Duration connectTimeout) {
@@ -104,6 +106,7 @@ public final class Coordination implements AutoCloseable {
                                 .formatted(old));
             }
             Session fresh = opened(wanted);
+            earlierSessions = CompletableFuture.allOf(earlierSessions, old.close(false));
             session = fresh;
             return fresh;
         } finally {
@@ -141,27 +144,24 @@ public final class Coordination implements AutoCloseable {
      */
     @Override
     public void close() {
-        if (closed) {
-            return; // for example from a callback for which the first close waits
-        }
         renewing.lock();
         try {
             if (closed) {
-                return;
+                return; // for example from a callback for which the first close waits
             }
             closed = true;
-            Session now = session;
-            CompletableFuture<Void> ended = now == null
-                    ? CompletableFuture.completedFuture(null)
-                    : now.close(!client.callbacks().isInside());
-            if (now == null || !now.isInsideBlock() && await(ended)) {
-                disconnect();
-            } else {
-                // Without the connection, the sidecar would release the locks of tasks that still run.
-                Futures.whenDone(ended, (nothing, failure) -> client.callbacks().execute(this::disconnect));
-            }
         } finally {
             renewing.unlock();
+        }
+        Session now = session;
+        CompletableFuture<Void> ended = now == null
+                ? earlierSessions
+                : CompletableFuture.allOf(earlierSessions, now.close(!client.callbacks().isInside()));
+        if (now == null || !now.isInsideBlock() && await(ended)) {
+            disconnect();
+        } else {
+            // Without the connection, the sidecar would release the locks of tasks that still run.
+            Futures.whenDone(ended, (nothing, failure) -> client.callbacks().execute(this::disconnect));
         }
     }
 

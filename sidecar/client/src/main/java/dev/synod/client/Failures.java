@@ -115,8 +115,8 @@ final class Failures {
     private static String ofTransport(Status status) {
         if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
             return """
-                    no response in time: the sidecar is not running or hangs, or the cluster has no leader; \
-                    check both with synodctl status, and try again""";
+                    no response in time: the sidecar is not running, hangs or is overloaded, or the cluster \
+                    has no leader; check both with synodctl status, and try again""";
         }
         @Nullable
         Throwable cause = status.getCause();

@@ -145,16 +145,13 @@ final class LockClaim implements Owned, ClaimOwner {
     }
 
     /** Closes a handle. The last one releases the lock, unless another request of this owner needs it. */
-    CompletableFuture<Void> close(LockHandle handle, Grant of) {
-        of.handles.remove(handle);
-        if (of.handles.isEmpty()) {
-            release(of);
-        }
+    CompletableFuture<Void> close(LockHandle handle) {
+        release(List.of(handle));
         return released;
     }
 
-    private void release(Grant unused) {
-        if (grant == unused) {
+    private void release(List<LockHandle> unused) {
+        if (grant != null && grant.handles.removeAll(unused) && grant.handles.isEmpty()) {
             grant = null;
             if (asking == null) {
                 released = new CompletableFuture<>();
@@ -171,7 +168,8 @@ final class LockClaim implements Owned, ClaimOwner {
         if (state == SessionState.JEOPARDY && held != null && held.loss == null) {
             notifyHandles(Loss.GUARANTEE_ENDED);
             // If the session still exists, the lock keeps others out while the work stops.
-            client.loop().later(() -> release(held), session.ttl().toNanos());
+            List<LockHandle> lost = List.copyOf(held.handles);
+            client.loop().later(() -> release(lost), session.ttl().toNanos());
         }
     }
 
@@ -219,6 +217,9 @@ final class LockClaim implements Owned, ClaimOwner {
     @Override
     public void granted(long token) {
         Grant held = grant == null || grant.loss != null ? new Grant(token) : grant;
+        if (held != grant) {
+            held.handles.addAll(handles()); // they stay lost, but their work may not have stopped yet
+        }
         grant = held;
         LockHandle handle = new LockHandle(this, held);
         held.handles.add(handle);

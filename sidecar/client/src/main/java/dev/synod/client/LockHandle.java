@@ -184,7 +184,7 @@ public final class LockHandle implements AutoCloseable {
 
     private void release() {
         claim.client().loop().executeHere(() -> Futures.whenDone(
-                claim.close(this, grant), (nothing, failure) -> released.complete(null)));
+                claim.close(this), (nothing, failure) -> released.complete(null)));
     }
 
     CompletableFuture<Void> whenReleased() {

@@ -324,6 +324,23 @@ class LockTest {
     }
 
     @Test
+    void aNewHandleOfAnOwnerDoesNotReleaseUnderItsLostOne() throws Exception {
+        sidecar.acquire.nextAnswer(granted(7)).nextAnswer(granted(7));
+        NamedLock lock = coordination.lock("a").owner("me");
+        CompletableFuture<Loss> loss = new CompletableFuture<>();
+        LockHandle lost = lock.acquire(LONG).onLost(loss::complete);
+        time.pauseProcess(10 * sidecar.ttl().toNanos());
+        loss.get();
+        await().until(() -> coordination.session().state() == SessionState.ACTIVE);
+
+        lock.acquire(LONG).close();
+
+        assertThat(sidecar.release.requests()).isEmpty();
+        lost.close();
+        assertThat(only(sidecar.release.requests()).getFencingToken()).isEqualTo(7);
+    }
+
+    @Test
     void isLostWhenItWasBrokenWhileTheStreamWasInterrupted() throws Exception {
         LockHandle handle = coordination.lock("a").acquire(LONG);
         sidecar.check.nextAnswer(CheckFencingTokenResponse.newBuilder()

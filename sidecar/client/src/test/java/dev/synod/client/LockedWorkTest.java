@@ -53,6 +53,7 @@ class LockedWorkTest {
 
         signalled.await();
         flush();
+        assertThatThrownBy(coordination::renew).isInstanceOf(IllegalStateException.class);
         assertThat(sidecar.closed).isEmpty();
         handle.close();
         closing.join();

@@ -9,6 +9,7 @@ import dev.synod.cli.output.Notices;
 import dev.synod.cli.sidecar.ClientOptions;
 import dev.synod.cli.sidecar.SidecarOptions;
 import dev.synod.client.Coordination;
+import dev.synod.client.CoordinationException;
 import dev.synod.client.LockHandle;
 import dev.synod.client.LockMode;
 import dev.synod.client.LockTimeoutException;
@@ -93,6 +94,9 @@ final class UnderLock {
         try {
             return lock.acquire(patience);
         } catch (LockTimeoutException e) {
+            if (e.getCause() instanceof CoordinationException unanswered) {
+                throw unanswered; // the lock may be free
+            }
             throw new CommandException(ExitStatus.BUSY,
                     "the lock %s could not be acquired within %s; synodctl lock show %s shows the holder"
                             .formatted(name, Spans.rough(patience), name),

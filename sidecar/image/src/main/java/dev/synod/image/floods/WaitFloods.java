@@ -32,10 +32,14 @@ final class WaitFloods {
     /** The holder must be able to release the lock, however many calls wait. */
     private static void waiters(Members members, Tally tally) throws InterruptedException {
         try (Coordination application = application(members)) {
-            LockHandle first = application.lock("flood/crowd").acquire(PATIENCE);
+            LockHandle first = application.lock("flood/crowd-0").acquire(PATIENCE);
+            int locks = 5; // the client sends only 256 waits for each
+            for (int i = 1; i < locks; i++) {
+                application.lock("flood/crowd-" + i).acquire(PATIENCE);
+            }
             List<CompletableFuture<LockHandle>> waiting = new ArrayList<>();
             for (int i = 0; i < 1_100; i++) {
-                waiting.add(application.lock("flood/crowd").owner("waiter-" + i).acquireAsync());
+                waiting.add(application.lock("flood/crowd-" + i % locks).acquireAsync());
             }
             Calls.hold(3);
             CompletableFuture<Void> released = first.closeAsync();

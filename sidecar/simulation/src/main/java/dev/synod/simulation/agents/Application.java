@@ -36,7 +36,7 @@ final class Application implements ClaimSession {
     private static final long CALL_NANOS_MAX = 4_000 * MILLISECOND_NANOS;
     private static final int UNANSWERED_MAX = 4;
     /** So small that requests wait for ids, and are waived. */
-    private static final int WINDOW_SPAN = 8;
+    private static final int SMALL_SPAN = 8;
     private static final Bytes SECRET = Bytes.of(new byte[Limits.SECRET_HASH_BYTES]);
 
     private final Pods pods;
@@ -47,7 +47,7 @@ final class Application implements ClaimSession {
     private final List<Socket> previous = new ArrayList<>();
     /** When the request to attach (0) and the unanswered heartbeats of the current stream were sent. */
     private final TreeMap<Long, Long> sentNanos = new TreeMap<>();
-    private final RequestWindow window = new RequestWindow(WINDOW_SPAN);
+    private final RequestWindow window;
     private final List<Worker> workers = new ArrayList<>();
     /** The receivers of the open calls. */
     private final TreeMap<Long, Consumer<Frame>> calls = new TreeMap<>();
@@ -64,6 +64,7 @@ final class Application implements ClaimSession {
         this.pod = pod;
         this.oracle = oracle;
         this.ttlNanos = pods.knobs().get(Knob.SESSION_TTL);
+        this.window = new RequestWindow(pods.random().chance(0.2) ? SMALL_SPAN : RequestWindow.SPAN_MAX);
         this.direct = pods.random().chance(0.7);
         pod.after(pods.random().below(ttlNanos / 10), this::beat);
         pod.after(0, this::work);
@@ -265,6 +266,7 @@ final class Application implements ClaimSession {
                 ? new Request(session, id, window.ackedBelow(id))
                 : Request.unremembered(session);
         var put = new Operation.Put(PromiseOracle.NAME, Bytes.of(tag.getBytes(StandardCharsets.UTF_8)), 0);
+        oracle.writes(tag, this);
         call(Command.Commit.of(request, put), 0, frame -> {
             if (frame instanceof Frame.End end) {
                 if (end.ending() != Ending.COMPLETED && !end.maybeApplied()) {
@@ -300,6 +302,9 @@ final class Application implements ClaimSession {
 
     @Override
     public void giveUp(CallError refusal) {
+        if (!isDenied) {
+            throw new IllegalStateException(pod + " has its rights, but gives up after " + refusal);
+        }
         pods.count(GIVES_UP);
         pod.after(0, () -> pods.replace(this));
     }

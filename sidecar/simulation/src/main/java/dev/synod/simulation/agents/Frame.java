@@ -31,7 +31,7 @@ sealed interface Frame {
 
     record ReadGeneration(long id, long session) implements Frame {}
 
-    /** @param waitNanos how long an acquire waits for other clients */
+    /** A command. An acquire waits {@code waitNanos} for other clients. */
     record Call(long id, Command command, long waitNanos) implements Frame {}
 
     record Cancel(long id) implements Frame {}
@@ -47,10 +47,10 @@ sealed interface Frame {
     /** A response, or a message of a campaign, in which {@link Reply.Done} means deposed. */
     record Answer(long id, Reply reply, boolean isGrant) implements Frame, Opaque {}
 
-    /** @param error has no meaning if the call was completed */
+    /** The end of a call or a stream. The error has no meaning if it was completed. */
     record End(long id, Ending ending, CallError error) implements Frame, Opaque {
         End(long id, Ending ending, boolean maybeApplied) {
-            this(id, ending, new CallError("UNAVAILABLE", "", "", maybeApplied, null));
+            this(id, ending, new CallError("UNAVAILABLE", "SIDECAR_UNAVAILABLE", "", maybeApplied, null));
         }
 
         boolean maybeApplied() {

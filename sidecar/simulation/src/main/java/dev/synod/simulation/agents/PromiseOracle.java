@@ -7,10 +7,12 @@ import dev.synod.simulation.port.Oracle;
 import dev.synod.simulation.port.ProgramView;
 import dev.synod.simulation.port.WorldFacts;
 import dev.synod.state.Applied;
+import dev.synod.state.Claimant;
 import dev.synod.state.StateEvent;
 import dev.synod.state.StateMachine;
 import dev.synod.state.registry.StoreRegistry;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -33,8 +35,12 @@ final class PromiseOracle implements Oracle {
     private final TreeSet<Long> ended = new TreeSet<>();
     private final TreeSet<String> written = new TreeSet<>();
     private final TreeSet<String> denied = new TreeSet<>();
+    /** The workers that were idle when a write was sent, by its tag. */
+    private final TreeMap<String, List<Idle>> idleBefore = new TreeMap<>();
     private @Nullable WorldFacts facts;
     private @Nullable StateMachine state;
+
+    private record Idle(Worker worker, long requests) {}
 
     PromiseOracle(ChosenLog chosen) {
         this.chosen = chosen;
@@ -73,14 +79,13 @@ final class PromiseOracle implements Oracle {
             if (application != null) {
                 checkSession(application);
             }
-        } else if (event instanceof StateEvent.OfLock || event instanceof StateEvent.OfElection) {
-            bySession.values().forEach(application -> application.workers().forEach(this::checkClaim));
         } else if (event instanceof StateEvent.ValuePut put && put.value().key().equals(NAME)) {
             String tag = new String(put.value().value().array(), StandardCharsets.UTF_8);
             if (!written.add(tag)) {
                 throw new Violation("exactly-once", "the write " + tag + " took effect twice");
             }
             checkWrite(tag);
+            Objects.requireNonNull(idleBefore.remove(tag)).forEach(this::checkClaim);
         }
     }
 
@@ -103,15 +108,25 @@ final class PromiseOracle implements Oracle {
         }
     }
 
-    /** A worker whose claim has reported that nothing is left must have no grant. */
-    void checkClaim(Worker worker) {
-        if (!worker.isIdle()) {
+    /**
+     * An application sends a write. When that is in the log, a worker that has been idle since now must have
+     * no claim. An earlier check could miss a release whose member crashed in the step that answered it.
+     */
+    void writes(String tag, Application application) {
+        idleBefore.put(tag, application.workers().stream().filter(Worker::isIdle)
+                .map(worker -> new Idle(worker, worker.requests())).toList());
+    }
+
+    private void checkClaim(Idle idle) {
+        Worker worker = idle.worker;
+        if (worker.requests() != idle.requests) {
             return;
         }
-        long token = Objects.requireNonNull(state).tokenOf(worker.domain(), NAME, worker.claimant());
-        if (token != 0) {
-            throw new Violation("unwanted",
-                    worker + " has token " + token + ", but neither knows nor wants it");
+        StateMachine replay = Objects.requireNonNull(state);
+        Claimant claimant = worker.claimant();
+        if (replay.claimsLock(NAME, claimant) || replay.positionOf(NAME, claimant) > 0
+                || replay.tokenOf(worker.domain(), NAME, claimant) != 0) {
+            throw new Violation("unwanted", worker + " has a claim that it neither knows nor wants");
         }
     }
 

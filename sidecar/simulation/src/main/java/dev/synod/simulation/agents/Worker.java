@@ -33,6 +33,7 @@ final class Worker implements ClaimOwner {
     private final Claim claim;
     private boolean isWaiting;
     private boolean isIdle = true;
+    private long requests;
     private long token;
 
     Worker(Pods pods, Application application, PromiseOracle oracle, Domain domain, String name) {
@@ -68,6 +69,10 @@ final class Worker implements ClaimOwner {
         return isIdle;
     }
 
+    long requests() {
+        return requests;
+    }
+
     /** The token with which it considers itself the holder; 0 if it does not. */
     long heldToken() {
         return application.reliesForNanos() > 0 ? token : 0;
@@ -95,6 +100,7 @@ final class Worker implements ClaimOwner {
         } else if (pods.random().chance(0.3)) {
             isWaiting = true;
             isIdle = false;
+            requests++;
             long limitNanos = pods.random().chance(0.3) ? 0 : pods.random().below(2_000 * MILLISECOND_NANOS);
             claim.request(pods.random().chance(0.5) ? Claim.UNLIMITED : limitNanos);
         }
@@ -183,7 +189,6 @@ final class Worker implements ClaimOwner {
     @Override
     public void idle() {
         isIdle = true;
-        oracle.checkClaim(this);
     }
 
     @Override
