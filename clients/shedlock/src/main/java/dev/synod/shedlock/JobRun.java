@@ -69,6 +69,11 @@ public final class JobRun {
         return Optional.ofNullable(STARTED.get().peekFirst());
     }
 
+    /** Returns whether the current thread has started this run, and has not yet returned from the job. */
+    public boolean isOnCurrentThread() {
+        return STARTED.get().contains(this);
+    }
+
     /** Returns the lock of this run. Do not close it. */
     public LockHandle lock() {
         return handle;
@@ -164,6 +169,8 @@ public final class JobRun {
             if (endPart()) {
                 handle.close();
                 ended.complete(null);
+            } else {
+                handle.detachBlock();
             }
         }
 

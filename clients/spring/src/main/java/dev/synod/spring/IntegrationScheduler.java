@@ -34,6 +34,8 @@ final class IntegrationScheduler implements BeanFactoryPostProcessor {
                 && !hasOwn(beans, IntegrationFlow.class)) {
             RootBeanDefinition hidden = new RootBeanDefinition(Untyped.class);
             hidden.getConstructorArgumentValues().addIndexedArgumentValue(0, scheduler);
+            // Otherwise Spring would create the bean too early, only to ask for its type.
+            hidden.setAttribute(FactoryBean.OBJECT_TYPE_ATTRIBUTE, Object.class);
             registry.removeBeanDefinition(NAME);
             registry.registerBeanDefinition(NAME, hidden);
         }

@@ -1,10 +1,14 @@
 package dev.synod.spring;
 
+import dev.synod.client.Coordination;
 import java.lang.reflect.Modifier;
+import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
+import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,7 +21,7 @@ import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.scheduling.annotation.Scheduled;
-import org.springframework.scheduling.config.TaskManagementConfigUtils;
+import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.util.ClassUtils;
 
 /** Fails the start, or warns, if a method with {@code @SchedulerLock} would run unlocked or never. */
@@ -64,8 +68,8 @@ final class JobChecks implements BeanPostProcessor, SmartInitializingSingleton {
     }
 
     private void check(Object bean, JobMethod job, SchedulerLock lock) {
-        if (AnnotatedElementUtils.hasAnnotation(job.method(), Scheduled.class) && !beans
-                .containsBean(TaskManagementConfigUtils.SCHEDULED_ANNOTATION_PROCESSOR_BEAN_NAME)) {
+        if (AnnotatedElementUtils.hasAnnotation(job.method(), Scheduled.class)
+                && !hasBean(ScheduledAnnotationBeanPostProcessor.class)) {
             LOG.warn("the job {} is never scheduled, because the application has no @EnableScheduling", job);
         }
         boolean methodsAreIntercepted = beans.getBean(JobInterceptor.Installer.class).isInstalled();
@@ -91,16 +95,31 @@ final class JobChecks implements BeanPostProcessor, SmartInitializingSingleton {
     }
 
     private void checkForOtherProvider(JobMethod job, SchedulerLock lock) {
-        if (lock.lockAtMostFor().isBlank()
-                && beans.getBeanNamesForType(SynodAutoConfiguration.Jobs.Annotations.class).length > 0) {
-            throw new StartFailure("""
-                    The job %s has no lockAtMostFor, and its LockProvider is not that of Synod. If its \
-                    process died, it would never run again.""".formatted(job),
-                    "Set lockAtMostFor in @SchedulerLock, or defaultLockAtMostFor in @EnableSchedulerLock.");
+        if (lock.lockAtMostFor().isBlank() && hasBean(SynodAutoConfiguration.Jobs.Annotations.class)) {
+            String risk = """
+                    The job %s has no lockAtMostFor. Unless its LockProvider wraps that of Synod, the job \
+                    never runs again after its process has died.""".formatted(job);
+            if (!someProviderUsesSynod()) {
+                throw new StartFailure(risk, """
+                        Set lockAtMostFor in @SchedulerLock, or defaultLockAtMostFor in \
+                        @EnableSchedulerLock.""");
+            }
+            LOG.warn(risk);
         }
         if (job.isReactive()) {
-            LOG.warn("the reactive job {} runs unlocked, because its LockProvider is not that of Synod", job);
+            LOG.warn("the reactive job {} runs unlocked; it needs the unwrapped LockProvider of Synod", job);
         }
+    }
+
+    /** A wrapper cannot be recognized by its type, but its bean depends on the client. */
+    private boolean someProviderUsesSynod() {
+        List<String> providers = List.of(beans.getBeanNamesForType(LockProvider.class));
+        return Stream.of(beans.getBeanNamesForType(Coordination.class))
+                .flatMap(client -> Stream.of(beans.getDependentBeans(client))).anyMatch(providers::contains);
+    }
+
+    private boolean hasBean(Class<?> type) {
+        return beans.getBeanNamesForType(type, true, false).length > 0;
     }
 
     private static void require(JobMethod job, String type, String library) {

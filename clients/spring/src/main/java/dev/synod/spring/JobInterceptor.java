@@ -37,16 +37,13 @@ final class JobInterceptor implements MethodInterceptor {
         JobMethod job =
                 new JobMethod(Objects.requireNonNull(invocation.getThis()).getClass(),
                         invocation.getMethod());
-        if (!job.isLockedBySynod(beans)) {
-            return shedLock.invoke(invocation);
-        }
-        if (job.isReactive()) {
+        if (job.isReactive() && job.isLockedBySynod(beans)) {
             return new ReactiveJob(shedLock, (ProxyMethodInvocation) invocation).result();
         }
         Optional<JobRun> outer = JobRun.current();
         return shedLock.invoke(new JobCall(invocation, call -> {
             Optional<JobRun> run = JobRun.current();
-            // ShedLock starts no run for a job whose lock this thread already has.
+            // There is no new run with another provider, or if this thread already has the lock.
             return run.equals(outer) ? call.proceed() : run(call, run.orElseThrow());
         }));
     }

@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,15 +39,15 @@ final class LockedWork implements SmartLifecycle, ApplicationListener<ContextClo
     private volatile @Nullable Thread closer;
     private volatile boolean running;
 
-    private record Work(String name, Thread thread, CompletableFuture<Void> ended) {}
+    private record Work(String name, BooleanSupplier isOnCurrentThread, CompletableFuture<Void> ended) {}
 
     LockedWork(ConfigurableApplicationContext context) {
         this.context = context;
     }
 
-    /** Registers work of this thread. The result ends it, and may be run more than once. */
-    Runnable begin(String name) {
-        Work work = new Work(name, Thread.currentThread(), new CompletableFuture<>());
+    /** Registers work. The result ends it, and may be run more than once. */
+    Runnable begin(String name, BooleanSupplier isOnCurrentThread) {
+        Work work = new Work(name, isOnCurrentThread, new CompletableFuture<>());
         open.add(work);
         return () -> {
             open.remove(work);
@@ -93,7 +94,8 @@ final class LockedWork implements SmartLifecycle, ApplicationListener<ContextClo
     @Override
     public void stop(Runnable done) {
         stop();
-        List<Work> awaited = open.stream().filter(work -> closer != null && work.thread != closer).toList();
+        List<Work> awaited = open.stream()
+                .filter(work -> closer != null && !work.isOnCurrentThread.getAsBoolean()).toList();
         awaited.forEach(work -> LOG.info("the shutdown waits for {}", work.name));
         CompletableFuture.allOf(awaited.stream().map(Work::ended).toArray(CompletableFuture<?>[]::new))
                 .thenRun(done);

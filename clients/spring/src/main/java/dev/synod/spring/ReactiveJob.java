@@ -99,8 +99,8 @@ final class ReactiveJob {
             stopped.completeOnTimeout(true, STOP_SECONDS, TimeUnit.SECONDS);
         };
         Mono<Object> released = Mono.create(sink -> run.ended().thenRun(sink::success));
-        return work.doOnError(stopped::completeExceptionally)
-                .takeUntilOther(Mono.create(sink -> lock.onLost(sink::success)))
+        return work.takeUntilOther(Mono.create(sink -> lock.onLost(sink::success)))
+                .doOnError(stopped::completeExceptionally) // not earlier: its signal would hide the error
                 .concatWith(Mono.fromRunnable(lock::ensureHeld))
                 .doOnComplete(() -> stopped.complete(true))
                 .doOnError(failure -> cancelled.run()).doOnCancel(cancelled)

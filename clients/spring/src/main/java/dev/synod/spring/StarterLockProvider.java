@@ -1,8 +1,11 @@
 package dev.synod.spring;
 
+import dev.synod.client.Coordination;
 import dev.synod.shedlock.JobRun;
 import dev.synod.shedlock.SynodLockProvider;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
@@ -13,11 +16,14 @@ import org.slf4j.LoggerFactory;
 final class StarterLockProvider implements ExtensibleLockProvider {
     private static final Logger LOG = LoggerFactory.getLogger(SynodLockProvider.class);
 
+    private final Coordination client;
     private final SynodLockProvider provider;
     private final LockObservations observations;
     private final LockedWork work;
 
-    StarterLockProvider(SynodLockProvider provider, LockObservations observations, LockedWork work) {
+    StarterLockProvider(Coordination client, SynodLockProvider provider, LockObservations observations,
+            LockedWork work) {
+        this.client = client;
         this.provider = provider;
         this.observations = observations;
         this.work = work;
@@ -25,8 +31,10 @@ final class StarterLockProvider implements ExtensibleLockProvider {
 
     @Override
     public Optional<SimpleLock> lock(LockConfiguration job) {
+        CompletableFuture<JobRun> started = new CompletableFuture<>();
         // Registered before the check, so that a shutdown either prevents the job or waits for it.
-        Runnable end = work.begin("the job " + job.getName());
+        Runnable end = work.begin("the job " + job.getName(),
+                () -> started.isDone() && started.join().isOnCurrentThread());
         Optional<SimpleLock> lock = Optional.empty();
         try {
             if (work.isClosedByAnotherThread() && JobRun.current().isEmpty()) {
@@ -41,7 +49,10 @@ final class StarterLockProvider implements ExtensibleLockProvider {
         }
         if (lock.isPresent()) {
             JobRun run = JobRun.current().orElseThrow();
-            run.lock().onLost(loss -> end.run()); // a program may never unlock, and rely on lockAtMostFor
+            started.complete(run);
+            // A program may never unlock, and rely on lockAtMostFor. A lost lock lasts at most one TTL.
+            run.lock().onLost(loss -> CompletableFuture
+                    .delayedExecutor(client.session().ttl().toNanos(), TimeUnit.NANOSECONDS).execute(end));
             run.ended().thenRun(end).thenRun(observations.holding()::stop);
         }
         return lock;

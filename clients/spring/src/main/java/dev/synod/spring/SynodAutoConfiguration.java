@@ -93,7 +93,7 @@ public final class SynodAutoConfiguration {
         ExtensibleLockProvider synodLockProvider(Coordination coordination, SynodProperties set,
                 ObjectProvider<ObservationRegistry> observations, LockedWork work) {
             SynodLockProvider provider = new SynodLockProvider(coordination);
-            return new StarterLockProvider(
+            return new StarterLockProvider(coordination,
                     set.shedlock().holdUntilDone() ? provider.holdUntilDone() : provider,
                     new LockObservations(observations, "shedlock"), work);
         }

@@ -219,8 +219,11 @@ final class SynodLockRegistry implements LockRegistry {
                     return true;
                 }
                 Optional<LockHandle> granted = observations.waiting(attempt);
-                granted.ifPresent(handle -> holds.put(holder, new Hold(handle.asBlock(),
-                        observations.holding(), work.begin("the lock " + name), 1, false)));
+                granted.ifPresent(handle -> {
+                    Runnable end =
+                            work.begin("the lock " + name, () -> holder.thread == Thread.currentThread());
+                    holds.put(holder, new Hold(handle.asBlock(), observations.holding(), end, 1, false));
+                });
                 return granted.isPresent();
             } catch (CoordinationException failure) {
                 throw new CannotAcquireLockException(

@@ -198,6 +198,21 @@ final class JobsTest {
     }
 
     @Test
+    void aShutdownWaitsForAFutureThatItsOwnThreadHasStarted() {
+        LockedWork waiting = application.getBean(LockedWork.class);
+        var closed = CompletableFuture.runAsync(() -> {
+            assertThat(jobs.future(() -> begin(work))).isNotDone();
+            application.close();
+        }, Thread::startVirtualThread);
+        await().atMost(PATIENCE).until(() -> !waiting.isRunning());
+
+        assertThat(isFree()).isFalse();
+        work.complete("done");
+        assertThat(closed).succeedsWithin(PATIENCE);
+        assertThat(signal).isNotDone();
+    }
+
+    @Test
     void aJobMayCloseItsApplication() {
         assertThat(CompletableFuture.supplyAsync(() -> jobs.plain(() -> {
             application.close();

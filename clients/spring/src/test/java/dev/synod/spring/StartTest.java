@@ -130,6 +130,20 @@ final class StartTest {
                 .contains("Job.run has no lockAtMostFor", "defaultLockAtMostFor");
     }
 
+    static final class Wrapper {
+        @Bean
+        LockProvider wrapped(Coordination client) {
+            return new SynodLockProvider(client)::lock;
+        }
+    }
+
+    @Test
+    void aWrapperOfSynodsProviderNeedsNoLockAtMostFor() {
+        try (var application = applications.at(endpoint, Wrapper.class, Job.class).run()) {
+            application.getBean(Job.class).run(() -> SynodLockProvider.currentLock().ensureHeld());
+        }
+    }
+
     static class FinalJob {
         @SchedulerLock(name = "job")
         public final void run() {}

@@ -114,6 +114,11 @@ public final class LockHandle implements AutoCloseable {
         return this;
     }
 
+    /** Declares that the work of {@link #asBlock} has left its thread, which may now wait for it. */
+    public void detachBlock() {
+        claim.session().detachBlock(this);
+    }
+
     /**
      * Stops the work under this handle, for example because a part of it has failed. The handle counts as
      * lost at once, and its listeners are called. The lock is released when they have returned and the handle

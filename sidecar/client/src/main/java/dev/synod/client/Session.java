@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -41,7 +42,7 @@ public final class Session {
     private final RequestWindow window = new RequestWindow(RequestWindow.SPAN_MAX, Thread::currentThread);
     private final LockQueues lockQueues;
     /** The handles of {@link LockHandle#asBlock}, with the threads that work under them. */
-    private final Map<LockHandle, Thread> blocks = new ConcurrentHashMap<>();
+    private final Map<LockHandle, Optional<Thread>> blocks = new ConcurrentHashMap<>();
     private final OpenCalls inFlight = new OpenCalls();
     private final Map<Owned.Key, Owned> owned = new HashMap<>(); // on the loop
     private final List<StateListener> stateListeners = new CopyOnWriteArrayList<>();
@@ -242,14 +243,18 @@ public final class Session {
     }
 
     void addBlock(LockHandle handle) {
-        blocks.put(handle, Thread.currentThread());
+        blocks.put(handle, Optional.of(Thread.currentThread()));
         Futures.whenDone(handle.whenReleased(), (nothing, failure) -> blocks.remove(handle));
+    }
+
+    void detachBlock(LockHandle handle) {
+        blocks.replace(handle, Optional.empty());
     }
 
     /** Returns whether the current thread works in a block, for which it must not wait. */
     boolean isInsideBlock() {
         return blocks.entrySet().stream()
-                .anyMatch(block -> block.getValue().equals(Thread.currentThread())
+                .anyMatch(block -> block.getValue().equals(Optional.of(Thread.currentThread()))
                         && !block.getKey().isClosed());
     }
 
