@@ -361,6 +361,13 @@ spec:
                         maxLength: 512
                         pattern: "^https?://[^ @$]+$"
                         type: "string"
+                      kmsKey:
+                        description: "Id or ARN of the KMS key with which the store\
+                          \ encrypts new backups. If not set, the default of the bucket\
+                          \ is used. Needs an image of release 0.4.0 or later."
+                        maxLength: 2048
+                        pattern: "^[A-Za-z0-9:._/-]+$"
+                        type: "string"
                       prefix:
                         description: "Folder in the bucket. Backups are stored as\
                           \ PREFIX/NAME/CLUSTER-ID/FILE. If not set, the namespace\
@@ -369,12 +376,23 @@ spec:
                         maxLength: 512
                         pattern: "^[A-Za-z0-9._/=-]*$"
                         type: "string"
+                      proxy:
+                        description: "HTTP proxy for requests to the store, such as\
+                          \ http://proxy.example.com:3128."
+                        maxLength: 512
+                        pattern: "^http://[^ @$/]+:[0-9]+$"
+                        type: "string"
                       region:
                         default: "us-east-1"
                         description: "Region of the bucket."
                         maxLength: 64
                         pattern: "^[A-Za-z0-9_-]+$"
                         type: "string"
+                      virtualHosted:
+                        description: "If true, the bucket is put before the host name\
+                          \ of the endpoint, and not into the path. Needs an image\
+                          \ of release 0.4.0 or later."
+                        type: "boolean"
                     required:
                     - "bucket"
                     type: "object"
@@ -427,9 +445,8 @@ spec:
                     pattern: "^(Time|[1-9][0-9]{0,14}|[1-8][0-9]{15})$"
                     x-kubernetes-int-or-string: true
                   restore:
-                    description: "Creates the cluster from a backup in the store of\
-                      \ spec.backup. This has no effect if volumes of the cluster\
-                      \ exist, so it can stay in the manifest."
+                    description: "Creates the cluster from a backup. This has no effect\
+                      \ if volumes of the cluster exist, so it can stay in the manifest."
                     properties:
                       backup:
                         default: "Latest"
@@ -440,7 +457,7 @@ spec:
                         type: "string"
                       ifMissing:
                         default: "Fail"
-                        description: "What to do if the store answers and has no backup\
+                        description: "What to do if the store certainly has no backup\
                           \ of a cluster with this name: Fail waits for one, Empty\
                           \ creates an empty cluster. An error never creates an empty\
                           \ cluster."
@@ -448,6 +465,109 @@ spec:
                         - "Empty"
                         - "Fail"
                         type: "string"
+                      source:
+                        description: "The store from which the backup is read, for\
+                          \ a drill or a copy. Nothing is written to it. If not set,\
+                          \ the store of spec.backup is used."
+                        properties:
+                          encryptionKeySecret:
+                            description: "Name of a Secret whose entry \"key\" contains\
+                              \ the key of the backups."
+                            maxLength: 253
+                            minLength: 1
+                            type: "string"
+                          name:
+                            description: "Name of the cluster that wrote the backups.\
+                              \ If not set, the name of this cluster is used."
+                            maxLength: 63
+                            pattern: "^[a-z0-9][-a-z0-9]*$"
+                            type: "string"
+                          persistentVolumeClaim:
+                            description: "Name of a claim in the namespace of this\
+                              \ cluster that has the backups."
+                            maxLength: 253
+                            minLength: 1
+                            type: "string"
+                          s3:
+                            description: "The bucket that has the backups."
+                            properties:
+                              bucket:
+                                description: "Name of an existing bucket."
+                                maxLength: 255
+                                minLength: 3
+                                pattern: "^[A-Za-z0-9._-]+$"
+                                type: "string"
+                              caConfigMap:
+                                description: "Name of a ConfigMap whose entry ca.crt\
+                                  \ contains the certificate authorities of the endpoint.\
+                                  \ If not set, the public ones are trusted."
+                                maxLength: 253
+                                minLength: 1
+                                type: "string"
+                              credentialsSecret:
+                                description: "Name of a Secret with the entries AWS_ACCESS_KEY_ID\
+                                  \ and AWS_SECRET_ACCESS_KEY. If not set, the identity\
+                                  \ of the pod is used."
+                                maxLength: 253
+                                minLength: 1
+                                type: "string"
+                              endpoint:
+                                description: "URL of the store, such as https://s3.example.com.\
+                                  \ If not set, Amazon S3 is used."
+                                maxLength: 512
+                                pattern: "^https?://[^ @$]+$"
+                                type: "string"
+                              kmsKey:
+                                description: "Id or ARN of the KMS key with which\
+                                  \ the store encrypts new backups. If not set, the\
+                                  \ default of the bucket is used. Needs an image\
+                                  \ of release 0.4.0 or later."
+                                maxLength: 2048
+                                pattern: "^[A-Za-z0-9:._/-]+$"
+                                type: "string"
+                              prefix:
+                                description: "Folder in the bucket. Backups are stored\
+                                  \ as PREFIX/NAME/CLUSTER-ID/FILE. If not set, the\
+                                  \ namespace of the cluster is used. Clusters with\
+                                  \ the same name need different prefixes."
+                                maxLength: 512
+                                pattern: "^[A-Za-z0-9._/=-]*$"
+                                type: "string"
+                              proxy:
+                                description: "HTTP proxy for requests to the store,\
+                                  \ such as http://proxy.example.com:3128."
+                                maxLength: 512
+                                pattern: "^http://[^ @$/]+:[0-9]+$"
+                                type: "string"
+                              region:
+                                default: "us-east-1"
+                                description: "Region of the bucket."
+                                maxLength: 64
+                                pattern: "^[A-Za-z0-9_-]+$"
+                                type: "string"
+                              virtualHosted:
+                                description: "If true, the bucket is put before the\
+                                  \ host name of the endpoint, and not into the path.\
+                                  \ Needs an image of release 0.4.0 or later."
+                                type: "boolean"
+                            required:
+                            - "bucket"
+                            type: "object"
+                          serviceAccountName:
+                            description: "ServiceAccount of the pod that restores,\
+                              \ for workload identity."
+                            maxLength: 253
+                            minLength: 1
+                            type: "string"
+                        type: "object"
+                        x-kubernetes-validations:
+                        - message: "spec.bootstrap.restore.source must have either\
+                            \ s3 or persistentVolumeClaim"
+                          messageExpression: "\"spec.bootstrap.restore.source must\
+                            \ have either s3 or persistentVolumeClaim (\" + 'given:\
+                            \ ' + (has(self.s3) ? 'both' : 'neither') + \")\""
+                          reason: "FieldValueInvalid"
+                          rule: "has(self.s3) != has(self.persistentVolumeClaim)"
                     type: "object"
                     x-kubernetes-validations:
                     - fieldPath: ".ifMissing"
@@ -1562,12 +1682,13 @@ spec:
               rule: "!has(self.agents) || size(self.agents.allow) == 0 || self.tls.provider\
                 \ != 'Secret'"
             - fieldPath: ".backup"
-              message: "spec.backup must be set with spec.bootstrap.restore, because\
-                \ it names the store"
+              message: "spec.backup must be set with spec.bootstrap.restore, unless\
+                \ that has a source"
               messageExpression: "\"spec.backup must be set with spec.bootstrap.restore,\
-                \ because it names the store (\" + 'given: no spec.backup' + \")\""
+                \ unless that has a source (\" + 'given: no spec.backup' + \")\""
               reason: "FieldValueRequired"
-              rule: "!has(self.bootstrap) || !has(self.bootstrap.restore) || has(self.backup)"
+              rule: "!has(self.bootstrap) || !has(self.bootstrap.restore) || has(self.backup)\
+                \ || has(self.bootstrap.restore.source)"
           status:
             default:
               observedGeneration: -1

@@ -67,6 +67,8 @@
                 value: "/etc/synod/tls/ca.crt"
               - name: "SYNOD_TLS_SERVER_NAME"
                 value: "orders-peers"
+              - name: "SYNOD_REPORT_FORMAT"
+                value: "fields"
               - name: "AWS_REGION"
                 value: "us-east-1"
               - name: "AWS_ACCESS_KEY_ID"
@@ -208,6 +210,8 @@
           env:
           - name: "SYNOD_VOLUME_KEY"
             value: "/etc/synod/volume-key/key"
+          - name: "SYNOD_REPORT_FORMAT"
+            value: "fields"
           image: "synod/sidecar:0.1.0"
           imagePullPolicy: "IfNotPresent"
           name: "restore"

@@ -84,6 +84,9 @@ public record Backup(
      * @param region the region with which requests are signed
      * @param credentialsSecret null for workload identity
      * @param caConfigMap null for the public certificate authorities
+     * @param virtualHosted whether the bucket is part of the endpoint's host name; null for false
+     * @param kmsKey null for the default encryption of the bucket
+     * @param proxy null for direct connections
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record S3(
@@ -105,17 +108,37 @@ public record Backup(
             @JsonPropertyDescription("""
                     Name of a ConfigMap whose entry ca.crt contains the certificate authorities of the \
                     endpoint. If not set, the public ones are trusted.""") @Size(
-                    min = 1, max = 253) @Nullable String caConfigMap) {
+                    min = 1, max = 253) @Nullable String caConfigMap,
+            @JsonPropertyDescription("""
+                    If true, the bucket is put before the host name of the endpoint, and not into the path. \
+                    Needs an image of release 0.4.0 or later.""") @Nullable Boolean virtualHosted,
+            @JsonPropertyDescription("""
+                    Id or ARN of the KMS key with which the store encrypts new backups. If not set, the \
+                    default of the bucket is used. Needs an image of release 0.4.0 or later.""") @Size(
+                    max = 2_048) @Pattern("^[A-Za-z0-9:._/-]+$") @Nullable String kmsKey,
+            @JsonPropertyDescription("""
+                    HTTP proxy for requests to the store, such as http://proxy.example.com:3128.""") @Size(
+                    max = 512) @Pattern("^http://[^ @$/]+:[0-9]+$") @Nullable String proxy) {
         private static final String REGION = "us-east-1";
 
+        /** A bucket with the fields of release 0.3.0. */
         public S3(String bucket, @Nullable String prefix, @Nullable String endpoint, @Nullable String region,
                 @Nullable String credentialsSecret, @Nullable String caConfigMap) {
+            this(bucket, prefix, endpoint, region, credentialsSecret, caConfigMap, null, null, null);
+        }
+
+        public S3(String bucket, @Nullable String prefix, @Nullable String endpoint, @Nullable String region,
+                @Nullable String credentialsSecret, @Nullable String caConfigMap,
+                @Nullable Boolean virtualHosted, @Nullable String kmsKey, @Nullable String proxy) {
             this.bucket = bucket;
             this.prefix = prefix;
             this.endpoint = endpoint;
             this.region = region == null ? REGION : region;
             this.credentialsSecret = credentialsSecret;
             this.caConfigMap = caConfigMap;
+            this.virtualHosted = virtualHosted;
+            this.kmsKey = kmsKey;
+            this.proxy = proxy;
         }
     }
 }

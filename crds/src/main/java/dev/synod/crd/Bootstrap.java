@@ -30,8 +30,8 @@ public record Bootstrap(
                 image before release 0.3.0 starts at 1. If set, no cluster is created with such an \
                 image.""") @Nullable String firstRevision,
         @JsonPropertyDescription("""
-                Creates the cluster from a backup in the store of spec.backup. This has no effect if volumes \
-                of the cluster exist, so it can stay in the manifest.""") @Nullable Restore restore) {
+                Creates the cluster from a backup. This has no effect if volumes of the cluster exist, so it \
+                can stay in the manifest.""") @Nullable Restore restore) {
     /** The value for the clock in microseconds. */
     public static final String TIME = "Time";
     /** The defaults for a spec without this part. */
@@ -42,7 +42,9 @@ public record Bootstrap(
      *
      * @param backup {@link #LATEST}, or the name of a backup
      * @param ifMissing what happens if the store has no backup
+     * @param source null for the store of {@link Backup}
      */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
     @ValidationRule(value = "self.backup == 'Latest' || self.ifMissing == 'Fail'", fieldPath = ".ifMissing",
             reason = "FieldValueInvalid",
             message = """
@@ -55,17 +57,54 @@ public record Bootstrap(
                     status.backup.lastName.""") @Size(
                     max = 512) @Pattern("^[A-Za-z0-9][A-Za-z0-9._/-]*$") @Default(LATEST) String backup,
             @JsonPropertyDescription("""
-                    What to do if the store answers and has no backup of a cluster with this name: Fail \
+                    What to do if the store certainly has no backup of a cluster with this name: Fail \
                     waits for one, Empty creates an empty cluster. An error never creates an empty \
-                    cluster.""") @Default("Fail") IfMissing ifMissing) {
+                    cluster.""") @Default("Fail") IfMissing ifMissing,
+            @JsonPropertyDescription("""
+                    The store from which the backup is read, for a drill or a copy. Nothing is written to \
+                    it. If not set, the store of spec.backup is used.""") @Nullable Source source) {
         /** The value for the newest backup. */
         public static final String LATEST = "Latest";
 
+        /** A restore from the store of {@link Backup}. */
         public Restore(@Nullable String backup, @Nullable IfMissing ifMissing) {
+            this(backup, ifMissing, null);
+        }
+
+        public Restore(@Nullable String backup, @Nullable IfMissing ifMissing, @Nullable Source source) {
             this.backup = backup == null ? LATEST : backup;
             this.ifMissing = ifMissing == null ? IfMissing.Fail : ifMissing;
+            this.source = source;
         }
     }
+
+    /**
+     * The backups of another cluster. No field is taken from {@link Backup}.
+     *
+     * @param name null for the name of this cluster
+     * @param s3 null if the store is a claim
+     * @param persistentVolumeClaim null if the store is a bucket
+     * @param encryptionKeySecret null if the backups are not encrypted
+     * @param serviceAccountName null for that of {@link Pods}
+     */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    @ValidationRule(value = "has(self.s3) != has(self.persistentVolumeClaim)", reason = "FieldValueInvalid",
+            message = "spec.bootstrap.restore.source must have either s3 or persistentVolumeClaim",
+            messageExpression = "'given: ' + (has(self.s3) ? 'both' : 'neither')")
+    public record Source(
+            @JsonPropertyDescription("""
+                    Name of the cluster that wrote the backups. If not set, the name of this cluster is \
+                    used.""") @Size(max = 63) @Pattern("^[a-z0-9][-a-z0-9]*$") @Nullable String name,
+            @JsonPropertyDescription("The bucket that has the backups.") Backup.@Nullable S3 s3,
+            @JsonPropertyDescription("""
+                    Name of a claim in the namespace of this cluster that has the backups.""") @Size(
+                    min = 1, max = 253) @Nullable String persistentVolumeClaim,
+            @JsonPropertyDescription("""
+                    Name of a Secret whose entry "key" contains the key of the backups.""") @Size(
+                    min = 1, max = 253) @Nullable String encryptionKeySecret,
+            @JsonPropertyDescription("""
+                    ServiceAccount of the pod that restores, for workload identity.""") @Size(
+                    min = 1, max = 253) @Nullable String serviceAccountName) {}
 
     /** What happens if there is no backup to restore. The names are those in the API. */
     public enum IfMissing {

@@ -71,9 +71,12 @@ import org.jspecify.annotations.Nullable;
                 spec.agents.allow must be empty while you provide the certificates, because the operator \
                 then cannot issue those of bindings""",
         messageExpression = "'given: spec.tls.provider Secret'")
-@ValidationRule(value = "!has(self.bootstrap) || !has(self.bootstrap.restore) || has(self.backup)",
+@ValidationRule(
+        value = """
+                !has(self.bootstrap) || !has(self.bootstrap.restore) || has(self.backup) \
+                || has(self.bootstrap.restore.source)""",
         fieldPath = ".backup", reason = "FieldValueRequired",
-        message = "spec.backup must be set with spec.bootstrap.restore, because it names the store",
+        message = "spec.backup must be set with spec.bootstrap.restore, unless that has a source",
         messageExpression = "'given: no spec.backup'")
 public record CoordinationClusterSpec(
         @JsonPropertyDescription("""

@@ -76,7 +76,8 @@ final class CrdSchemaTest {
     void everyFieldOfTheSpecHasADefaultUnlessAbsenceMeansSomething() {
         assertThat(fields).allSatisfy((path, schema) -> {
             boolean ofSpec = path.startsWith("spec.") && !path.startsWith("spec.template.");
-            if (ofSpec && schema.getDefault() == null && !path.matches("spec.(sidecar.resources|pods).*")) {
+            if (ofSpec && schema.getDefault() == null
+                    && !path.matches("spec.(sidecar.resources|pods|bootstrap.restore.source).*")) {
                 assertThat(path).isIn("spec.image", "spec.template", "spec.storage.storageClassName",
                         "spec.storage.encryptionKeySecret",
                         "spec.sidecar.ports.zookeeper", "spec.tuning.polling",
@@ -93,6 +94,7 @@ final class CrdSchemaTest {
                         "spec.backup.encryptionKeySecret", "spec.backup.serviceAccountName", "spec.backup.s3",
                         "spec.backup.s3.bucket", "spec.backup.s3.prefix", "spec.backup.s3.endpoint",
                         "spec.backup.s3.credentialsSecret", "spec.backup.s3.caConfigMap",
+                        "spec.backup.s3.virtualHosted", "spec.backup.s3.kmsKey", "spec.backup.s3.proxy",
                         "spec.sidecar.logLevel", "spec.sidecar.logFormat",
                         "spec.agents", "spec.agents.allow[].namespace", "spec.agents.allow[].name");
             }

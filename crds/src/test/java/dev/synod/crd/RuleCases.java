@@ -307,6 +307,10 @@ public final class RuleCases {
                         "spec.backup.maxAge", "2d", "25h"),
                 refused("a restore needs a store", "bootstrap: {restore: {}}", "spec.backup",
                         "no spec.backup", "spec.bootstrap.restore"),
+                allowed("a drill needs no backups of its own",
+                        "bootstrap: {restore: {source: {name: ledger, s3: {bucket: backups}}}}"),
+                refused("a source needs a store", restore.formatted("source: {name: ledger}"),
+                        "spec.bootstrap.restore.source", "neither", "s3"),
                 refused("a named backup must exist", restore.formatted("backup: a.backup, ifMissing: Empty"),
                         "spec.bootstrap.restore.ifMissing", "Empty", "Fail"));
     }

@@ -29,7 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** Builds the objects that run {@code synod-backup} from the sidecar's image. They need a spec.backup. */
+/** Builds the objects that run {@code synod-backup} from the sidecar's image. */
 public final class BackupJobs {
     /** Annotation of a restore's Job: the generation of the spec from which it was built. */
     public static final String GENERATION = "synod.dev/restore-generation";
@@ -43,13 +43,21 @@ public final class BackupJobs {
 
     private final DesiredObjects desired;
     private final Names names;
-    private final Backup backup;
 
     /** Creates a builder for one cluster. */
     public BackupJobs(DesiredObjects desired) {
         this.desired = desired;
         this.names = desired.names();
-        this.backup = Objects.requireNonNull(desired.spec().backup(), "a Job without spec.backup");
+    }
+
+    private Backup backup() {
+        return Objects.requireNonNull(desired.spec().backup(), "a Job without spec.backup");
+    }
+
+    private Bootstrap.Source ownStore() {
+        Backup backup = backup();
+        return new Bootstrap.Source(null, backup.s3(), backup.persistentVolumeClaim(),
+                backup.encryptionKeySecret(), backup.serviceAccountName());
     }
 
     /** Selects the Jobs and pods that back up this cluster, and not those of an earlier one. */
@@ -65,7 +73,7 @@ public final class BackupJobs {
      */
     public CronJob schedule(Latch latch, boolean stopped) {
         return new CronJobBuilder().withMetadata(desired.meta(names.backup())).withNewSpec()
-                .withSchedule(backup.schedule()).withTimeZone("Etc/UTC").withConcurrencyPolicy("Forbid")
+                .withSchedule(backup().schedule()).withTimeZone("Etc/UTC").withConcurrencyPolicy("Forbid")
                 .withSuspend(stopped)
                 .withSuccessfulJobsHistoryLimit(1).withFailedJobsHistoryLimit(1)
                 .withNewJobTemplate().withNewMetadata().withLabels(selector(desired)).endMetadata()
@@ -81,7 +89,7 @@ public final class BackupJobs {
 
     private JobSpec oneBackup(Latch latch) {
         ContainerBuilder container = new ContainerBuilder(SidecarContainer.tool(desired, "backup",
-                List.of("create", "--keep=" + backup.keep(),
+                List.of("create", "--keep=" + backup().keep(),
                         "--admin=" + names.members(desired.spec().sidecar().ports().admin()))))
                 // The certificate that all members share may read the state, and change nothing.
                 .withEnv(SidecarContainer.tls(desired))
@@ -93,7 +101,7 @@ public final class BackupJobs {
         if (latch.startedEmpty()) {
             container.addToArgs("--started-empty");
         }
-        PodTemplateSpec pod = pod("backup", selector(desired), container,
+        PodTemplateSpec pod = pod("backup", selector(desired), container, ownStore(),
                 List.of(MemberPod.secret(SidecarContainer.TLS_VOLUME, names.memberTls())));
         // Rules that keep voters apart would leave no node for this pod.
         Affinity affinity = pod.getSpec().getAffinity();
@@ -130,6 +138,7 @@ public final class BackupJobs {
             container.addToArgs("--or-empty");
         }
         PodTemplateSpec pod = pod("restore", Map.of(RecoveryPod.LABEL, names.cluster()), container,
+                Objects.requireNonNullElseGet(restore.source(), this::ownStore),
                 RecoveryPod.volumes(desired, first));
         pod.getSpec().setRestartPolicy("OnFailure");
         return new JobBuilder().withNewMetadataLike(desired.meta(names.recovery()))
@@ -152,28 +161,30 @@ public final class BackupJobs {
      * if one is missing. Otherwise the pod would only wait.
      */
     private PodTemplateSpec pod(String component, Map<String, String> labels, ContainerBuilder container,
-            List<Volume> own) {
+            Bootstrap.Source store, List<Volume> own) {
         List<Volume> volumes = new ArrayList<>(own);
         container.withCommand("/usr/bin/synod-backup")
-                .addToArgs("--name=" + names.cluster(), "--report=/dev/termination-log");
-        Backup.S3 s3 = backup.s3();
+                .addToArgs("--name=" + Objects.requireNonNullElse(store.name(), names.cluster()),
+                        "--report=/dev/termination-log")
+                .addToEnv(SidecarContainer.variable("SYNOD_REPORT_FORMAT", "fields"));
+        Backup.S3 s3 = store.s3();
         if (s3 == null) {
-            volumes.add(JobPod.claim("backups", Objects.requireNonNull(backup.persistentVolumeClaim())));
+            volumes.add(JobPod.claim("backups", Objects.requireNonNull(store.persistentVolumeClaim())));
             container.addToArgs("--store=" + FOLDER).addToVolumeMounts(
                     SidecarContainer.mount("backups", FOLDER, component.equals("restore")));
         } else {
             addBucket(s3, container, volumes);
         }
-        if (backup.encryptionKeySecret() != null) {
-            Volume key = MemberPod.secret("backup-key", backup.encryptionKeySecret());
+        if (store.encryptionKeySecret() != null) {
+            Volume key = MemberPod.secret("backup-key", store.encryptionKeySecret());
             key.getSecret().setOptional(true);
             volumes.add(key);
             container.addToArgs("--key=" + KEY_FOLDER + "/key")
                     .addToVolumeMounts(SidecarContainer.mount(key.getName(), KEY_FOLDER, true));
         }
         PodTemplateSpec pod = JobPod.of(desired, component, labels, container.build(), volumes);
-        if (backup.serviceAccountName() != null) {
-            pod.getSpec().setServiceAccountName(backup.serviceAccountName());
+        if (store.serviceAccountName() != null) {
+            pod.getSpec().setServiceAccountName(store.serviceAccountName());
         }
         return pod;
     }
@@ -184,6 +195,17 @@ public final class BackupJobs {
                 .addToEnv(SidecarContainer.variable("AWS_REGION", s3.region()));
         if (s3.endpoint() != null) {
             container.addToArgs("--s3-endpoint=" + s3.endpoint());
+        }
+        if (Boolean.TRUE.equals(s3.virtualHosted())) {
+            container.addToArgs("--s3-virtual-hosted");
+        }
+        if (s3.kmsKey() != null) {
+            container.addToArgs("--s3-kms-key=" + s3.kmsKey());
+        }
+        if (s3.proxy() != null) {
+            // The AWS SDK also uses these for workload identity. The connection to a member ignores them.
+            container.addToEnv(SidecarContainer.variable("HTTP_PROXY", s3.proxy()),
+                    SidecarContainer.variable("HTTPS_PROXY", s3.proxy()));
         }
         if (s3.credentialsSecret() != null) {
             for (String name : List.of("AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY")) {

@@ -173,7 +173,8 @@ public final class ObjectReader {
         return new Observed.RecoveryJob(job.getMetadata().getUid(),
                 cluster == null ? NOBODY : UUID.fromString(cluster), run.state(),
                 job.getMetadata().getDeletionTimestamp() != null,
-                Long.parseLong(annotations.getOrDefault(BackupJobs.GENERATION, "0")), run.message());
+                Long.parseLong(annotations.getOrDefault(BackupJobs.GENERATION, "0")), run.message(),
+                run.restored());
     }
 
     private static long requested(PersistentVolumeClaim claim) {

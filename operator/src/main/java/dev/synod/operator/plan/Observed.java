@@ -81,12 +81,13 @@ public record Observed(
      * @param terminating whether it is being deleted
      * @param generation for a restore, the generation of the spec that it uses; 0 for a recovery
      * @param message its result if it has succeeded, and else why its latest attempt failed; may be empty
+     * @param restored whether the volume is known to have the data of a backup
      */
-    public record RecoveryJob(
-            String uid, UUID cluster, JobState state, boolean terminating, long generation, String message) {
+    public record RecoveryJob(String uid, UUID cluster, JobState state, boolean terminating, long generation,
+            String message, boolean restored) {
         /** That of a recovery, without a message. */
         public RecoveryJob(String uid, UUID cluster, JobState state, boolean terminating) {
-            this(uid, cluster, state, terminating, 0, "");
+            this(uid, cluster, state, terminating, 0, "", false);
         }
     }
 

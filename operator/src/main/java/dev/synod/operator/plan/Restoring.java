@@ -23,9 +23,6 @@ import org.jspecify.annotations.Nullable;
  * The operator observes which steps are done, so after a crash it continues with the next one.
  */
 final class Restoring {
-    /** The end of the report of synod-backup if it found no backup. */
-    private static final String STARTS_EMPTY = "starts empty";
-
     private Restoring() {}
 
     /** The next step; null if no restore is in progress and its Job is deleted. */
@@ -46,10 +43,7 @@ final class Restoring {
             return delete(job, "the Job for an earlier volume is deleted");
         }
         if (job != null && job.state() == JobState.SUCCEEDED) {
-            return observed.attempts().isEmpty()
-                    ? act(new Action.FinishRestore(job.message().endsWith(STARTS_EMPTY)),
-                            "the first volume is written: " + job.message())
-                    : await("pods of the Job are stopping");
+            return observed.attempts().isEmpty() ? finish(job) : await("pods of the Job are stopping");
         }
         if (desired.restore().isEmpty()) {
             return job != null
@@ -64,6 +58,14 @@ final class Restoring {
                     : await("the claim of the first voter is being deleted");
         }
         return write(desired, observed, job);
+    }
+
+    /** In doubt, the cluster is treated as empty, so that its backups cannot hide earlier ones. */
+    private static Decision finish(RecoveryJob job) {
+        return job.message().isEmpty()
+                ? delete(job, "the pod with the result was deleted, so another Job examines the volume")
+                : act(new Action.FinishRestore(!job.restored()),
+                        "the first volume is written: " + job.message());
     }
 
     private static Decision write(Desired desired, Observed observed, @Nullable RecoveryJob job) {

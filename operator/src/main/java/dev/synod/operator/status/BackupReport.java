@@ -116,8 +116,11 @@ final class BackupReport {
                     "no backup has succeeded since %s, which is longer than spec.backup.maxAge%s"
                             .formatted(since, running));
         }
+        String warning = newest(JobState.SUCCEEDED).map(JobRun::warning).filter(it -> !it.isEmpty())
+                .map(it -> "; warning: " + it).orElse("");
         return last.isPresent()
-                ? new Fact(Truth.True, "BackupVerified", "a backup was verified at " + since + running)
+                ? new Fact(Truth.True, "BackupVerified",
+                        "a backup was verified at " + since + running + warning)
                 : new Fact(Truth.Unknown, "NoBackupYet", "this cluster has no backup yet" + running);
     }
 }

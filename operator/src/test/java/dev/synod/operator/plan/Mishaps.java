@@ -208,7 +208,8 @@ final class Mishaps {
         volume.activated = true;
         volume.learn(world.decided + 1);
         world.members = List.of(new Confirmed.Configured(member, true, Slot.voter(0)));
-        restore = new RecoveryJob("restore", world.latch().cluster(), Observed.JobState.SUCCEEDED, false);
+        restore = new RecoveryJob("restore", world.latch().cluster(), Observed.JobState.SUCCEEDED, false,
+                1, "done", true);
     }
 
     /** A condition after five minutes of waiting. There is no earlier status, as in a restored namespace. */

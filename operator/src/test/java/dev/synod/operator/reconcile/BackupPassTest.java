@@ -37,6 +37,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Backups and restores in whole passes with a mock of the API server. The test plays the Jobs. */
@@ -155,6 +156,50 @@ final class BackupPassTest {
         ends(JOB, 0, "there is no backup in /backups/orders, so the cluster starts empty", "Complete");
         apply("backup: {s3: {bucket: backups, prefix: production}}");
         assertThat(stored(SCHEDULE).toString()).contains("s3://backups/production", "--started-empty");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"result=starts empty|restored=true, false", "result=restored a|restored=false, true",
+        "an earlier attempt has written the volume, true"})
+    void aClusterIsTreatedAsEmptyUnlessItsJobReportsARestore(String report, boolean empty) {
+        apply(RESTORE);
+        ends(JOB, 0, report.replace('|', '\n'), "Complete");
+        assertThat(stored(SCHEDULE).toString().contains("--started-empty")).isEqualTo(empty);
+    }
+
+    @Test
+    void aRestoreWhoseResultWasDeletedRunsAgain() {
+        apply(RESTORE);
+        annotate(Annotations.PAUSED, "true");
+        ends(JOB, 0, "result=done\nrestored=true", "Complete");
+        api.has(POD, null);
+        annotate(Annotations.PAUSED, "false");
+        assertThat(stored(JOB).has("status")).isFalse();
+        assertThat(api.stored()).doesNotContainKey(SET);
+    }
+
+    @Test
+    void aDrillOnlyReadsItsSource() {
+        String drill = """
+                bootstrap: {restore: {source: {name: ledger, s3: {bucket: other, prefix: production,
+                  virtualHosted: true, kmsKey: alias/a, proxy: "http://proxy:3128"}}}}
+                """;
+        apply(drill);
+        assertThat(stored(JOB).toString()).contains("--name=ledger", "s3://other/production",
+                "--s3-virtual-hosted", "--s3-kms-key=alias/a", "http://proxy:3128");
+        ends(JOB, 0, "result=done\nrestored=true", "Complete");
+        assertThat(api.stored()).containsKey(SET).doesNotContainKey(SCHEDULE);
+        apply(STORE + drill);
+        assertThat(stored(SCHEDULE).toString()).contains("--name=orders").doesNotContain("s3://other");
+    }
+
+    @Test
+    void aBackupWithAWarningCounts() {
+        isCreated(STORE);
+        annotate(Annotations.BACKUP_NOW, "one");
+        ends(NOW, 0, "result=orders/a.backup\nrestored=false\nwarning=not deleted\n", "Complete");
+        assertThat(backups().lastName()).isEqualTo("orders/a.backup");
+        assertThat(condition("BackupFresh")).startsWith("True").endsWith("; warning: not deleted");
     }
 
     @Test

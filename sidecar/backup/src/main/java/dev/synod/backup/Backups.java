@@ -17,11 +17,14 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -34,8 +37,11 @@ final class Backups implements AutoCloseable {
     private static final Duration ABANDONED = Duration.ofHours(1);
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
-    private static final Pattern NAME = Pattern.compile(
-            "[^/]+/([0-9a-f-]{36})/([0-9]{8}T[0-9]{6}Z)-[0-9a-f]{8}\\.backup(?:\\.writing)?");
+    /** The suffix of a file beside a backup that failed its check and could not be deleted. */
+    private static final String REJECTED = ".rejected";
+    private static final String FILE = "([0-9a-f-]{36})/([0-9]{8}T[0-9]{6}Z)-[0-9a-f]{8}\\.backup";
+    private static final Pattern NAME = Pattern.compile("[^/]+/" + FILE + "(?:\\.writing)?");
+    private static final Pattern AT_ANY_DEPTH = Pattern.compile("(?:.*/)?([^/]+)/" + FILE + "(?:\\.\\w+)?");
 
     private final Store store;
     private final String folder;
@@ -75,25 +81,68 @@ final class Backups implements AutoCloseable {
                 .sorted(Comparator.comparing(Found::made).thenComparing(Found::name)).toList();
     }
 
+    /** The backups that are complete and have not failed their check, the oldest first. */
+    private static List<Found> usable(List<String> names) {
+        Set<String> all = Set.copyOf(names);
+        return oldestFirst(names).stream().filter(it -> it.isWhole() && !all.contains(it.name() + REJECTED))
+                .toList();
+    }
+
     /**
-     * The names of all backups, the oldest first.
+     * The names of all usable backups, the oldest first. It is empty only if the store certainly has none.
      *
-     * @throws CommandException if there are only files with other names, which may be renamed backups
+     * @throws CommandException if there are only other files, which may be moved, renamed or packed backups
      */
     List<String> names() throws IOException {
-        List<String> files = store.list(folder);
-        List<Found> found = oldestFirst(files);
-        if (found.isEmpty() && !files.isEmpty()) {
+        List<Found> found = usable(store.list(folder));
+        Optional<String> other = found.isEmpty() ? store.find(this::mayBeBackup) : Optional.empty();
+        if (other.isPresent()) {
             throw new CommandException(ExitStatus.DATA, """
-                    %s has no backup with a name that synod-backup gives, but other files, such as %s; name \
-                    the backup to restore, or delete these files""".formatted(this, files.getFirst()));
+                    %s has no verified backup, but other files, such as %s, may be backups; name the backup \
+                    to restore, or use a prefix or claim without other files""".formatted(this, other.get()));
         }
-        return found.stream().filter(Found::isWhole).map(Found::name).toList();
+        return found.stream().map(Found::name).toList();
+    }
+
+    /** Only unfinished files and the backups of clusters with other names certainly are none of ours. */
+    private boolean mayBeBackup(String name) {
+        Matcher parts = AT_ANY_DEPTH.matcher(name);
+        return !name.endsWith(".backup" + BackupFolder.WRITING)
+                && (!parts.matches() || name.startsWith(folder + "/") || parts.group(1).equals(folder));
+    }
+
+    /**
+     * Explains why the newest backup may be that of a copy; empty if its cluster wrote all its backups after
+     * those of the others, as a restored or recovered one does.
+     */
+    Optional<String> conflict() throws IOException {
+        List<Found> found = usable(store.list(folder));
+        return Turn.last(found).map(turn -> """
+                two clusters have written backups to %s in turns, so Latest cannot choose between %s and \
+                %s; name the backup to restore, and give each cluster its own prefix or claim"""
+                .formatted(this, turn.other().name(), found.getLast().name()));
+    }
+
+    /** A backup of the cluster that wrote last, and a later one of another cluster. */
+    private record Turn(Found own, Found other) {
+        static Optional<Turn> last(List<Found> oldestFirst) {
+            Found other = null;
+            for (Found found : oldestFirst.reversed()) {
+                boolean isOwn = found.cluster().equals(oldestFirst.getLast().cluster());
+                if (isOwn && other != null) {
+                    return Optional.of(new Turn(found, other));
+                }
+                if (!isOwn && other == null) {
+                    other = found;
+                }
+            }
+            return Optional.empty();
+        }
     }
 
     /** Fails if the first backup of this cluster would hide those of earlier clusters from a restore. */
     void refuseToHideOthers(UUID cluster) throws IOException {
-        List<Found> found = oldestFirst(store.list(folder)).stream().filter(Found::isWhole).toList();
+        List<Found> found = usable(store.list(folder));
         if (!found.isEmpty() && found.stream().noneMatch(it -> it.cluster().equals(cluster.toString()))) {
             throw new CommandException(ExitStatus.CANNOT_CREATE, """
                     this cluster started empty, and its backup would hide those of an earlier cluster, such \
@@ -104,7 +153,7 @@ final class Backups implements AutoCloseable {
 
     /**
      * Stores a backup, reads it back, and returns its name. The name sorts after all others, even if the
-     * clock was set back. A backup that cannot be verified is deleted, because it would be the latest one.
+     * clock was set back. A backup that cannot be verified is discarded, because it would be the latest.
      */
     String add(UUID cluster, Instant now, Store.Content content) throws IOException {
         Instant made = oldestFirst(store.list(folder)).stream().map(found -> found.made().plusSeconds(1))
@@ -121,30 +170,53 @@ final class Backups implements AutoCloseable {
                 throw new IOException("the store returns other bytes than were written");
             }
         } catch (IOException e) {
-            store.delete(name);
-            throw new IOException("the new backup could not be verified, and was deleted: " + e.getMessage(),
-                    e);
+            throw new IOException("the new backup could not be verified, and %s: %s"
+                    .formatted(discard(name, e), e.getMessage()), e);
         }
         return name;
     }
 
+    /** Hides a backup from Latest, also in a store that forbids deletion, and says what was done. */
+    private String discard(String name, IOException cause) {
+        try {
+            store.delete(name);
+            return "was deleted";
+        } catch (IOException e) {
+            cause.addSuppressed(e);
+        }
+        try {
+            store.write(name + REJECTED, out -> out.write('\n'));
+            return "was marked as rejected";
+        } catch (IOException e) {
+            cause.addSuppressed(e);
+            return "you must delete " + name;
+        }
+    }
+
     /**
      * Deletes the oldest backups of one cluster, and returns their names. Only backups before the verified
-     * one count, because another writer may not have verified a later one yet.
+     * one count, because another writer may not have verified a later one yet. The backup that shows a
+     * {@link #conflict} is kept as well.
      *
      * @param keep how many remain, including the verified one
      */
     List<String> prune(String verified, int keep) throws IOException {
         Found newest = Found.of(verified).orElseThrow();
-        List<Found> earlier = oldestFirst(store.list(folder)).stream()
-                .filter(it -> it.cluster().equals(newest.cluster()) && it.made().isBefore(newest.made()))
-                .toList();
+        List<String> files = store.list(folder);
+        Predicate<Found> isEarlier =
+                it -> it.cluster().equals(newest.cluster()) && it.made().isBefore(newest.made());
+        List<Found> usable = usable(files);
+        Set<Found> kept = new HashSet<>();
+        usable.reversed().stream().filter(isEarlier).limit(keep - 1L).forEach(kept::add);
+        Turn.last(usable.subList(0, usable.indexOf(newest) + 1)).ifPresent(turn -> kept.add(turn.own()));
         List<String> deleted = new ArrayList<>();
-        long surplus = earlier.stream().filter(Found::isWhole).count() - (keep - 1);
-        for (Found old : earlier) {
-            if (old.isWhole() ? surplus-- > 0 : old.made().isBefore(newest.made().minus(ABANDONED))) {
+        for (Found old : oldestFirst(files).stream().filter(isEarlier).toList()) {
+            if (old.isWhole() ? !kept.contains(old) : old.made().isBefore(newest.made().minus(ABANDONED))) {
                 store.delete(old.name());
                 deleted.add(old.name());
+                if (files.contains(old.name() + REJECTED)) {
+                    store.delete(old.name() + REJECTED);
+                }
             }
         }
         return deleted;

@@ -4,16 +4,24 @@ import dev.synod.cli.backup.BackupFolder;
 import dev.synod.storage.FileDiskRights;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileVisitOption;
+import java.nio.file.FileVisitResult;
+import java.nio.file.FileVisitor;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /** A folder, such as a mounted claim. */
 final class FolderStore implements Store {
@@ -25,22 +33,41 @@ final class FolderStore implements Store {
 
     @Override
     public List<String> list(String folder) throws IOException {
+        return search(root.resolve(folder), name -> true, Integer.MAX_VALUE);
+    }
+
+    @Override
+    public Optional<String> find(Predicate<String> wanted) throws IOException {
+        return search(root, wanted, 1).stream().findFirst();
+    }
+
+    /** Follows links. A link without a target counts as a file, because its disk may not be mounted. */
+    private List<String> search(Path start, Predicate<String> wanted, int namesMax) throws IOException {
         if (!Files.isDirectory(root)) {
             throw new IOException(root + " is not a folder");
         }
-        if (Files.notExists(root.resolve(folder))) {
-            // synodctl backup --into writes here. The folder must not look as if it had no backups.
-            try (Stream<Path> files = Files.list(root)) {
-                return files.map(file -> root.relativize(file).toString())
-                        .filter(name -> name.endsWith(".backup")).sorted().toList();
+        List<String> names = new ArrayList<>();
+        FileVisitor<Path> visitor = new SimpleFileVisitor<>() {
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+                String name = root.relativize(file).toString();
+                if (wanted.test(name)) {
+                    names.add(name);
+                }
+                return names.size() < namesMax ? FileVisitResult.CONTINUE : FileVisitResult.TERMINATE;
             }
-        }
-        try (Stream<Path> files = Files.walk(root.resolve(folder))) {
-            return files.filter(file -> !Files.isDirectory(file))
-                    .map(file -> root.relativize(file).toString()).toList();
-        } catch (UncheckedIOException e) {
-            throw new IOException(root + " cannot be listed: " + e.getCause(), e);
-        }
+
+            @Override
+            public FileVisitResult visitFileFailed(Path file, IOException e) throws IOException {
+                // A new file system has lost+found, which only root may read.
+                if (e instanceof NoSuchFileException || file.endsWith("lost+found")) {
+                    return FileVisitResult.CONTINUE;
+                }
+                throw new IOException(root + " cannot be listed: " + e, e);
+            }
+        };
+        Files.walkFileTree(start, Set.of(FileVisitOption.FOLLOW_LINKS), Integer.MAX_VALUE, visitor);
+        return names;
     }
 
     @Override

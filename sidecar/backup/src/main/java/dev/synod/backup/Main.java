@@ -12,7 +12,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.logging.LogManager;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +32,9 @@ import picocli.CommandLine.Spec;
 @Command(name = "synod-backup", subcommands = RestoreCommand.class, synopsisSubcommandLabel = "COMMAND",
         description = "Keep the backups of a cluster in S3 or in a folder, and restore them.")
 public final class Main {
+    /** The operator asks for fields with a variable, because release 0.3.0 would refuse a new flag. */
+    private static final String REPORT_FORMAT = "SYNOD_REPORT_FORMAT";
+
     @Spec CommandSpec spec = CommandSpec.create();
 
     // spotless:off
@@ -61,7 +66,7 @@ public final class Main {
     }
 
     @Command(description = "Store a backup, read it back, and then delete the oldest ones of this cluster.")
-    String create(@Mixin StoreOptions store, @Mixin AdminOptions member,
+    Result create(@Mixin StoreOptions store, @Mixin AdminOptions member,
             @Option(names = "--keep", paramLabel = "N", required = true,
                     description = "How many backups remain, including this one.") int keep,
             @Option(names = "--started-empty",
@@ -77,8 +82,15 @@ public final class Main {
             }
             String name = backups.add(backup.cluster(), Instant.now(), backup::writeTo);
             Output.note(spec, "stored and verified in " + backups + ": " + backup);
-            backups.prune(name, keep).forEach(old -> Output.note(spec, "deleted " + old));
-            return name;
+            List<String> warnings = new ArrayList<>();
+            try {
+                backups.conflict().ifPresent(warnings::add);
+                backups.prune(name, keep).forEach(old -> Output.note(spec, "deleted " + old));
+            } catch (IOException e) {
+                // The backup is good. After a failure, each retry would store another one.
+                warnings.add("old backups are not deleted: " + failure(e).message());
+            }
+            return new Result(name, false, warnings);
         }
     }
 
@@ -101,9 +113,12 @@ public final class Main {
     private int run(ParseResult parsed) {
         try {
             int status = new CommandLine.RunLast().execute(parsed);
-            if (parsed.asCommandLineList().getLast().getExecutionResult() instanceof String result) {
-                Output.line(spec, result);
-                report(result);
+            if (parsed.asCommandLineList().getLast().getExecutionResult() instanceof Result result) {
+                result.warnings().forEach(it -> Output.note(spec, "warning: " + it));
+                Output.line(spec, result.text());
+                report("fields".equals(System.getenv(REPORT_FORMAT))
+                        ? result.fields()
+                        : Printable.line(result.text()));
             }
             return status;
         } catch (CommandLine.ExecutionException e) {
@@ -119,7 +134,7 @@ public final class Main {
             Output.trace(spec.commandLine(), bug);
         }
         Output.note(spec, "synod-backup: " + failure.message());
-        report(failure.message());
+        report(Printable.line(failure.message()));
         return failure.status().status();
     }
 
@@ -133,7 +148,7 @@ public final class Main {
     private void report(String text) {
         try {
             if (report != null) {
-                Files.writeString(report, Printable.line(text));
+                Files.writeString(report, text);
             }
         } catch (IOException e) {
             Output.note(spec, "synod-backup: --report cannot be written: " + e);

@@ -11,26 +11,30 @@ import dev.synod.state.StateMachine;
 import dev.synod.state.StateSnapshot;
 import dev.synod.state.registry.StoreRegistry;
 import dev.synod.storage.BackupFile;
+import dev.synod.storage.FileDiskRights;
 import dev.synod.storage.LostCluster;
 import dev.synod.storage.NotRecoverableException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Writes the volume of a new cluster's only voter. It returns a sentence about the result. */
+/** Writes the volume of a new cluster's only voter. */
 @Command(name = "restore", description = """
         Start a new cluster from a backup in the store, as synodctl volume restore does from a file. With \
         the same --cluster-id, it can be repeated. It never overwrites a volume.""")
-final class RestoreCommand implements Callable<String> {
+final class RestoreCommand implements Callable<Result> {
     private static final String LATEST = "Latest";
 
     @Mixin private StoreOptions store = new StoreOptions();
@@ -46,40 +50,62 @@ final class RestoreCommand implements Callable<String> {
     private Path into = Path.of("");
 
     @Option(names = "--or-empty",
-            description = "With Latest, start an empty cluster if the store answers and has no backup.")
+            description = "With Latest, start an empty cluster if the store certainly has no backup.")
     private boolean orEmpty;
     // spotless:on
 
     @Override
-    public String call() throws IOException, NotRecoverableException {
+    public Result call() throws IOException, NotRecoverableException {
+        // Tells a repeated attempt what the volume contains. It changes before the volume is written, which
+        // syncs their common folder. It is a hidden folder, because members of all releases ignore those.
+        Path emptyMark = target.repeatableId().map(id -> into.resolve(".started-empty-" + id)).orElse(null);
         if (target.isWritten(into)) {
-            return "an earlier attempt has written the volume";
+            return emptyMark == null || Files.notExists(emptyMark)
+                    ? new Result("an earlier attempt has written the volume", true)
+                    : startsEmpty("an earlier attempt has found no backup");
         }
         target.runsUnattended();
         try (Backups backups = store.open()) {
             if (!backup.equals(LATEST)) {
-                return restore(backups, backup, "");
+                return restore(backups, backup, "", emptyMark);
             }
             List<String> names = backups.names();
             if (!names.isEmpty()) {
+                Optional<String> conflict = backups.conflict();
+                if (conflict.isPresent()) {
+                    throw new CommandException(ExitStatus.DATA, conflict.get());
+                }
                 return restore(backups, names.getLast(),
-                        names.size() == 1 ? "" : "; the backup before it is " + names.get(names.size() - 2));
+                        names.size() == 1 ? "" : "; the backup before it is " + names.get(names.size() - 2),
+                        emptyMark);
             }
             if (!orEmpty) {
                 throw new CommandException(ExitStatus.NO,
                         "there is no backup in %s; check the store and its prefix".formatted(backups));
             }
+            if (emptyMark != null) {
+                target.refuseOccupied(into);
+                FileDiskRights.createFolders(emptyMark);
+            }
             target.begin(LostCluster.ofBackup(emptyBackup(InitialState.LOCAL)), into);
-            // The operator recognises the end of this sentence.
-            return "there is no backup in %s, so the cluster starts empty".formatted(backups);
+            return startsEmpty("there is no backup in " + backups);
         }
     }
 
+    /** The operator of release 0.3.0 recognises the end of this sentence. */
+    private static Result startsEmpty(String reason) {
+        return new Result(reason + ", so the cluster starts empty", false);
+    }
+
     /** An older backup is only mentioned, because it lacks writes, and a person must accept that. */
-    private String restore(Backups backups, String name, String alternative) {
+    private Result restore(Backups backups, String name, String alternative, @Nullable Path emptyMark) {
         try {
+            if (emptyMark != null && Files.exists(emptyMark)) {
+                target.refuseOccupied(into);
+                Files.delete(emptyMark);
+            }
             backups.read(name, in -> target.begin(LostCluster.ofBackup(in), into));
-            return "restored " + name;
+            return new Result("restored " + name, true);
         } catch (IOException | NotRecoverableException e) {
             throw new CommandException(e instanceof IOException ? ExitStatus.IO : ExitStatus.DATA,
                     "%s cannot be restored: %s%s".formatted(name, Main.failure(e).message(), alternative), e);

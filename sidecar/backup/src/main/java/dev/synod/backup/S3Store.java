@@ -7,44 +7,74 @@ import java.io.OutputStream;
 import java.net.HttpURLConnection;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.S3Object;
+import software.amazon.awssdk.services.s3.model.ServerSideEncryption;
+import software.amazon.awssdk.utils.Md5Utils;
 
 /** The objects below a prefix in a bucket. */
 final class S3Store implements Store {
     /** The memory of an upload. S3 needs parts of at least 5 MiB, and allows 10,000 of them. */
     static final int PART_BYTES = 8 << 20;
+    private static final int MESSAGE_MAX = 500;
 
     private final S3Client s3;
     private final String bucket;
     private final String prefix;
+    private final @Nullable String kmsKey;
 
-    /** @param prefix empty, or with / at its end */
-    S3Store(S3Client s3, String bucket, String prefix) {
+    /**
+     * @param prefix empty, or with / at its end
+     * @param kmsKey null for the default encryption of the bucket
+     */
+    S3Store(S3Client s3, String bucket, String prefix, @Nullable String kmsKey) {
         this.s3 = s3;
         this.bucket = bucket;
         this.prefix = prefix;
+        this.kmsKey = kmsKey;
     }
 
     @Override
     public List<String> list(String folder) throws IOException {
-        List<ListObjectsV2Response> pages = call("list", folder + "/",
-                () -> s3.listObjectsV2Paginator(it -> it.bucket(bucket).prefix(prefix + folder + "/"))
-                        .stream().toList());
-        // The SDK reads any response with status 200 as an empty list, also that of a proxy or a web server.
-        if (pages.stream().anyMatch(page -> page.name() == null)) {
-            throw new IOException("cannot list %s: the server does not answer as S3 does; check the endpoint"
-                    .formatted(this));
+        return search(folder + "/", name -> true, Integer.MAX_VALUE);
+    }
+
+    @Override
+    public Optional<String> find(Predicate<String> wanted) throws IOException {
+        return search("", wanted, 1).stream().findFirst();
+    }
+
+    private List<String> search(String start, Predicate<String> wanted, int namesMax) throws IOException {
+        return call("list", start, () -> s3
+                .listObjectsV2Paginator(it -> it.bucket(bucket).prefix(prefix + start)).stream()
+                .flatMap(S3Store::objects).map(object -> object.key().substring(prefix.length()))
+                .filter(name -> !name.isEmpty() && !name.endsWith("/") && wanted.test(name))
+                .limit(namesMax).toList());
+    }
+
+    /**
+     * The SDK reads any response with status 200 as an empty list, also that of a proxy or a web server. It
+     * also ends a truncated list that has no token, and the newest backups would be missing.
+     */
+    private static Stream<S3Object> objects(ListObjectsV2Response page) {
+        boolean isLast = Objects.requireNonNullElse(page.nextContinuationToken(), "").isEmpty();
+        if (page.name() == null || (isLast && Boolean.TRUE.equals(page.isTruncated()))) {
+            throw SdkClientException.create("the server does not answer as S3 does");
         }
-        return pages.stream().flatMap(page -> page.contents().stream())
-                .map(object -> object.key().substring(prefix.length())).filter(name -> !name.endsWith("/"))
-                .toList();
+        return page.contents().stream();
     }
 
     @Override
@@ -80,16 +110,25 @@ final class S3Store implements Store {
         try {
             return request.get();
         } catch (AwsServiceException e) {
-            String code = e.awsErrorDetails() == null ? null : e.awsErrorDetails().errorCode();
-            throw new IOException(what + "the store answers %s (status %s); check %s".formatted(
-                    code == null ? "with an error" : code, e.statusCode(),
-                    e.statusCode() == HttpURLConnection.HTTP_NOT_FOUND
-                            ? "the bucket and the name"
-                            : "the credentials, their permissions and the region"),
-                    e);
+            throw new IOException(what + refusal(e), e);
         } catch (SdkException e) {
             throw new IOException(what + e.rawMessage() + "; check the endpoint and the network", e);
         }
+    }
+
+    private static String refusal(AwsServiceException e) {
+        Optional<AwsErrorDetails> details = Optional.ofNullable(e.awsErrorDetails());
+        String message = details.map(AwsErrorDetails::errorMessage).filter(it -> !it.isBlank())
+                .map(it -> ": " + it.substring(0, Math.min(it.length(), MESSAGE_MAX))).orElse("");
+        String advice = switch (e.statusCode()) {
+            case HttpURLConnection.HTTP_MOVED_PERM -> "; check the region";
+            case HttpURLConnection.HTTP_NOT_FOUND -> "; check the bucket and the name";
+            case HttpURLConnection.HTTP_FORBIDDEN -> "; check the credentials and their permissions";
+            default -> "";
+        };
+        return "the store answers %s (status %s)%s%s".formatted(
+                details.map(AwsErrorDetails::errorCode).orElse("with an error"), e.statusCode(), message,
+                advice);
     }
 
     @Override
@@ -133,23 +172,34 @@ final class S3Store implements Store {
                     "application/octet-stream");
         }
 
+        /** A bucket with Object Lock requires a checksum, and all stores accept this one. */
+        private String md5() throws IOException {
+            return Md5Utils.md5AsBase64(new ByteArrayInputStream(part, 0, filled));
+        }
+
+        private @Nullable ServerSideEncryption encryption() {
+            return kmsKey == null ? null : ServerSideEncryption.AWS_KMS;
+        }
+
         private void sendPart() throws IOException {
             if (id == null) {
-                id = call("write", name,
-                        () -> s3.createMultipartUpload(it -> it.bucket(bucket).key(prefix + name)))
+                id = call("write", name, () -> s3.createMultipartUpload(it -> it.bucket(bucket)
+                        .key(prefix + name).serverSideEncryption(encryption()).ssekmsKeyId(kmsKey)))
                         .uploadId();
             }
             int number = sent.size() + 1;
-            String tag = call("write", name, () -> s3.uploadPart(
-                    it -> it.bucket(bucket).key(prefix + name).uploadId(id).partNumber(number), body()))
-                    .eTag();
+            String md5 = md5();
+            String tag = call("write", name, () -> s3.uploadPart(it -> it.bucket(bucket).key(prefix + name)
+                    .uploadId(id).partNumber(number).contentMD5(md5), body())).eTag();
             sent.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
             filled = 0;
         }
 
         void complete() throws IOException {
             if (id == null) {
-                call("write", name, () -> s3.putObject(it -> it.bucket(bucket).key(prefix + name), body()));
+                String md5 = md5();
+                call("write", name, () -> s3.putObject(it -> it.bucket(bucket).key(prefix + name)
+                        .contentMD5(md5).serverSideEncryption(encryption()).ssekmsKeyId(kmsKey), body()));
                 return;
             }
             sendPart();

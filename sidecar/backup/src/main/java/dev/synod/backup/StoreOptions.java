@@ -23,10 +23,12 @@ import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.EnvironmentVariableCredentialsProvider;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
+import software.amazon.awssdk.utils.ProxyEnvironmentSetting;
 
 /** The options that say where the backups are, and which key they have. */
 final class StoreOptions {
@@ -36,7 +38,8 @@ final class StoreOptions {
     @Option(names = "--store", paramLabel = "s3://BUCKET/PREFIX|DIR", required = true,
             description = """
                     Where the backups are. For S3, set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY; without \
-                    them, the AWS SDK looks for a profile or for the identity of the pod or machine.""")
+                    them, the AWS SDK looks for a profile or for the identity of the pod or machine. \
+                    Profiles with single sign-on are not supported.""")
     private String store = "";
 
     @Option(names = "--name", paramLabel = "NAME", required = true,
@@ -49,6 +52,14 @@ final class StoreOptions {
     @Option(names = "--s3-region", paramLabel = "REGION", defaultValue = "${env:AWS_REGION:-us-east-1}",
             description = "Default $AWS_REGION, else us-east-1.")
     private String region = "";
+
+    @Option(names = "--s3-virtual-hosted",
+            description = "Put the bucket before the host name of --s3-endpoint, and not into the path.")
+    private boolean virtualHosted;
+
+    @Option(names = "--s3-kms-key", paramLabel = "KEY",
+            description = "The KMS key with which the store encrypts; default is the setting of the bucket.")
+    private @Nullable String kmsKey;
 
     @Option(names = "--s3-ca", paramLabel = "FILE",
             description = "CA certificates of the endpoint, in PEM; default are the public ones.")
@@ -69,12 +80,17 @@ final class StoreOptions {
             return new Backups(new FolderStore(Path.of(store)), name, keys);
         }
         String[] parts = (store.substring(S3.length()) + "/").replaceAll("/+", "/").split("/", 2);
-        return new Backups(new S3Store(client(), parts[0], parts[1]), name, keys);
+        return new Backups(new S3Store(client(), parts[0], parts[1], kmsKey), name, keys);
     }
 
     private S3Client client() {
         UrlConnectionHttpClient.Builder http = UrlConnectionHttpClient.builder()
                 .connectionTimeout(Duration.ofSeconds(10)).socketTimeout(Duration.ofMinutes(1));
+        // By itself, the SDK reads only HTTP_PROXY, and uses it for all requests.
+        if ((endpoint == null || "https".equals(endpoint.getScheme()))
+                && ProxyEnvironmentSetting.HTTPS_PROXY.getStringValue().isPresent()) {
+            http.proxyConfiguration(it -> it.scheme("https"));
+        }
         if (authorities != null) {
             TrustManager[] trusted = trusted(authorities);
             http.tlsTrustManagersProvider(() -> trusted);
@@ -84,7 +100,8 @@ final class StoreOptions {
                 // Other stores than Amazon's reject these checksums. Each backup is read back instead.
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
-                .serviceConfiguration(it -> it.chunkedEncodingEnabled(false));
+                // After "Expect: 100-continue", this HTTP client cannot read why an upload was refused.
+                .serviceConfiguration(it -> it.chunkedEncodingEnabled(false).expectContinueEnabled(false));
         if (endpoint == null) {
             return s3.build();
         }
@@ -93,14 +110,24 @@ final class StoreOptions {
                     "--s3-endpoint is '%s'; allowed: a URL such as https://s3.example.com"
                             .formatted(endpoint));
         }
-        return s3.endpointOverride(endpoint).forcePathStyle(true).build();
+        return s3.endpointOverride(endpoint).forcePathStyle(!virtualHosted).build();
     }
 
     /** Keys that are set but unusable must fail, and not be replaced by the identity of the node. */
     private static AwsCredentialsProvider credentials() {
-        return System.getenv("AWS_ACCESS_KEY_ID") == null
+        AwsCredentialsProvider provider = System.getenv("AWS_ACCESS_KEY_ID") == null
                 ? DefaultCredentialsProvider.builder().build()
                 : EnvironmentVariableCredentialsProvider.create();
+        try {
+            provider.resolveCredentials();
+            return provider;
+        } catch (SdkException e) {
+            throw new CommandException(ExitStatus.IO, """
+                    there are no credentials for S3; set s3.credentialsSecret, or AWS_ACCESS_KEY_ID and \
+                    AWS_SECRET_ACCESS_KEY. With single sign-on, export them with "aws configure \
+                    export-credentials --format env". The AWS SDK reports: %s"""
+                    .formatted(e.rawMessage()), e);
+        }
     }
 
     private static TrustManager[] trusted(Path file) {

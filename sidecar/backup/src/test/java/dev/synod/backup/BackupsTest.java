@@ -15,8 +15,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -73,10 +75,59 @@ final class BackupsTest {
         assertThat(backups(VolumeKeys.NONE).prune(add(NEW, 2), 9)).containsExactly(killed + ".writing");
     }
 
+    private void leave(String name) throws IOException {
+        new FolderStore(folder).write(name.replace("FILE", OLD + "/20261123T030000Z-7d4cbe29.backup"),
+                out -> out.write(1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"orders/monday.backup", "monday.backup", "old/monday.backup.gz", "all.tar",
+        "FILE", "production/orders/FILE", "orders/old/FILE", "orders/FILE.gz", "lost+found/17"})
+    void aFileThatMayBeABackupIsNotTreatedAsAnEmptyStore(String name) throws IOException {
+        leave(name);
+        leave("orders/FILE.writing");
+        assertThatThrownBy(backups(VolumeKeys.NONE)::names).hasMessageContaining("but other files");
+    }
+
     @Test
-    void filesWithOtherNamesAreNotTreatedAsAnEmptyStore() throws IOException {
-        Files.createFile(Files.createDirectory(folder.resolve("orders")).resolve("monday.backup"));
-        assertThatThrownBy(backups(VolumeKeys.NONE)::names).hasMessageContaining("orders/monday.backup");
+    void aStoreWithOnlyTheBackupsOfOtherNamesIsEmpty() throws IOException {
+        leave("orders-2/FILE");
+        leave("staging/ledger/FILE.rejected");
+        assertThat(backups(VolumeKeys.NONE).names()).isEmpty();
+    }
+
+    @Test
+    void aLinkIsFollowedAndIsNotEmptyWithoutItsTarget(@TempDir Path disk) throws IOException {
+        String name = add(OLD, 0);
+        Path moved = Files.move(folder.resolve("orders"), disk.resolve("moved"));
+        Files.createSymbolicLink(folder.resolve("orders"), moved);
+        assertThat(backups(VolumeKeys.NONE).names()).containsExactly(name);
+        Files.move(moved, disk.resolve("gone"));
+        assertThatThrownBy(backups(VolumeKeys.NONE)::names).hasMessageContaining("but other files");
+    }
+
+    @Test
+    void clustersThatWriteInTurnsConflictDespiteRetentionUntilAThirdFollowsThem() throws IOException {
+        Backups backups = backups(VolumeKeys.NONE);
+        add(OLD, 0);
+        add(NEW, 0);
+        assertThat(backups.conflict()).isEmpty();
+        for (UUID cluster : List.of(OLD, OLD, OLD, NEW, OLD, NEW, NEW)) {
+            backups.prune(add(cluster, 0), 1);
+            assertThat(backups.conflict()).isPresent();
+            assertThat(backups.names()).hasSizeLessThanOrEqualTo(4);
+        }
+        add(new UUID(3, 3), 0);
+        assertThat(backups.conflict()).isEmpty();
+    }
+
+    @Test
+    void aRejectedBackupDoesNotTakeThePlaceOfAGoodOne() throws IOException {
+        String good = add(NEW, 0);
+        leave(add(NEW, 1) + ".rejected");
+        String newest = add(NEW, 2);
+        backups(VolumeKeys.NONE).prune(newest, 2);
+        assertThat(new FolderStore(folder).list("orders")).containsExactlyInAnyOrder(good, newest);
     }
 
     @Test
@@ -112,6 +163,11 @@ final class BackupsTest {
             @Override
             public List<String> list(String below) throws IOException {
                 return real.list(below);
+            }
+
+            @Override
+            public Optional<String> find(Predicate<String> wanted) throws IOException {
+                return real.find(wanted);
             }
 
             @Override

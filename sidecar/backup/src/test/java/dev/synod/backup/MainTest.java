@@ -196,15 +196,60 @@ final class MainTest {
 
             Files.delete(s3.bucket);
             site.restoresNothing("NoSuchBucket");
-            Files.createDirectory(s3.bucket);
+            Path copied = Files.createDirectories(s3.bucket.resolve("shop")).resolve("monday.backup");
+            Files.writeString(copied, "a backup");
+            site.restoresNothing("such as monday.backup");
+            Files.delete(copied);
 
             assertThat(site.restore("Latest", "--or-empty")).isEqualTo(new Ended(0,
                     "there is no backup in s3://backups/shop/orders, so the cluster starts empty"));
             assertThat(site.state().revision()).isGreaterThan(revision + 1_000_000_000);
         }
+        site.variables.put("SYNOD_REPORT_FORMAT", "fields");
+        assertThat(site.restore("Latest").report()).as("a repeated attempt").contains("\nrestored=false\n");
         Site later = new Site(Files.createDirectory(folder.resolve("later")),
                 site.options.getOrDefault("--s3-endpoint", ""));
         later.restoresNothing("cannot list", "check the endpoint");
+    }
+
+    @Test
+    void aStrictBucketTakesBackupsAndLatestSkipsOneThatFailedItsCheck(@TempDir Path folder)
+            throws Exception {
+        try (StrictBucket bucket = new StrictBucket()) {
+            Site site = new Site(folder, "http://localhost:" + bucket.port());
+            site.options.put("--s3-kms-key", StrictBucket.KMS_KEY);
+            site.variables.put("HTTP_PROXY", "http://127.0.0.1:" + bucket.port());
+            site.variables.put("HTTPS_PROXY", "http://127.0.0.1:" + bucket.port());
+            site.variables.put("SYNOD_REPORT_FORMAT", "fields");
+            create(site, 1);
+
+            site.variables.remove("HTTP_PROXY");
+            site.options.put("--s3-virtual-hosted", "true");
+            site.variables.put("JAVA_TOOL_OPTIONS", "-Djdk.net.hosts.file="
+                    + Files.writeString(folder.resolve("hosts"), "127.0.0.1 localhost backups.localhost\n"));
+            List<String> good = create(site, 1).lines().toList();
+            assertThat(good.getLast()).startsWith("warning=old backups are not deleted")
+                    .contains("AccessDenied (status 403): Deletion is forbidden");
+
+            bucket.damagesUploads = true;
+            String admin = "--admin=" + cluster.member(0).adminEndpoint();
+            assertThat(site.run("create", "--keep=1", admin).report()).contains("marked as rejected");
+            assertThat(site.restore("Latest").report().lines())
+                    .contains(good.getFirst().replace("=", "=restored "), "restored=true");
+        }
+    }
+
+    @Test
+    void latestIsRefusedIfTwoClustersHaveWrittenInTurns(@TempDir Path folder) throws Exception {
+        Site site = new Site(folder, "http://127.0.0.1:1");
+        site.options.put("--store", folder.toString());
+        try (Backups backups = new Backups(new FolderStore(folder), "orders", VolumeKeys.NONE)) {
+            for (int writer : List.of(1, 2, 1)) {
+                backups.add(new UUID(1, writer), Instant.now(),
+                        RestoreCommand.emptyBackup(InitialState.LOCAL)::transferTo);
+            }
+        }
+        site.restoresNothing("in turns");
     }
 
     @Test
@@ -230,6 +275,8 @@ final class MainTest {
         assertThat(site.restore("Latest").report()).startsWith("there is no backup in");
         assertThat(site.volume).doesNotExist();
         String name = create(site, 1);
+        // An attempt that found no backup was killed before it wrote the volume.
+        Files.createDirectories(site.volume.resolve(".started-empty-" + site.id));
         assertThat(site.restore(name)).isEqualTo(new Ended(0, "restored " + name));
         long first = site.state().revision();
 

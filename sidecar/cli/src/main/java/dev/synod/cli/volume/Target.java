@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -82,6 +83,11 @@ public final class Target {
         return report.verdict() == VolumeReport.Verdict.SOUND && clusterId.equals(report.cluster());
     }
 
+    /** The id by which a repeated run finds the volume; empty if it is random, or nothing is written. */
+    public Optional<UUID> repeatableId() {
+        return confirmed ? Optional.ofNullable(clusterId) : Optional.empty();
+    }
+
     /** Ends the command if the old volume is encrypted with another key. */
     void requireKey(Path survivor) {
         key.decrypted(ReadOnlyFileDisk.at(survivor));
@@ -142,7 +148,7 @@ public final class Target {
                     "--in-place cannot be used with a backup; use --into DIR");
         }
         folder = into;
-        refuseOccupied();
+        refuseOccupied(into);
         String reached = address(lost);
         UUID cluster = clusterId == null ? UUID.randomUUID() : clusterId;
         UUID member = memberId == null ? UUID.randomUUID() : memberId;
@@ -175,22 +181,22 @@ public final class Target {
     }
 
     /** Rejects a folder with a volume early, before {@link LostCluster#begin} would. */
-    private void refuseOccupied() throws IOException {
-        if (!Files.isDirectory(folder)) {
+    public void refuseOccupied(Path into) throws IOException {
+        if (!Files.isDirectory(into)) {
             return;
         }
-        try (Stream<Path> entries = Files.list(folder)) {
+        try (Stream<Path> entries = Files.list(into)) {
             boolean holdsVolume = entries.anyMatch(entry -> entry.endsWith("identity"));
-            if (holdsVolume && !isEmptyVolume()) {
+            if (holdsVolume && !isEmptyVolume(into)) {
                 throw new CommandException(ExitStatus.CANNOT_CREATE,
                         "%s already contains a volume; choose an empty folder, or one that does not exist yet"
-                                .formatted(folder));
+                                .formatted(into));
             }
         }
     }
 
-    private boolean isEmptyVolume() {
-        var disk = ReadOnlyFileDisk.at(folder);
+    private static boolean isEmptyVolume(Path into) {
+        var disk = ReadOnlyFileDisk.at(into);
         return VolumeInspection.inspect(disk, disk.holder())
                 .verdict() == VolumeReport.Verdict.EMPTY;
     }

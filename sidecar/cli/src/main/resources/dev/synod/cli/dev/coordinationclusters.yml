@@ -239,15 +239,25 @@ spec:
                         maxLength: 512
                         pattern: "^https?://[^ @$]+$"
                         type: "string"
+                      kmsKey:
+                        maxLength: 2048
+                        pattern: "^[A-Za-z0-9:._/-]+$"
+                        type: "string"
                       prefix:
                         maxLength: 512
                         pattern: "^[A-Za-z0-9._/=-]*$"
+                        type: "string"
+                      proxy:
+                        maxLength: 512
+                        pattern: "^http://[^ @$/]+:[0-9]+$"
                         type: "string"
                       region:
                         default: "us-east-1"
                         maxLength: 64
                         pattern: "^[A-Za-z0-9_-]+$"
                         type: "string"
+                      virtualHosted:
+                        type: "boolean"
                     required:
                     - "bucket"
                     type: "object"
@@ -300,6 +310,74 @@ spec:
                         - "Empty"
                         - "Fail"
                         type: "string"
+                      source:
+                        properties:
+                          encryptionKeySecret:
+                            maxLength: 253
+                            minLength: 1
+                            type: "string"
+                          name:
+                            maxLength: 63
+                            pattern: "^[a-z0-9][-a-z0-9]*$"
+                            type: "string"
+                          persistentVolumeClaim:
+                            maxLength: 253
+                            minLength: 1
+                            type: "string"
+                          s3:
+                            properties:
+                              bucket:
+                                maxLength: 255
+                                minLength: 3
+                                pattern: "^[A-Za-z0-9._-]+$"
+                                type: "string"
+                              caConfigMap:
+                                maxLength: 253
+                                minLength: 1
+                                type: "string"
+                              credentialsSecret:
+                                maxLength: 253
+                                minLength: 1
+                                type: "string"
+                              endpoint:
+                                maxLength: 512
+                                pattern: "^https?://[^ @$]+$"
+                                type: "string"
+                              kmsKey:
+                                maxLength: 2048
+                                pattern: "^[A-Za-z0-9:._/-]+$"
+                                type: "string"
+                              prefix:
+                                maxLength: 512
+                                pattern: "^[A-Za-z0-9._/=-]*$"
+                                type: "string"
+                              proxy:
+                                maxLength: 512
+                                pattern: "^http://[^ @$/]+:[0-9]+$"
+                                type: "string"
+                              region:
+                                default: "us-east-1"
+                                maxLength: 64
+                                pattern: "^[A-Za-z0-9_-]+$"
+                                type: "string"
+                              virtualHosted:
+                                type: "boolean"
+                            required:
+                            - "bucket"
+                            type: "object"
+                          serviceAccountName:
+                            maxLength: 253
+                            minLength: 1
+                            type: "string"
+                        type: "object"
+                        x-kubernetes-validations:
+                        - message: "spec.bootstrap.restore.source must have either\
+                            \ s3 or persistentVolumeClaim"
+                          messageExpression: "\"spec.bootstrap.restore.source must\
+                            \ have either s3 or persistentVolumeClaim (\" + 'given:\
+                            \ ' + (has(self.s3) ? 'both' : 'neither') + \")\""
+                          reason: "FieldValueInvalid"
+                          rule: "has(self.s3) != has(self.persistentVolumeClaim)"
                     type: "object"
                     x-kubernetes-validations:
                     - fieldPath: ".ifMissing"
@@ -1230,12 +1308,13 @@ spec:
               rule: "!has(self.agents) || size(self.agents.allow) == 0 || self.tls.provider\
                 \ != 'Secret'"
             - fieldPath: ".backup"
-              message: "spec.backup must be set with spec.bootstrap.restore, because\
-                \ it names the store"
+              message: "spec.backup must be set with spec.bootstrap.restore, unless\
+                \ that has a source"
               messageExpression: "\"spec.backup must be set with spec.bootstrap.restore,\
-                \ because it names the store (\" + 'given: no spec.backup' + \")\""
+                \ unless that has a source (\" + 'given: no spec.backup' + \")\""
               reason: "FieldValueRequired"
-              rule: "!has(self.bootstrap) || !has(self.bootstrap.restore) || has(self.backup)"
+              rule: "!has(self.bootstrap) || !has(self.bootstrap.restore) || has(self.backup)\
+                \ || has(self.bootstrap.restore.source)"
         type: "object"
         x-kubernetes-validations:
         - message: "metadata.name must be 1 to 40 of a-z, 0-9 and '-', begin with\

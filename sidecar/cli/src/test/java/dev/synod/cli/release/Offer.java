@@ -76,7 +76,7 @@ final class Offer {
         Matcher before = BOUND.matcher(old);
         Matcher after = BOUND.matcher(now);
         if (!before.matches() || !after.matches() || !before.group(1).equals(after.group(1))) {
-            return old.equals(now);
+            return old.equals(now) || (now.startsWith(old + " || ") && !now.contains("?"));
         }
         int order = Double.compare(Double.parseDouble(after.group(3)), Double.parseDouble(before.group(3)));
         return after.group(2).startsWith("min") ? order <= 0 : order >= 0;

@@ -1,0 +1,42 @@
+package dev.synod.operator.observe;
+
+import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+
+/**
+ * What the container of a Job has left as its termination message.
+ *
+ * @param message the result or the error, for people
+ * @param restored whether the volume is known to have the data of a backup
+ * @param warning what a person should correct after a success; may be empty
+ */
+record JobReport(String message, boolean restored, String warning) {
+    private static final int MESSAGE_MAX = 1_000;
+
+    JobReport(String message) {
+        this(message, false, "");
+    }
+
+    /** synod-backup leaves lines of NAME=VALUE after a success, and one line after a failure. */
+    static JobReport of(ContainerStateTerminated end) {
+        String said = Objects.requireNonNullElse(end.getMessage(), "").strip();
+        if ("StartError".equals(end.getReason()) && said.contains("synod-backup")) {
+            return new JobReport("the image has no synod-backup; set spec.image to release 0.3.0 or later");
+        }
+        Map<String, String> fields = said.lines().map(line -> line.split("=", 2)).filter(it -> it.length == 2)
+                .collect(Collectors.toMap(it -> it[0], it -> it[1], (first, later) -> first));
+        String result = fields.get("result");
+        if (result != null) {
+            return new JobReport(result, "true".equals(fields.get("restored")),
+                    fields.getOrDefault("warning", ""));
+        }
+        if (said.lines().count() != 1 || "OOMKilled".equals(end.getReason())) {
+            return new JobReport(ContainerEnd.words("the container", end)); // the end of a log, after a crash
+        }
+        // Release 0.3.0 has no fields. Its words cannot change any more.
+        return new JobReport(said.substring(0, Math.min(said.length(), MESSAGE_MAX)),
+                said.startsWith("restored "), "");
+    }
+}
