@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { ClientRequest } from "node:http";
+import { ClientRequest, OutgoingMessage } from "node:http";
 import { connect } from "node:net";
 import { json } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -11,6 +11,18 @@ export const RETRY_MS = 100;
 export const SILENCE_MS = 10_000;
 /** All processes of a pod share the 128 connections of the port. */
 const CONNECTIONS_MAX = 16;
+const DirectRequest = original(ClientRequest.prototype);
+
+/**
+ * Finds Node's own class. Packages such as nock replace it with one that ignores the given socket.
+ * @param {any} prototype
+ * @returns {typeof ClientRequest}
+ */
+function original(prototype) {
+  const parent = Object.getPrototypeOf(prototype);
+  if (!parent) return ClientRequest;
+  return parent === OutgoingMessage.prototype ? prototype.constructor : original(parent);
+}
 
 /** Requests to the HTTP port. Each has its own connection, so no write meets one that was closed as idle. */
 export class Sidecar {
@@ -85,7 +97,7 @@ export class Sidecar {
     /** @type {import("node:http").IncomingMessage} */
     const response = await new Promise((resolve, reject) => {
       // Packages such as global-agent replace http.request() and its agent, and would send the token to a proxy.
-      const sent = new ClientRequest({
+      const sent = new DirectRequest({
         createConnection: () => socket,
         path,
         method: body ? "POST" : "GET",

@@ -217,6 +217,12 @@ test("require and import give the same classes", async () => {
   assert.equal(await run("commonjs", program, { NODE_OPTIONS }), "true function\n");
 });
 
+test("the client works beside nock", async () => {
+  const program = `require("nock");
+    new (require("@synod/client").Client)().withLock("a", {}, () => console.log("held"));`;
+  assert.equal(await run("commonjs", program), "held\n");
+});
+
 test("no request goes to an HTTP proxy", async (t) => {
   const paths = [];
   const { endpoint } = await listen(t, (socket) => {
