@@ -180,6 +180,7 @@ func (k *Candidate) WaitUntilElected(ctx context.Context) (*Hold, error) {
 
 // IfLeader runs a job if [Candidate.IsLeader] returns nil, and otherwise returns its error. The end of the
 // leadership cancels the context of the job, and the next leader waits for its return, for at most one [TTL].
+// A resignation adds no error of its own, so a job that stops early should return the error of its context.
 func (k *Candidate) IfLeader(ctx context.Context, job func(context.Context, *Hold) error) error {
 	h, err := k.decidedHold(ctx)
 	if err != nil {

@@ -58,7 +58,8 @@ func (e *Error) Unwrap() error { return e.cause }
 func (e *Error) isTemporary() bool {
 	switch e.Reason {
 	case "SIDECAR_UNAVAILABLE", "DEADLINE_EXCEEDED", "CONNECTION_LIMIT", "OVERLOADED", "TOO_MANY_OUTSTANDING",
-		"SESSION_EXPIRED", "SESSION_CLOSED", "SESSION_NOT_ATTACHED", "CLAIM_LOST", "REVISION_COMPACTED":
+		"SESSION_EXPIRED", "SESSION_CLOSED", "SESSION_NOT_FOUND", "SESSION_NOT_ATTACHED", "CLAIM_LOST",
+		"REVISION_COMPACTED":
 		return true
 	}
 	return e.temporary || e.Code == codes.Unavailable

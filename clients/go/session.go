@@ -90,7 +90,8 @@ func (s *session) ping() {
 	if s.life.Err() != nil {
 		return
 	}
-	if time.Duration(len(s.pings))*s.pingInterval() > s.client.ttl+patience {
+	silence := time.Duration(len(s.pings)) * s.pingInterval()
+	if silence > patience && !s.hasWork() || silence > s.client.ttl+patience {
 		s.end(s.client.silent())
 		return
 	}
@@ -259,10 +260,16 @@ func (s *session) checkIdle() {
 	if s.idle.Err() != nil || !s.closing && s.life.Err() == nil {
 		return
 	}
+	if !s.hasWork() {
+		s.setIdle()
+	}
+}
+
+func (s *session) hasWork() bool {
 	for _, h := range s.holds {
 		if h.handedOut && !h.isDropped() && (!s.closing || len(h.blocks) > 0) {
-			return
+			return true
 		}
 	}
-	s.setIdle()
+	return false
 }
