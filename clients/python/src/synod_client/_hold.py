@@ -81,6 +81,7 @@ class Hold(ProcessBound):
         self._statements: dict[int, Callable[[], object]] = {}
         self._task: asyncio.Task[object] | None = None
         self._listener: Callable[[], object] | None = None
+        self._timer: asyncio.TimerHandle | None = None
         self._cancelled_task = False
 
     @property
@@ -144,13 +145,14 @@ class Hold(ProcessBound):
         self._task = asyncio.current_task()
         self._listener = partial(asyncio.get_running_loop().call_soon_threadsafe, self._cancel_task)
         self._claim.changes.listeners.add(self._listener)
-        if not self.held:
-            self._listener()
+        self._watch_guarantee()
         return self
 
     def __aexit__(self, kind: object, error: BaseException | None, traceback: object) -> Coroutine[Any, Any, None]:
         # The block must end in this call: for _WatchedExit, the statement is over before a coroutine starts.
         task, self._task = self._task, None
+        if self._timer:
+            self._timer.cancel()
         if self._listener:
             self._claim.changes.listeners.discard(self._listener)
             self._listener = None
@@ -168,6 +170,13 @@ class Hold(ProcessBound):
 
     if not TYPE_CHECKING:
         __exit__, __aexit__ = _WatchedExit(__exit__), _WatchedExit(__aexit__)
+
+    def _watch_guarantee(self) -> None:
+        """Cancels the task in time even if the thread of the session is blocked, for example by a log handler."""
+        if seconds := self._claim.check():
+            self._timer = asyncio.get_running_loop().call_later(seconds, self._watch_guarantee)
+        elif self._listener:
+            self._listener()
 
     def _cancel_task(self) -> None:
         if self._task and not self._cancelled_task and not self.held and self._claim.running:

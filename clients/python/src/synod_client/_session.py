@@ -55,6 +55,7 @@ class Session:
         self._stream: Stream | None = None
         self._ids = itertools.count(1)
         self._queues: dict[object, dict[Claim, None]] = {}
+        self._sending = False  # the application has the mutex
         self._next_sweep = 0.0
         self._guaranteed = False
         _sessions.add(self)
@@ -79,6 +80,8 @@ class Session:
     def add(self, claim: Claim) -> None:
         if self.closed:
             raise closed()
+        if self._sending and self._mutex._is_owned():
+            raise RuntimeError("A signal handler that interrupts the client cannot acquire a hold. Use a thread.")
         if not self._started:
             start_thread("synod-hold", self._run)
             self._started = True
@@ -93,12 +96,15 @@ class Session:
         if not self._changed and not self._mutex._is_owned():
             try:
                 if self._mutex.acquire(False):
+                    self._sending = True
                     sent = self._send(claim)
+                    self._sending = False
                     self._mutex.release()
                     if sent and (claim.granted or not claim.ended):
                         return  # the answer wakes the thread
             except BaseException:
                 if self._mutex._is_owned():
+                    self._sending = False
                     self._mutex.release()
                 raise
         self._changed.append(claim)
@@ -116,9 +122,8 @@ class Session:
         if claim.wait:
             limit = min(limit, claim.wait + (0 if queued or waited < claim.wait else _ANSWER_SECONDS))
         if waited >= limit:
-            refusal = claim.refusal if claim.refusal and claim.refusal.reason not in BUSY else None
             cause = timed_out(claim.name, claim.wait) if queued else self.sidecar.unavailable("timed out")
-            claim.end(self.outage() or refusal or cause)
+            claim.end(self.outage() or claim.refusal or cause)
         return limit - waited
 
     def until_freed(self, claim: Claim, since: float) -> float:
@@ -180,7 +185,10 @@ class Session:
         queue = self._queues.setdefault(_queue_of(claim), {})
         queue[claim] = None
         has_turn = claim in itertools.islice(queue, _WAITERS_PER_NAME_MAX)
-        if not (has_turn and stream and stream.opened and len(stream.claims) < _CLAIMS_MAX):
+        if not (has_turn and stream and stream.opened):
+            return False
+        if len(stream.claims) >= _CLAIMS_MAX:
+            claim.refusal = SynodError("This client has 4096 holds, the limit. Release some.", "CONNECTION_LIMIT")
             return False
         try:
             request = {**claim.request, "bearerToken": self.sidecar.token()}
@@ -281,11 +289,11 @@ class Session:
             if claim.ended:
                 self._reconcile(claim)
 
-    def _refuse(self, claim: Claim, error: SynodError) -> None:
+    def _refuse(self, claim: Claim, error: SynodError, again: bool = False) -> None:
         """Ends a claim, or lets the next sweep ask for it again."""
         late = claim.id and claim.wait is not None and now() >= claim.began + claim.wait
         # The sidecar reports the end of a session to its waiters as CLAIM_LOST.
-        temporary = is_temporary(error) or error.reason == "CLAIM_LOST"
+        temporary = again or is_temporary(error) or error.reason == "CLAIM_LOST"
         if claim.granted or not temporary or (late and error.reason == "NO_LEADER"):
             claim.end(error)
         else:
@@ -360,11 +368,13 @@ class Session:
         with self._mutex:
             stream, self._stream, self._guaranteed = self._stream, None, False
             claims = self._claims.copy()
+            # The error of an open stream may concern only one claim. The others get their own answers.
+            again = bool(stream and stream.opened) and error.reason not in ("MALFORMED", "DEFECT", "CLIENT_CLOSED")
             for claim in claims:
-                self._refuse(claim, error)
+                self._refuse(claim, error, again)
                 claim.refusal = None
             self._sweep()
-        if claims and is_temporary(error):
+        if claims and (again or is_temporary(error)):
             self._report(error)
         if stream:
             stream.claims = {id: claim for id, claim in stream.claims.items() if claim.granted}
