@@ -148,10 +148,13 @@ export class Candidate {
       for (const waiter of this.#waiters) waiter(claim.granted ? undefined : claim.error);
       await claim.over.fired;
       const { error, granted } = claim;
-      if (!error || error.reason === "LOCK_NOT_HELD" || signal.aborted) return; // released or closed
+      if (signal.aborted) return;
+      if (!error || error.reason === "LOCK_NOT_HELD") {
+        return log(`The candidate for "${claim.name}" has ended, because its hold was released. Its jobs no longer run.`);
+      }
       if (granted || error.reason !== reported) {
         if (!granted) log(`The candidate for "${claim.name}" does not lead, and keeps trying. ${error.message}`);
-        void Promise.resolve(error).then(onError); // its failure must not end the campaign
+        void Promise.resolve(error).then(onError).catch(console.error); // its failure must not end the campaign
       }
       reported = error.reason;
       if (granted) await pause(Math.min(ttlMs / 10, PAUSE_MS)); // for work outside of callbacks

@@ -109,8 +109,10 @@ export class Claims {
       if (leftMs <= 0) return log(`The campaign for "${claim.name}" has no answer yet, so its jobs are skipped.`);
       if (claim.session) {
         const call = this.#sidecar.callOnce("ElectionService/GetLeader", { namespace, name: claim.name }, leftMs);
-        const answer = call.catch(() => {}); // the campaign itself reports refusals and outages
-        const leader = (await Promise.race([answer, claim.decided.fired]))?.leader;
+        const answer = call.catch((error) => ({ error })); // the campaign itself reports refusals and outages
+        const { leader, error } = (await Promise.race([answer, claim.decided.fired])) ?? {};
+        // Without the right to read, a candidate that is not elected soon counts as a standby.
+        if (error?.reason === "PERMISSION_DENIED") return void (await atMost(ANSWER_MS, claim.decided.fired));
         const own = [...this.#sessions].some(({ number }) => number === leader?.claimant.sessionId);
         if (leader && (!own || this.#granted().some(({ token }) => `${token}` === leader.fencingToken))) return;
       }

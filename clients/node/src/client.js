@@ -60,7 +60,7 @@ export class Client {
       identity,
       namespace: this.#namespace,
       // Later, so that a logger that throws cannot keep a signal from other holds.
-      log: (message) => void Promise.resolve(message).then(log),
+      log: (message) => void Promise.resolve(message).then(log).catch(console.error),
     });
   }
 
