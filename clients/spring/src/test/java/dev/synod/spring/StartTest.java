@@ -132,6 +132,7 @@ final class StartTest {
 
     static final class Wrapper {
         @Bean
+        @SuppressWarnings("UnnecessaryMethodReference") // it hides the type of the provider
         LockProvider wrapped(Coordination client) {
             return new SynodLockProvider(client)::lock;
         }
