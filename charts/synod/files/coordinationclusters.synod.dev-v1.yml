@@ -1042,8 +1042,9 @@ spec:
                         default:
                           memory: "256Mi"
                         description: "Resource limits of the container. The default\
-                          \ for memory, 256Mi, grows with stateSize. Any other memory\
-                          \ limit must be large enough for stateSize."
+                          \ for memory, 256Mi, is raised to what stateSize needs and\
+                          \ an eighth more. Any other memory limit must be large enough\
+                          \ for stateSize."
                         maxProperties: 16
                         properties:
                           cpu:

@@ -34,7 +34,7 @@ spec:
     metadata:
       annotations:
         note: "b"
-        synod.dev/pod-hash: "22dfbacb688e87fa"
+        synod.dev/pod-hash: "401ab58b6fbe0dc5"
         synod.dev/app-images: "app=app:1"
       labels:
         app.kubernetes.io/component: "coordination"
@@ -147,7 +147,7 @@ spec:
           timeoutSeconds: 3
         resources:
           limits:
-            memory: "256Mi"
+            memory: "288Mi"
           requests:
             cpu: "100m"
             memory: "128Mi"

@@ -217,7 +217,7 @@
           name: "restore"
           resources:
             limits:
-              memory: "256Mi"
+              memory: "288Mi"
             requests:
               cpu: "100m"
               memory: "128Mi"

@@ -34,7 +34,7 @@ spec:
     metadata:
       annotations:
         note: "b"
-        synod.dev/pod-hash: "19271c1025ca9b5d"
+        synod.dev/pod-hash: "1f0342ed8c690131"
         synod.dev/app-images: "app=app:1"
       labels:
         app.kubernetes.io/component: "coordination"
@@ -145,7 +145,7 @@ spec:
           timeoutSeconds: 3
         resources:
           limits:
-            memory: "256Mi"
+            memory: "288Mi"
           requests:
             cpu: "100m"
             memory: "128Mi"

@@ -33,7 +33,7 @@ spec:
   template:
     metadata:
       annotations:
-        synod.dev/pod-hash: "d683ddefd07a0ec6"
+        synod.dev/pod-hash: "456dce0c014f8c79"
         synod.dev/app-images: ""
       labels:
         app.kubernetes.io/component: "coordination"
@@ -126,7 +126,7 @@ spec:
           timeoutSeconds: 3
         resources:
           limits:
-            memory: "256Mi"
+            memory: "288Mi"
           requests:
             cpu: "100m"
             memory: "128Mi"

@@ -68,7 +68,7 @@ spec:
         name: "recover"
         resources:
           limits:
-            memory: "256Mi"
+            memory: "288Mi"
           requests:
             cpu: "100m"
             memory: "128Mi"

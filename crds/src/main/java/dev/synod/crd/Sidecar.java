@@ -137,8 +137,9 @@ public record Sidecar(
                     max = 16) @Default("""
                             {"cpu": "100m", "memory": "128Mi"}""") Map<String, String> requests,
             @JsonPropertyDescription("""
-                    Resource limits of the container. The default for memory, 256Mi, grows with stateSize. \
-                    Any other memory limit must be large enough for stateSize.""") @Size(
+                    Resource limits of the container. The default for memory, 256Mi, is raised to what \
+                    stateSize needs and an eighth more. Any other memory limit must be large enough for \
+                    stateSize.""") @Size(
                     max = 16) @Default("{\"memory\": \"256Mi\"}") Map<String, String> limits) {
         /** Format of an amount, as a regular expression that the CRD contains too. */
         public static final String QUANTITY =

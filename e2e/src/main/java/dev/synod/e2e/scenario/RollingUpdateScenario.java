@@ -65,7 +65,7 @@ final class RollingUpdateScenario extends Scenario {
     @Order(2)
     void allMembersGetMemoryForALargerState() {
         cluster.patch("{\"spec\":{\"sidecar\":{\"stateSize\":\"64Mi\"}}}"); // for runs of only this scenario
-        Quantity memory = new Quantity("412Mi");
+        Quantity memory = new Quantity("464Mi");
         figure("to memory for the larger size",
                 Waiting.until("members with " + memory, Duration.ofMinutes(4),
                         () -> cluster.isReady(3) && cluster.pods().stream()

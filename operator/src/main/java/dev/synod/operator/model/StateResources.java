@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Settings of a member's container that depend on the size of its state. For the default size nothing is set:
- * the image has fitting defaults, and an upgrade of the operator restarts no member.
+ * Settings of a member's container that depend on the size of its state. For the default size no variable is
+ * set: the image has fitting defaults, and an upgrade of the operator restarts no member.
  */
 final class StateResources {
     private static final String MEMORY = "memory";
@@ -44,8 +44,14 @@ final class StateResources {
         Map<String, Quantity> requests = quantities(asked.requests());
         Map<String, Quantity> limits = quantities(asked.limits());
         long bytes = desired.provisionedBytes();
+        long neededBytes = SidecarMemory.containerBytes(bytes) + forZooKeeper(desired);
+        if (desired.headroom()) {
+            limits.computeIfPresent(MEMORY, (memory, limit) -> isSame(limit, Sidecar.Resources.MEMORY_LIMIT)
+                    ? atLeast(Mebibytes.of(SidecarMemory.withHeadroom(neededBytes)), limit)
+                    : limit);
+        }
         if (bytes != SidecarMemory.STATE_BYTES_MIN) {
-            long needed = Mebibytes.of(SidecarMemory.containerBytes(bytes) + forZooKeeper(desired));
+            long needed = Mebibytes.of(neededBytes);
             limits.computeIfPresent(MEMORY, (memory, limit) -> atLeast(needed, limit));
             // By default, the request is half of the limit. Another value of the user is kept.
             requests.computeIfPresent(MEMORY,

@@ -146,7 +146,7 @@ final class DesiredObjectsTest {
     void heapAndContainerFollowFromTheSizeOfTheState() {
         for (Container sidecar : List.of(pod("sidecar: {stateSize: 64Mi}").getContainers().getFirst(),
                 pod(Clusters.COMPACT + "sidecar: {stateSize: 64Mi}").getInitContainers().getFirst())) {
-            assertMemory(sidecar, "206Mi", "412Mi", "284m");
+            assertMemory(sidecar, "206Mi", "464Mi", "284m");
             assertThat(env(sidecar)).containsEntry("SYNOD_STATE_SIZE", "64MiB");
             assertThat(sidecar.getResources().getRequests()).containsEntry("cpu", new Quantity("100m"));
         }
@@ -158,7 +158,7 @@ final class DesiredObjectsTest {
     void resourcesInTheSpecApplyIfTheyAreLargeEnoughForTheState() {
         String spec = "sidecar: {stateSize: 64Mi, resources: {requests: {memory: %s}, limits: {memory: %s}}}";
         assertMemory(pod(spec.formatted("300Mi", "1Gi")).getContainers().getFirst(), "300Mi", "1Gi", "284m");
-        assertMemory(pod(spec.formatted("96Mi", "256Mi")).getContainers().getFirst(), "96Mi", "412Mi",
+        assertMemory(pod(spec.formatted("96Mi", "256Mi")).getContainers().getFirst(), "96Mi", "464Mi",
                 "284m");
         Container unlimited = pod("sidecar: {stateSize: 64Mi, resources: {requests: {cpu: 1}, limits: {}}}")
                 .getContainers().getFirst();
@@ -167,7 +167,7 @@ final class DesiredObjectsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"256Mi, 212Mi, 424Mi, 296m", "412Mi, 206Mi, 412Mi, 284m", "1Gi, 212Mi, 1Gi, 296m"})
+    @CsvSource({"256Mi, 212Mi, 477Mi, 296m", "412Mi, 206Mi, 412Mi, 284m", "1Gi, 212Mi, 1Gi, 296m"})
     void clientsOfZooKeeperGetMoreMemoryIfTheLimitAllowsIt(String asked, String request, String limit,
             String heap) {
         String spec = "sidecar: {stateSize: 64Mi, ports: {zookeeper: 2181}, resources: {limits: {memory: "
@@ -180,7 +180,7 @@ final class DesiredObjectsTest {
         Container sidecar = Clusters.desired("sidecar: {stateSize: 32Mi}")
                 .provisionedFor(OptionalLong.of(64 << 20)).set(PodSet.VOTERS, 3, "1Gi").getSpec()
                 .getTemplate().getSpec().getContainers().getFirst();
-        assertMemory(sidecar, "206Mi", "412Mi", "284m");
+        assertMemory(sidecar, "206Mi", "464Mi", "284m");
         assertThat(env(sidecar)).containsEntry("SYNOD_STATE_SIZE", "32MiB");
     }
 
@@ -343,10 +343,10 @@ final class DesiredObjectsTest {
     /** The hashes of the previous release: a pod with another hash is restarted. */
     @Test
     void anUpgradeOfTheOperatorAloneRestartsNoMember() {
-        DesiredObjects alone = Clusters.desired("voters: {}");
+        DesiredObjects alone = Clusters.desired("voters: {}").withoutHeadroom();
         assertThat(alone.podHash(PodSet.VOTERS)).isEqualTo("d683ddefd07a0ec6");
         assertThat(alone.podHash(PodSet.OBSERVERS)).isEqualTo("0997e94b8674d0dc");
-        DesiredObjects compact = Clusters.desired(Clusters.COMPACT);
+        DesiredObjects compact = Clusters.desired(Clusters.COMPACT).withoutHeadroom();
         assertThat(compact.podHash(PodSet.VOTERS)).isEqualTo("19271c1025ca9b5d");
         assertThat(compact.podHash(PodSet.OBSERVERS)).isEqualTo("654feeee0a089b8c");
     }

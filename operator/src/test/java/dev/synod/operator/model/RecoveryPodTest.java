@@ -68,7 +68,7 @@ final class RecoveryPodTest {
                 .getFirst();
         assertThat(tool.getEnv()).anyMatch(heap -> heap.getName().equals("_JAVA_OPTIONS")
                 && heap.getValue().equals("-Xmx284m"));
-        assertThat(tool.getResources().getLimits()).containsEntry("memory", new Quantity("412Mi"));
+        assertThat(tool.getResources().getLimits()).containsEntry("memory", new Quantity("464Mi"));
     }
 
     @Test

@@ -30,9 +30,9 @@ final class StateSizePageTest {
                 .getResources();
         String page = Files.readString(Path.of(Objects.requireNonNull(System.getProperty("synod.tree")),
                 "docs/operate/scale.md"));
-        assertThat(page).contains("| `%sMi` | %s MiB | `%s` | `%s` | `%s` |".formatted(mebibytes,
+        assertThat(page).contains("| `%sMi` | %s MiB | `%s` | `%s` | `%s` | `%s` |".formatted(mebibytes,
                 Mebibytes.of(SidecarMemory.heapBytes(state)), resources.getRequests().get("memory"),
-                resources.getLimits().get("memory"),
+                resources.getLimits().get("memory"), Mebibytes.text(SidecarMemory.containerBytes(state)),
                 Mebibytes.text(Math.max(VOLUME_BYTES_MIN, Desired.volumeBytesFor(state)))));
     }
 

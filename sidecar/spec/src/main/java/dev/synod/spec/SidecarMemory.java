@@ -44,12 +44,22 @@ public final class SidecarMemory {
     }
 
     /**
-     * The memory limit of the container or process that a member runs in: 256 MiB for a state of 16 MiB.
+     * The smallest memory limit of the container or process that a member runs in: 256 MiB for a state of 16
+     * MiB.
      *
      * @param stateBytes the size of the state
      * @return the least that holds a member at all of its limits
      */
     public static long containerBytes(long stateBytes) {
         return heapBytes(stateBytes) + OUTSIDE_HEAP_BYTES;
+    }
+
+    /**
+     * A memory limit of which more than a tenth stays free, for the kernel and for commands in the container.
+     *
+     * @param neededBytes the most that the member uses
+     */
+    public static long withHeadroom(long neededBytes) {
+        return neededBytes + neededBytes / 8;
     }
 }
