@@ -10,6 +10,7 @@ from contest import LONG_TTL, Contest, last_held
 from driver import Command
 
 SHORT_TTL = 3
+UNAVAILABLE = ["NO_LEADER", "LEADER_CHANGED", "SIDECAR_UNAVAILABLE", "DEADLINE_EXCEEDED"]
 
 
 async def is_lost(hold):
@@ -64,9 +65,15 @@ async def timeouts(c):
     """a wait ends with a timeout, and a leadership moves on"""
     client, rival = await c.holder(), await c.rival()
     await c.hold(rival)
-    for wait_ms in (0, 100):
+
+    async def timed_out(wait_ms: int) -> bool:
+        """A wait also keeps its limit if a slow cluster has not answered, and then reports that instead."""
         error = await c.ask(client, wait_ms=wait_ms).wait("failed", "granted")
-        require(error.get("kind") == "timeout", f"expected a timeout: {error}")
+        require(error.get("kind") == "timeout" or error.get("reason") in UNAVAILABLE, f"expected a timeout: {error}")
+        return error["kind"] == "timeout"
+
+    await until("the timeout of a single try", lambda: timed_out(0))
+    await until("the timeout of a wait", lambda: timed_out(100))
     first = c.campaign(client)
     await first.wait("held")
     second = c.campaign(rival)
@@ -196,6 +203,11 @@ async def leader_fails(c: Contest) -> None:
     """a leader whose block fails signals its work, resigns, and campaigns again"""
     block = await c.work(await c.holder(), "election", "serve")
     waiting = c.campaign(await c.rival())
+
+    async def candidates() -> object:
+        return (await c.call("ElectionService/ListCandidates", name="election"))["election"]["candidates"]
+
+    await until("the rival to wait", candidates)  # or the leader could be elected again before it arrives
     block.tell("fail")
     await is_signalled(block)
     await waiting.wait("held")
@@ -409,7 +421,7 @@ async def quorum_lost(c):
     _, held, waiting = await c.begin(SHORT_TTL)
     await c.together(lambda: c.cluster.pause(c.cluster.leader, c.cluster.away))
     lock, put = c.ask(other, "b", wait_ms=1000), other.driver.send("put", other.id, "k", "v")
-    reasons, advice = ["NO_LEADER", "LEADER_CHANGED", "SIDECAR_UNAVAILABLE", "DEADLINE_EXCEEDED"], ["again", "check"]
+    reasons, advice = UNAVAILABLE, ["again", "check"]
     await is_lost(held)
     try:
         await is_refused(put, reasons, advice)
@@ -502,7 +514,9 @@ async def lock_again(c, client):
 
 # The scenarios of one step run at the same time, because their faults touch only their own connections.
 STEPS = [
-    [mixed, timeouts, errors, late, broken, session_closed, cancelled, watch],
+    [mixed],  # alone, because it has no time limit, and all processes are still slow after their start
+    [errors, late, broken, session_closed, cancelled],
+    [timeouts, watch],
     [one_block, block_fails, block_cancelled, candidate_closed, leader_fails, client_closed, first_job, names],
     [crowd, shared_hold],
     [cut, delayed, lost_under_work, silent, time_limit],
