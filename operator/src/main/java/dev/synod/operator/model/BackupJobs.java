@@ -98,7 +98,9 @@ public final class BackupJobs {
                 // A backup is a stream, so the size of the state does not matter.
                 .editResources().addToRequests("memory", new Quantity("128Mi"))
                 .addToLimits("memory", new Quantity("256Mi")).endResources();
-        if (latch.startedEmpty()) {
+        // A copy from another source does not continue the backups of this store either.
+        Bootstrap.Restore restore = desired.spec().bootstrap().restore();
+        if (latch.startedEmpty() || restore != null && restore.source() != null) {
             container.addToArgs("--started-empty");
         }
         PodTemplateSpec pod = pod("backup", selector(desired), container, ownStore(),
@@ -145,6 +147,13 @@ public final class BackupJobs {
                 .addToAnnotations(RecoveryPod.CLUSTER, latch.cluster().toString())
                 .addToAnnotations(GENERATION, String.valueOf(generation)).endMetadata()
                 .withNewSpec().withBackoffLimit(Integer.MAX_VALUE).withTemplate(pod).endSpec().build();
+    }
+
+    /** Whether this is a Job of {@link #restore} that cannot succeed without a backup. */
+    public static boolean needsBackup(Job job) {
+        return job.getSpec().getTemplate().getSpec().getContainers().stream()
+                .anyMatch(container -> container.getArgs().contains("restore")
+                        && !container.getArgs().contains("--or-empty"));
     }
 
     /** With a number below the clock, two restores of one backup would issue the same fencing tokens. */

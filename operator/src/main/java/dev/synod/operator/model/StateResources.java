@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.api.model.ResourceRequirementsBuilder;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -45,7 +46,8 @@ final class StateResources {
         Map<String, Quantity> limits = quantities(asked.limits());
         long bytes = desired.provisionedBytes();
         long neededBytes = SidecarMemory.containerBytes(bytes) + forZooKeeper(desired);
-        if (desired.headroom()) {
+        // A request that equals the limit was chosen for the class Guaranteed.
+        if (desired.headroom() && !Objects.equals(requests.get(MEMORY), limits.get(MEMORY))) {
             limits.computeIfPresent(MEMORY, (memory, limit) -> isSame(limit, Sidecar.Resources.MEMORY_LIMIT)
                     ? atLeast(Mebibytes.of(SidecarMemory.withHeadroom(neededBytes)), limit)
                     : limit);

@@ -83,7 +83,7 @@ final class NoQuorum {
         List<String> full = voters(observed, ObservedMember::diskFull);
         List<String> outdated = Roll.outdated(desired, observed).stream()
                 .filter(slot -> slot.set() == PodSet.VOTERS && !StuckPods.holdsVolume(observed, slot))
-                .map(Slot::toString).toList();
+                .filter(slot -> !StuckPods.isFaulty(observed, slot)).map(Slot::toString).toList();
         String space =
                 ". The volume of %s is full: raise spec.storage.size".formatted(String.join(", ", full));
         String restart = """

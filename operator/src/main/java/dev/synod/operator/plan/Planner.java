@@ -68,7 +68,7 @@ public final class Planner {
         if (hibernation != null) {
             return hibernation;
         }
-        Decision stuck = StuckPods.next(desired, observed);
+        Decision stuck = StuckPods.next(desired, upgrade, observed);
         if (stuck != null) {
             return stuck;
         }

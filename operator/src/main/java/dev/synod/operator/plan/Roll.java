@@ -97,7 +97,7 @@ final class Roll implements Rule {
             Claim claim = observed.claims().get(slot);
             boolean isSpare = member == null || !health.isHealthy(member) && health.hasQuorumWithout(member);
             if (isSpare && !isCurrent(desired, observed, slot) && pod != null && !pod.terminating()
-                    && claim != null && !claim.terminating()) {
+                    && claim != null && !claim.terminating() && !StuckPods.isFaulty(observed, slot)) {
                 return delete(observed, slot, slot + " is outdated and not healthy");
             }
         }

@@ -16,12 +16,12 @@ final class StuckPods {
     private StuckPods() {}
 
     /** The next pod to recreate; null if there is none. */
-    static @Nullable Decision next(Desired desired, Observed observed) {
+    static @Nullable Decision next(Desired desired, Upgrade upgrade, Observed observed) {
         for (Map.Entry<Slot, Pod> entry : observed.pods().entrySet()) {
             Slot slot = entry.getKey();
             Pod pod = entry.getValue();
             if (!pod.terminating() && !pod.hash().equals(desired.hash(slot.set()))
-                    && isStuck(desired, observed, slot, pod) && !holdsVolume(observed, slot)) {
+                    && isStuck(desired, upgrade, observed, slot, pod) && !holdsVolume(observed, slot)) {
                 return new Decision.Act(new Action.DeletePod(slot, pod.uid()), Reason.PodStuck,
                         "the pod of %s serves no requests, and has an outdated template".formatted(slot));
             }
@@ -29,7 +29,7 @@ final class StuckPods {
         return null;
     }
 
-    private static boolean isStuck(Desired desired, Observed observed, Slot slot, Pod pod) {
+    private static boolean isStuck(Desired desired, Upgrade upgrade, Observed observed, Slot slot, Pod pod) {
         ObservedMember member = observed.members().get(slot);
         return switch (pod.sidecar()) {
             case NOT_YET -> true;
@@ -37,9 +37,20 @@ final class StuckPods {
             // If the current template does not run either, the old pod may recover sooner.
             case FAILING -> Roll.newTemplateRuns(desired, observed) || mayEndOutage(desired, observed);
             // An image that is too old treats an intact volume as damaged, and cannot join with an empty one.
-            case RUNNING -> member != null && (member.phase() == Phase.FAULTY || member.phase() == Phase.EMPTY
-                    && observed.confirmed() != null && Roll.newTemplateRuns(desired, observed));
+            case RUNNING -> member != null && (isFaulty(observed, slot)
+                    ? upgrade.isTooOld(slot, member, observed)
+                    : member.phase() == Phase.EMPTY && observed.confirmed() != null
+                            && Roll.newTemplateRuns(desired, observed));
         };
+    }
+
+    /**
+     * A faulty member must not restart on its volume, unless its image is the cause. It would forget what
+     * only its peers could show, for example that the volume was rolled back, and would vote again.
+     */
+    static boolean isFaulty(Observed observed, Slot slot) {
+        ObservedMember member = observed.members().get(slot);
+        return member != null && member.phase() == Phase.FAULTY;
     }
 
     /**

@@ -43,13 +43,10 @@ public record Upgrade(
     /** The step that must precede every change of a pod; null if there is none. */
     @Nullable
     Decision first(Desired desired, Observed observed) {
-        Confirmed confirmed = observed.confirmed();
         if (observed.latch() == null) {
             return null;
         }
-        // After a hibernation all pods start with the new image, so no quorum is left if it is too old.
-        Levels levels =
-                confirmed == null ? new Levels(noted.inUse(), noted.inUse(), Set.of()) : confirmed.levels();
+        Levels levels = levels(observed);
         if (levels.inUse() > noted.inUse()) {
             return new Decision.Act(new Action.RaiseLevel(levels.inUse()), Reason.RecordingLevel,
                     "the operator records that the members use level %d of the data formats"
@@ -65,6 +62,19 @@ public record Upgrade(
             }
         }
         return null;
+    }
+
+    /** After a hibernation all pods start with the new image, so no quorum is left if it is too old. */
+    private Levels levels(Observed observed) {
+        Confirmed confirmed = observed.confirmed();
+        return confirmed == null ? new Levels(noted.inUse(), noted.inUse(), Set.of()) : confirmed.levels();
+    }
+
+    /** Whether the release of a member does not know the level of its volume. */
+    boolean isTooOld(Slot slot, ObservedMember member, Observed observed) {
+        Levels levels = levels(observed);
+        boolean isUnknown = observed.confirmed() == null && noted.equals(NotedLevels.NONE); // just restored
+        return supportedBy(slot, member, levels) < (isUnknown ? Integer.MAX_VALUE : levels.inUse());
     }
 
     /**

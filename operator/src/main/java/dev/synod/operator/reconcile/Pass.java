@@ -176,6 +176,8 @@ final class Pass {
                             DesiredReader.backupRequest(cluster), reportedBackups());
         } catch (Obstacle nameTaken) {
             return false; // no backup can start, which keepBackups reports
+        } catch (KubernetesClientException unknown) {
+            return true; // keepBackups reports this too, and it must not stop repairs
         }
     }
 

@@ -100,7 +100,7 @@ final class Nodes {
     /** A node and its volumes are permanently lost, unless it is the last one. */
     void lose() {
         if (alive.size() > 1) {
-            on(alive.remove(/* index= */ world.random.nextInt(alive.size())))
+            on(alive.remove(/* index */ world.random.nextInt(alive.size())))
                     .forEach(pod -> pod.cutOff = true);
         }
     }

@@ -56,11 +56,10 @@ final class PlannerTest {
     }
 
     @Test
-    void withoutAQuorumOnlyAFaultyMemberGetsTheNewTemplate() {
+    void withoutAQuorumAFaultyMemberIsNotRestartedOnItsVolume() {
         Scene scene = Scene.of(3, 1).wants(5, 3).wantsHash("new").wantsReplaced(V2).withoutQuorum()
                 .silent(Slot.voter(1)).says(Slot.voter(2), faulty(Slot.voter(2)));
-        assertThat(scene.action()).isEqualTo(Scene.delete(Slot.voter(2)));
-        assertWaits(scene.pod(Slot.voter(2), "new", true, false), Reason.QuorumLost);
+        assertWaits(scene, Reason.QuorumLost);
     }
 
     @Test

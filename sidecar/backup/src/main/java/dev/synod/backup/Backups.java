@@ -145,8 +145,9 @@ final class Backups implements AutoCloseable {
         List<Found> found = usable(store.list(folder));
         if (!found.isEmpty() && found.stream().noneMatch(it -> it.cluster().equals(cluster.toString()))) {
             throw new CommandException(ExitStatus.CANNOT_CREATE, """
-                    this cluster started empty, and its backup would hide those of an earlier cluster, such \
-                    as %s in %s; restore that cluster, or use another prefix or claim"""
+                    this cluster started empty or from another source, and its backup would hide those of \
+                    an earlier cluster, such as %s in %s; restore that cluster, or use another prefix or \
+                    claim"""
                     .formatted(found.getLast().name(), store));
         }
     }

@@ -75,7 +75,7 @@ final class FileDiskErrors {
             return false;
         }
         try {
-            Path folder = path.toAbsolutePath().getParent();
+            Path folder = Files.isDirectory(path) ? path : path.toAbsolutePath().getParent();
             return folder != null && Files.getFileStore(folder).getUsableSpace() < bytes;
         } catch (IOException e) {
             cause.addSuppressed(e);

@@ -62,7 +62,7 @@ final class FileDiskLock implements AutoCloseable {
             throw e;
         } catch (IOException e) {
             IOException told = FileDiskErrors.growing("lock", folder.resolve(NAME), 1, e);
-            throw new FolderRefusedException("cannot take the volume: " + told.getMessage(), e);
+            throw new FolderRefusedException("cannot take the volume: " + told.getMessage(), told);
         }
     }
 

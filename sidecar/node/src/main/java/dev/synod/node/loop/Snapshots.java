@@ -109,6 +109,7 @@ final class Snapshots {
                 disk.executeOnSnapshots(volume -> readOn(snapshot, reader, decoder));
                 return;
             }
+            succeeded(); // the member does not repeat a snapshot of its previous state
             report.accept(new MemberEvent.StateRestored(snapshot, decoder.finish()));
         } catch (DamagedException e) {
             damaged.accept(String.valueOf(e.getMessage()));
