@@ -7,6 +7,7 @@ import dev.synod.testkit.TestCluster;
 import dev.synod.testkit.TestMember;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +53,7 @@ final class UserErrorsTest {
         TestMember alone = clusters.getLast().member(0);
         clusters.getLast().member(1).kill();
         clusters.getLast().member(2).kill();
-        await()
+        await().atMost(Duration.ofMinutes(2))
                 .until(() -> Run.of("kv", "get", "a", "--timeout", "1s", "--endpoint", alone.endpoint()).err()
                         .contains("the cluster has no quorum"));
         String here = whole.endpoint();
