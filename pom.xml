@@ -39,7 +39,7 @@
         <module>operator</module>
         <module>charts</module>
         <module>deploy/bom</module>
-        <module>e2e</module>
+        <module>tests</module>
         <module>bench</module>
     </modules>
 

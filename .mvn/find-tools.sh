@@ -5,7 +5,7 @@
 #   find_tool helm || exit 1      # sets SYNOD_TOOL to its path, or says what to install
 #
 # Asked in this order: SYNOD_HELM or SYNOD_KUBECTL (if it is set, nothing else is tried), the PATH, and what
-# e2e/cluster has built for itself.
+# tests/pods/cluster has built for itself.
 
 find_tool() {
     local name=$1 variable=SYNOD_${1^^} found
@@ -23,6 +23,6 @@ find_tool() {
             return 0
         fi
     done
-    echo "No $name was found: install it, point $variable at it, or build one: e2e/cluster build $name" >&2
+    echo "No $name was found: install it, point $variable at it, or build one: tests/pods/cluster build $name" >&2
     return 1
 }

@@ -11,10 +11,12 @@
 
     <artifactId>synod-clients</artifactId>
     <packaging>pom</packaging>
-    <name>Synod adapters</name>
-    <description>The libraries that connect the Java client to ShedLock, Spring Boot and JUnit.</description>
+    <name>Synod clients</name>
+    <description>The Java client, its test kit, and the libraries that connect it to ShedLock, Spring Boot and JUnit.</description>
 
     <modules>
+        <module>java</module>
+        <module>testkit</module>
         <module>shedlock</module>
         <module>spring</module>
         <module>junit</module>

@@ -12,7 +12,7 @@
     <artifactId>synod-sidecar</artifactId>
     <packaging>pom</packaging>
     <name>Synod sidecar</name>
-    <description>Everything that runs beside an application, and what applications call it by.</description>
+    <description>Everything that runs beside an application, and the tools that operate it.</description>
 
     <!-- A module may depend only on modules before it in this list. -->
     <modules>
@@ -22,26 +22,13 @@
         <module>member</module>
         <module>agent</module>
         <module>claim</module>
-        <module>simulation</module>
         <module>api</module>
         <module>spec</module>
         <module>log</module>
         <module>node</module>
-        <module>client</module>
-        <module>testkit</module>
         <module>cli</module>
         <module>backup</module>
         <module>image</module>
         <module>image/oci</module>
     </modules>
-
-    <profiles>
-        <profile>
-            <!-- -Pjudges: the test suites of ZooKeeper's clients, with their large dependencies; see judges/run. -->
-            <id>judges</id>
-            <modules>
-                <module>judges</module>
-            </modules>
-        </profile>
-    </profiles>
 </project>

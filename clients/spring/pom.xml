@@ -134,7 +134,7 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-surefire-plugin</artifactId>
                 <configuration>
-                    <!-- These tests run with Spring Boot 3.5. clients/check runs the jar with both versions. -->
+                    <!-- These tests run with Spring Boot 3.5. tests/clients/run runs the jar with both versions. -->
                     <classpathDependencyExcludes>org.springframework.boot:spring-boot-health</classpathDependencyExcludes>
                     <systemPropertyVariables>
                         <!-- Applications that start at the same time would reset the logging of each other. -->

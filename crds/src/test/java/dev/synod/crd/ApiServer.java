@@ -16,9 +16,9 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
  * A real API server for tests, with kubectl. If KUBECONFIG is set, the tests use that cluster, and do not
- * stop it. Otherwise {@code e2e/cluster} starts a server on free ports of 127.0.0.1 for all tests of this
- * JVM, and stops it after them. Clients that fabric8 configures by default use this server too. Tests that
- * use it have the tag {@code apiserver}.
+ * stop it. Otherwise {@code tests/pods/cluster} starts a server on free ports of 127.0.0.1 for all tests of
+ * this JVM, and stops it after them. Clients that fabric8 configures by default use this server too. Tests
+ * that use it have the tag {@code apiserver}.
  *
  * <p>Thread-safe.
  */
@@ -40,7 +40,8 @@ public final class ApiServer implements BeforeAllCallback {
     }
 
     /**
-     * A tier of {@code e2e/cluster}. Any but {@code apiserver} is started for one class, and ends with it.
+     * A tier of {@code tests/pods/cluster}. Any but {@code apiserver} is started for one class, and ends with
+     * it.
      */
     public ApiServer(String tier) {
         this.tier = tier;
@@ -99,7 +100,7 @@ public final class ApiServer implements BeforeAllCallback {
             Answer up = run(environment, "", List.of(script(), "up", "--tier", tier));
             if (up.code != 0) {
                 server.close();
-                throw new IllegalStateException("e2e/cluster up failed: " + up.err);
+                throw new IllegalStateException("tests/pods/cluster up failed: " + up.err);
             }
             return server;
         }
@@ -111,7 +112,7 @@ public final class ApiServer implements BeforeAllCallback {
         }
 
         private static String script() {
-            return Path.of(Objects.requireNonNull(System.getProperty("synod.tree")), "e2e", "cluster")
+            return Path.of(Objects.requireNonNull(System.getProperty("synod.tree")), "tests/pods/cluster")
                     .toString();
         }
 
@@ -120,7 +121,7 @@ public final class ApiServer implements BeforeAllCallback {
             if (home != null) {
                 Answer down = run(environment, "", List.of(script(), "down", "--purge"));
                 if (down.code != 0) {
-                    throw new IllegalStateException("e2e/cluster down failed: " + down.err);
+                    throw new IllegalStateException("tests/pods/cluster down failed: " + down.err);
                 }
             }
         }

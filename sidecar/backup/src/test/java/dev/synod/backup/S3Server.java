@@ -26,7 +26,7 @@ final class S3Server implements AutoCloseable {
 
     /** Skips the test if rclone is not installed. */
     S3Server(Path folder, String... options) throws IOException {
-        assumeThat(program()).as("rclone, which e2e/cluster build rclone installs").isExecutable();
+        assumeThat(program()).as("rclone, which tests/pods/cluster build rclone installs").isExecutable();
         bucket = Files.createDirectories(folder.resolve("s3").resolve(BUCKET));
         Path log = folder.resolve("rclone.log");
         List<String> command = new ArrayList<>(List.of(program().toString(), "serve", "s3",

@@ -24,7 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Three members and an agent run as separate processes with real disks and sockets, under load from the Java
  * client. They are killed, paused, disconnected and restarted. The checkers of the simulation then verify the
- * answers that the applications received. In CI, {@code e2e/faults} covers the faults of the long tests.
+ * answers that the applications received. In CI, {@code tests/faults/run} covers the faults of the long
+ * tests.
  */
 @Tag("whole")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

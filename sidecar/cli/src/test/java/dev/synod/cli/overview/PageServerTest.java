@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The server of the live page. The page itself is tested in a browser, by {@code clients/check}. */
+/** The server of the live page. The page itself is tested in a browser, by {@code tests/clients/run}. */
 @Timeout(60)
 final class PageServerTest {
     private static final OverviewSource ORDERS =

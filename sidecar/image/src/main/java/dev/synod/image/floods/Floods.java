@@ -61,7 +61,7 @@ public final class Floods {
         wanted.removeIf(flood -> !names.isEmpty() && !names.contains(flood.name()));
         if (wanted.size() < names.size()) {
             System.err.println(
-                    "unknown flood in %s; sidecar/image/floods --list lists them"
+                    "unknown flood in %s; tests/floods/run --list lists them"
                             .formatted(String.join(", ", names)));
             System.exit(64);
         }

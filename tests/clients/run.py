@@ -1,0 +1,189 @@
+"""Runs the parts of tests/clients/run that need servers. That script starts it in namespaces of its own."""
+
+import argparse
+import asyncio
+import os
+import shutil
+import time
+from pathlib import Path
+
+import bench
+import example
+import jobs
+import restarts
+import scenarios
+from cluster import Cluster, Failure, require, start
+from contest import Contest, Round
+from driver import Driver
+
+TEST_SECONDS_MAX = 600
+LONG_TESTS = {"java-boot3"}  # one instance of the job of Spring also uses this version
+
+
+class Run:
+    def __init__(self, options):
+        self.options, self.work, self.logs = options, options.work, options.logs
+        self.cluster = Cluster(options.programs, self.work, self.logs)
+        self.passed = self.failed = 0
+        self.holders, self.rivals = self._drivers("holder"), self._drivers("rival")
+
+    async def report(self, name, test):
+        """Awaits a test, which may return a note."""
+        began = time.monotonic()
+        try:
+            note = await test
+        except Exception as error:
+            self.failed += 1
+            print(f"FAILED {name}: {error if isinstance(error, Failure) else repr(error)}", flush=True)
+        else:
+            self.passed += 1
+            print(f"ok {time.monotonic() - began:5.1f} s  {name}{f': {note}' if note else ''}", flush=True)
+
+    async def tests(self):
+        turns = asyncio.Semaphore(os.cpu_count())
+
+        async def in_turn(program):
+            async with turns:
+                await self.report(program.name, self._test(program))
+
+        tests = [in_turn(each) for each in self._programs("tests") if self.options.full or each.name not in LONG_TESTS]
+        if {"python", "node", "go"} <= {driver.language for driver in self.holders}:
+            tests.append(self.report("three languages share a lock", example.run(self.cluster, self.work, self.logs)))
+        await asyncio.gather(*tests)
+
+    async def conformance(self):
+        steps = scenarios.STEPS * 3 + scenarios.LONG_STEPS if self.options.full else scenarios.STEPS
+        if self.options.scenario:
+            chosen = self.options.scenario.split(",")
+            steps = [
+                [each for each in step if each.__name__ in chosen] for step in scenarios.STEPS + scenarios.LONG_STEPS
+            ]
+            require(sum(map(len, steps)) == len(chosen), f"--scenario is {chosen}; use names from scenarios.py")
+        for step in filter(None, steps):
+            await asyncio.gather(self.cluster.heal(), *(driver.start() for driver in self.holders + self.rivals))
+            await asyncio.gather(*map(self._scenario, step))
+
+    async def jobs(self):
+        round_ = Round()
+
+        async def run(program):
+            try:
+                return await jobs.run(self.cluster, round_.together, program, self.logs, 20 if self.options.full else 3)
+            finally:
+                await round_.leave(program)
+
+        for program in self._programs("jobs"):
+            round_.join(program)
+        await asyncio.gather(*(self.report(f"{p.name} runs its job once a tick", run(p)) for p in round_.running))
+
+    async def restarts(self) -> None:
+        turns = asyncio.Semaphore(os.cpu_count())
+
+        async def in_turn(program: Path) -> None:
+            async with turns:
+                if program.suffix == ".test":
+                    await self.report(program.name, self._test(program))
+                else:
+                    name = f"the work of {program.name} never overlaps"
+                    await self.report(name, restarts.run(self.cluster, program, self.logs))
+
+        await asyncio.gather(*map(in_turn, self._programs("restarts")))
+
+    async def bench(self) -> None:
+        java = next((driver for driver in self.holders if driver.language == "java"), None)
+        require(java or self.options.against, "the benchmark needs the language java, or --against")
+        clusters = dict.fromkeys(self.holders, self.cluster)
+        comparisons = [(driver, java, "Java", bench.JAVA_RATIO_MAX) for driver in self.holders if java]
+        if self.options.against:
+            work, logs = self.work / "against", self.logs / "against"
+            cluster = Cluster(self.options.against, work, logs, agent_port=7510)
+            await cluster.heal()
+            for driver in self.holders:
+                other = Driver(driver.language, work / "drivers" / driver.language, logs / f"{driver.language}.log")
+                clusters[other] = cluster
+                comparisons.append((driver, other, "in the other checkout", bench.AGAINST_RATIO_MAX))
+        for place in self.cluster.places:
+            times = await bench.measure(clusters, place, bench.ROUNDS_AGAINST if self.options.against else bench.ROUNDS)
+            for driver, other, name, ratio_max in comparisons:
+                comparison = bench.compare(times[driver], times[other], name, ratio_max)
+                await self.report(f"a lock cycle of {driver.language} at {place}", comparison)
+
+    async def _test(self, program: Path) -> None:
+        log = self.logs / f"{program.name}.log"
+        environment = self.cluster.environment(self.cluster.home, program.name)
+        process = start([program], log, env={**environment, "SYNODCTL": str(self.options.programs / "synodctl")})
+        status = await asyncio.to_thread(process.wait, TEST_SECONDS_MAX)
+        require(status == 0, f"exit status {status}; the end of {log}:\n{log.read_text()[-3000:]}")
+
+    async def _scenario(self, scenario):
+        round_, tests = Round(), []
+        for index, holder in enumerate(self.holders):
+            if holder.language not in scenarios.ONLY.get(scenario, [holder.language]):
+                continue
+            rival = self.rivals[(index + 1) % len(self.rivals)]
+            for place, sidecar in self.cluster.places.items():
+                contest = Contest(self.cluster, round_, holder, rival, sidecar)
+                tests.append(self.report(f"{holder.language} at {place}: {scenario.__doc__}", contest.run(scenario)))
+        for bug, (found_by, finding, *patch) in scenarios.BUGS.items():
+            if found_by is scenario and (self.work / "drivers/python").exists():
+                driver = self._plant(bug, *patch)
+                await driver.start()
+                contest = Contest(self.cluster, round_, driver, self.rivals[0], self.cluster.home)
+                tests.append(self.report(f"a client that {bug} is caught", _catch(contest, scenario, finding)))
+        await asyncio.gather(*tests)
+
+    def _plant(self, bug, file, right, wrong):
+        name = bug.replace(" ", "-")
+        package = self.work / "bugs" / name / "synod_client"
+        shutil.copytree(self.work / "python/package/synod_client", package, dirs_exist_ok=True)
+        source = (package / file).read_text()
+        require(source.count(right) == 1, f"the bug '{bug}' no longer fits {file}; adapt it in scenarios.py")
+        (package / file).write_text(source.replace(right, wrong))
+        environment = {**os.environ, "PYTHONPATH": str(package.parent)}
+        return Driver("python", self.work / "drivers/python", self.logs / f"{name}.log", environment)
+
+    def _drivers(self, role):
+        return [Driver(each.name, each, self.logs / f"{each.name}-{role}.log") for each in self._programs("drivers")]
+
+    def _programs(self, kind):
+        return sorted((self.work / kind).iterdir())
+
+
+async def _catch(contest, scenario, finding):
+    try:
+        await contest.run(scenario)
+    except Failure as failure:
+        if finding not in str(failure):
+            raise
+        return str(failure)
+    raise Failure("the bug SURVIVED")
+
+
+async def main():
+    parser = argparse.ArgumentParser()
+    for folder in ("programs", "work", "logs"):
+        parser.add_argument(folder, type=Path)
+    parser.add_argument("passed", type=int)
+    parser.add_argument("failed", type=int)
+    parser.add_argument("parts", nargs="+")
+    parser.add_argument("--full", action="store_true")
+    parser.add_argument("--scenario")
+    parser.add_argument("--against", type=Path)
+    options = parser.parse_args()
+    run = Run(options)
+    for part in options.parts:
+        began = time.monotonic()
+        try:
+            await run.cluster.heal()
+            await getattr(run, part)()
+        except Failure as failure:
+            run.failed += 1
+            print(f"FAILED {part}: {failure}")
+        print(f"{part} took {time.monotonic() - began:.0f} s", flush=True)
+    print(f"{options.passed + run.passed} passed, {options.failed + run.failed} failed", flush=True)
+    # This is the first process of its namespace, so all others end with it.
+    os._exit(1 if options.failed + run.failed else 0)
+
+
+if __name__ == "__main__":
+    asyncio.run(main())

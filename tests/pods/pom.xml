@@ -1,0 +1,127 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+    <modelVersion>4.0.0</modelVersion>
+
+    <parent>
+        <groupId>dev.synod</groupId>
+        <artifactId>synod-tests</artifactId>
+        <version>0.4.0-SNAPSHOT</version>
+    </parent>
+
+    <artifactId>synod-e2e</artifactId>
+    <name>Synod e2e</name>
+    <description>An application that keeps a history, and the scenarios on real pods that it runs through.</description>
+
+    <dependencies>
+        <!-- The client for the application in the pods. -->
+        <dependency>
+            <groupId>dev.synod</groupId>
+            <artifactId>synod-client</artifactId>
+        </dependency>
+        <!-- Writes its history as lines of JSON. -->
+        <dependency>
+            <groupId>com.google.code.gson</groupId>
+            <artifactId>gson</artifactId>
+        </dependency>
+        <!-- Nullness annotations, compile time only. -->
+        <dependency>
+            <groupId>org.jspecify</groupId>
+            <artifactId>jspecify</artifactId>
+        </dependency>
+
+        <!-- The checkers for histories. -->
+        <dependency>
+            <groupId>dev.synod</groupId>
+            <artifactId>synod-simulation</artifactId>
+            <version>${project.version}</version>
+        </dependency>
+        <!-- The types of the objects on Kubernetes, and the operator, which the scenarios start as a process. -->
+        <dependency>
+            <groupId>dev.synod</groupId>
+            <artifactId>synod-crds</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>dev.synod</groupId>
+            <artifactId>synod-operator</artifactId>
+            <version>${project.version}</version>
+            <scope>runtime</scope>
+        </dependency>
+        <!-- Adds agents to applications. Also runs clusters as processes, to test the workload and the checks. -->
+        <dependency>
+            <groupId>dev.synod</groupId>
+            <artifactId>synod-cli</artifactId>
+        </dependency>
+        <!-- The certificates and the distribution for tests/faults/run. -->
+        <dependency>
+            <groupId>dev.synod</groupId>
+            <artifactId>synod-image</artifactId>
+            <version>${project.version}</version>
+        </dependency>
+        <!-- ZooKeeper's own client, for the applications of tests/faults/run. Without Netty, which it needs for TLS only. -->
+        <dependency>
+            <groupId>org.apache.zookeeper</groupId>
+            <artifactId>zookeeper</artifactId>
+            <exclusions>
+                <exclusion>
+                    <groupId>io.netty</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
+        </dependency>
+        <!-- The client of the API server, which uses the HTTP client of the JDK. -->
+        <dependency>
+            <groupId>io.fabric8</groupId>
+            <artifactId>kubernetes-client</artifactId>
+            <exclusions>
+                <exclusion>
+                    <groupId>io.fabric8</groupId>
+                    <artifactId>kubernetes-httpclient-vertx</artifactId>
+                </exclusion>
+            </exclusions>
+        </dependency>
+        <dependency>
+            <groupId>io.fabric8</groupId>
+            <artifactId>kubernetes-httpclient-jdk</artifactId>
+        </dependency>
+        <!-- Scenarios are tests in the main sources, because tests/pods/run runs them, and not the build. -->
+        <dependency>
+            <groupId>org.junit.jupiter</groupId>
+            <artifactId>junit-jupiter</artifactId>
+        </dependency>
+        <!-- Runs scenarios, and reports the progress. -->
+        <dependency>
+            <groupId>org.junit.platform</groupId>
+            <artifactId>junit-platform-launcher</artifactId>
+        </dependency>
+        <!-- Assertions. -->
+        <dependency>
+            <groupId>org.assertj</groupId>
+            <artifactId>assertj-core</artifactId>
+            <scope>compile</scope>
+        </dependency>
+    </dependencies>
+
+    <build>
+        <plugins>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-dependency-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <!-- For tests/pods/run, which runs the classes in the tree. -->
+                        <id>class-path</id>
+                        <phase>compile</phase>
+                        <goals>
+                            <goal>build-classpath</goal>
+                        </goals>
+                        <configuration>
+                            <includeScope>runtime</includeScope>
+                            <outputFile>${project.build.directory}/class-path</outputFile>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+        </plugins>
+    </build>
+</project>

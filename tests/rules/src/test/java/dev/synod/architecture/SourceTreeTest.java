@@ -1,0 +1,110 @@
+package dev.synod.architecture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/** Rules for source files that the formatter does not enforce. */
+final class SourceTreeTest {
+
+    private static final int LINES_MAX = 600;
+    private static final int COLUMNS_MAX = 110;
+
+    private static final List<String> FOLDERS =
+            List.of("bench", "clients", "crds", "operator", "sidecar", "tests");
+
+    // Spelled apart, so that this file does not find itself.
+    private static final Pattern UNFINISHED = Pattern.compile("\\b(TO" + "DO|FIX" + "ME|XX" + "X)\\b");
+
+    /** A comment, a text block, a character or a string. Group 1 is a plus sign between two strings. */
+    static final Pattern STRING = Pattern.compile("""
+            //.*|/\\*(?s:.*?)\\*/|\"""(?s:.*?)(?<!\\\\)\"""|'(?:[^'\\\\]|\\\\.)+'|\
+            "[^"\\\\\\n]*+(?:\\\\.[^"\\\\\\n]*+)*+"(\\s*\\+\\s*(?="))?""");
+
+    @Test
+    void noFileHasMoreThan600Lines() throws IOException {
+        List<String> found = new ArrayList<>();
+        for (Path file : javaFiles()) {
+            int lines = Files.readAllLines(file).size();
+            if (lines > LINES_MAX) {
+                found.add(file + " has " + lines + " lines, more than " + LINES_MAX);
+            }
+        }
+        assertThat(found).isEmpty();
+    }
+
+    @Test
+    void aLineFitsItsColumnsAndNothingIsLeftForLater() throws IOException {
+        List<String> found = new ArrayList<>();
+        for (Path file : javaFiles()) {
+            List<String> lines = Files.readAllLines(file);
+            for (int i = 0; i < lines.size(); i++) {
+                String line = lines.get(i);
+                int columns = line.codePointCount(0, line.length());
+                if (columns > COLUMNS_MAX) {
+                    found.add(
+                            file + ":" + (i + 1) + " has " + columns + " columns, more than " + COLUMNS_MAX);
+                }
+                if (UNFINISHED.matcher(line).find()) {
+                    found.add(file + ":" + (i + 1) + " leaves something for later: " + line.strip());
+                }
+            }
+        }
+        assertThat(found).isEmpty();
+    }
+
+    @Test
+    void aMessageIsOneStringSoThatASearchFindsIt() throws IOException {
+        List<String> found = new ArrayList<>();
+        for (Path file : javaFiles()) {
+            if (!file.toString().contains("/src/main/")) {
+                continue;
+            }
+            String text = Files.readString(file);
+            STRING.matcher(text).results().filter(string -> string.group(1) != null).forEach(string -> found
+                    .add(file + ":" + text.substring(0, string.end()).lines().count() + " joins strings"));
+        }
+        assertThat(found).as("use a text block with \\ at the ends of its lines").isEmpty();
+    }
+
+    @Test
+    void paragraphsOfCommentsFillTheirLines() throws IOException {
+        List<Path> ragged = new ArrayList<>();
+        for (Path file : javaFiles()) {
+            String text = Files.readString(file);
+            if (!CommentFiller.fill(text).equals(text)) {
+                ragged.add(file);
+            }
+        }
+        assertThat(ragged)
+                .as("""
+                        comments with lines that end early. To fill them, run in the root of the repository:
+                        java tests/rules/src/test/java/dev/synod/architecture/CommentFiller.java
+                        """)
+                .isEmpty();
+    }
+
+    @Test
+    void everyFolderOfMainSourcesSaysWhatItIsFor() throws IOException {
+        assertThat(javaFiles())
+                .filteredOn(file -> file.toString().contains("/src/main/"))
+                .allSatisfy(file -> assertThat(file.resolveSibling("package-info.java")).exists());
+    }
+
+    static List<Path> javaFiles() throws IOException {
+        Path tree = Path.of(System.getProperty("synod.tree", "../.."));
+        List<Path> files = new ArrayList<>();
+        for (String folder : FOLDERS) {
+            List<Path> found = CommentFiller.sources(tree.resolve(folder));
+            assertThat(found).as("Java sources of %s in %s", folder, tree.toAbsolutePath()).isNotEmpty();
+            files.addAll(found);
+        }
+        return files;
+    }
+}
