@@ -22,11 +22,15 @@ public final class ByteBudget {
     /** The size to ask for if it is not known yet. It needs one free byte outside the reserve. */
     public static final int UNKNOWN = -1;
 
+    /** How often to call {@link Share#staysStalled} within the time for which a client may be inactive. */
+    public static final int STALL_CHECKS = 32;
+
     /** The bytes that one connection holds, and its waiting actions. It belongs to one budget. */
     public static final class Share {
         private final ArrayDeque<Waiter> waiters = new ArrayDeque<>();
         private long bytes;
         private long progressNanos;
+        private int failedChecks;
 
         /** The bytes that it holds. */
         public long bytes() {
@@ -36,11 +40,20 @@ public final class ByteBudget {
         /** Notes that the client has sent or read something. Returning bytes counts as progress, too. */
         public void progress() {
             progressNanos = System.nanoTime();
+            failedChecks = 0;
         }
 
         /** Whether it has held bytes for this long without progress. */
         public boolean isStalled(long nowNanos, long forNanos) {
             return bytes > 0 && nowNanos - progressNanos >= forNanos;
+        }
+
+        /**
+         * Whether it is stalled, and was so at the last few calls. The time alone proves nothing, because it
+         * also passes while this process does not run. Between two checks, the event loop serves its sockets.
+         */
+        public boolean staysStalled(long nowNanos, long forNanos) {
+            return isStalled(nowNanos, forNanos) && ++failedChecks >= STALL_CHECKS / 4;
         }
     }
 

@@ -10,6 +10,7 @@ import io.grpc.netty.InternalProtocolNegotiator;
 import io.grpc.netty.InternalProtocolNegotiators;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.ProtocolNegotiationEvent;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandler;
@@ -29,14 +30,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What the operating system knows about the connection of an application: the socket at the other end, its
- * user, and which side closed the connection.
+ * user, whether it reads, and which side closed the connection.
  */
 public final class ApplicationSocket extends ChannelDuplexHandler {
     private static final Attributes.Key<ApplicationSocket> ATTRIBUTE = Attributes.Key.create("synod-socket");
     private static final ChannelOption<UnixDomainPrincipal> CREDENTIALS =
             NioChannelOption.of(ExtendedSocketOptions.SO_PEERCRED);
+    /** Pings, headers and errors are smaller than this. They are also sent to a client that reads nothing. */
+    private static final int PART_BYTES_MIN = 4_096;
 
     private final Channel channel;
+    private Runnable partSent = () -> {};
     private boolean closedHere;
     /** The input has ended, or was reset because the process ended with unread data. */
     private boolean closedThere;
@@ -76,6 +80,22 @@ public final class ApplicationSocket extends ChannelDuplexHandler {
 
     boolean isClosedByOtherEnd() {
         return closedThere || !channel.isActive() && !closedHere;
+    }
+
+    /**
+     * Runs {@code action} for each part of a large answer. Flow control only lets a part pass when the client
+     * has read earlier ones, whereas gRPC reports nothing until the whole answer was sent.
+     */
+    void onPartOfAnswerSent(Runnable action) {
+        partSent = action;
+    }
+
+    @Override
+    public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+        if (message instanceof ByteBuf bytes && bytes.readableBytes() >= PART_BYTES_MIN) {
+            partSent.run();
+        }
+        context.write(message, promise);
     }
 
     @Override

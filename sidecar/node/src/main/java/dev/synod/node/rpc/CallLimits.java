@@ -15,7 +15,7 @@ import java.time.Duration;
  * @param backlogSumBytesMax unsent bytes of all streams; a message for several streams counts once
  * @param requestBytesMax bytes of partly received requests of all connections
  * @param answerBytesMax bytes of unsent answers of all connections
- * @param unreadMax how long a client may leave its answers unread while other clients wait for the memory
+ * @param unreadMax how long a client may read nothing of its answers while other clients wait for the memory
  */
 public record CallLimits(
         int connectionsMax,

@@ -82,6 +82,9 @@ public final class Connection {
         this.viewer = isShared ? Viewer.ofMany(this) : Viewer.of(this);
         this.name = isShared ? Viewer.MANY : NAMES.incrementAndGet();
         this.streamed = new StreamedCalls(limits.callsOfConnectionMax());
+        if (socket != null) {
+            socket.onPartOfAnswerSent(share::progress);
+        }
     }
 
     /**

@@ -12,7 +12,6 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -214,19 +213,15 @@ final class Gate {
                 cutUnread();
             }
             lookForUnread();
-        }, limits.unreadMax().toNanos() / 4, TimeUnit.NANOSECONDS);
+        }, limits.unreadMax().toNanos() / ByteBudget.STALL_CHECKS, TimeUnit.NANOSECONDS);
     }
 
     private void cutUnread() {
         long nowNanos = System.nanoTime();
-        List<OpenCall<?, ?>> unread = new ArrayList<>();
         Set<Connection> of = new HashSet<>();
-        for (OpenCall<?, ?> call : open) {
-            if (call.connection().share().isStalled(nowNanos, limits.unreadMax().toNanos())) {
-                unread.add(call);
-                of.add(call.connection());
-            }
-        }
+        open.forEach(call -> of.add(call.connection()));
+        of.removeIf(connection -> !connection.share().staysStalled(nowNanos, limits.unreadMax().toNanos()));
+        List<OpenCall<?, ?>> unread = open.stream().filter(call -> of.contains(call.connection())).toList();
         int cut = 0;
         // Waiting calls come first, because they would use the memory that the others return.
         for (OpenCall<?, ?> call : unread) {
@@ -237,7 +232,7 @@ final class Gate {
         }
         if (cut > 0) {
             LOG.warn("""
-                    {} calls of {} connections were cancelled: their clients have read no answer for {} ms, \
+                    {} calls of {} connections were cancelled: their clients have read nothing for {} ms, \
                     and other clients need the memory""",
                     cut, of.size(), limits.unreadMax().toMillis());
         }

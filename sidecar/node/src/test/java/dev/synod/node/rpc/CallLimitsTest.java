@@ -23,11 +23,17 @@ import io.grpc.ManagedChannel;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse;
 import io.grpc.health.v1.HealthGrpc;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -41,13 +47,13 @@ class CallLimitsTest {
     private static final int LARGE = 1_000_000;
     private static final int WAITS_MAX = 3;
     private static final int CALLS_MAX = 64;
+    private static final Duration UNREAD_MAX = Duration.ofMillis(200);
 
     private final ServedCoordinator served;
 
     CallLimitsTest(Form form) {
         served = new ServedCoordinator(form, ApiSettings.of("c", "m", null).with(new CallLimits(1_024, 32,
-                256, WAITS_MAX, CALLS_MAX, 1_000, 4 << 20, 8 << 20, 4 << 20, 4 << 20,
-                Duration.ofMillis(200))));
+                256, WAITS_MAX, CALLS_MAX, 1_000, 4 << 20, 8 << 20, 4 << 20, 4 << 20, UNREAD_MAX)));
     }
 
     @AfterEach
@@ -90,10 +96,54 @@ class CallLimitsTest {
         return received;
     }
 
-    @Test
-    void answersOfClientsThatReadNothingGiveTheirSpaceToThoseOfOthers() {
+    private void putLargeValue() {
         served.values().putValue(PutValueRequest.newBuilder().setKey("large")
                 .setValue(ByteString.copyFrom(new byte[LARGE])).build());
+    }
+
+    /**
+     * Four clients read the large value, and there is memory for three. Each reads at most 16 KiB in 5 ms, so
+     * it needs longer than {@link #UNREAD_MAX}. They run on the event loop of the sidecar, so a busy machine
+     * cannot delay them alone.
+     */
+    private void assertSlowReadersAreServed(Runnable afterTwentyReads) {
+        putLargeValue();
+        var reads = new AtomicInteger();
+        List<ManagedChannel> slow = Stream.generate(() -> served.connect(16_384, new ChannelDuplexHandler() {
+            @Override
+            public void channelRead(ChannelHandlerContext context, Object bytes) {
+                context.executor().schedule(() -> context.fireChannelRead(bytes).fireChannelReadComplete(), 5,
+                        TimeUnit.MILLISECONDS);
+                if (served.sidecar.unsentBytes() > 3 * LARGE && reads.incrementAndGet() == 20) {
+                    afterTwentyReads.run();
+                }
+            }
+        })).limit(4).toList();
+
+        List<Received<GetValueResponse>> answers = slow.stream().map(over -> get(over, true)).toList();
+
+        answers.forEach(answer -> assertThat(answer.next().getValue().getValue().size()).isEqualTo(LARGE));
+        assertThat(reads).as("reads while the memory was full").hasValueGreaterThan(20);
+    }
+
+    @Test
+    void aClientThatReadsSlowlyKeepsItsAnswerWhileOthersWait() {
+        assertSlowReadersAreServed(() -> {});
+    }
+
+    @Test
+    void aPauseOfTheSidecarDoesNotCountAgainstItsClients() {
+        assertSlowReadersAreServed(() -> {
+            long endNanos = System.nanoTime() + 2 * UNREAD_MAX.toNanos();
+            while (System.nanoTime() - endNanos < 0) {
+                LockSupport.parkNanos(endNanos - System.nanoTime());
+            }
+        });
+    }
+
+    @Test
+    void answersOfClientsThatReadNothingGiveTheirSpaceToThoseOfOthers() {
+        putLargeValue();
         List<Received<GetValueResponse>> unread = new ArrayList<>();
         for (int connection = 0; connection < 4; connection++) {
             ManagedChannel greedy = served.connect();

@@ -66,8 +66,8 @@ final class BodyMemory {
         } else if (more > 0) {
             budget.take(share, more);
             if (check == null) {
-                check = loop.scheduleWithFixedDelay(this::check, patienceNanos, patienceNanos / 2,
-                        TimeUnit.NANOSECONDS);
+                check = loop.scheduleWithFixedDelay(this::check, patienceNanos,
+                        patienceNanos / ByteBudget.STALL_CHECKS, TimeUnit.NANOSECONDS);
             }
         }
     }
@@ -90,7 +90,7 @@ final class BodyMemory {
     private void check() {
         if (share.bytes() == 0) {
             endCheck();
-        } else if (clientIsNext && budget.isShort() && share.isStalled(System.nanoTime(), patienceNanos)) {
+        } else if (clientIsNext && budget.isShort() && share.staysStalled(System.nanoTime(), patienceNanos)) {
             stalled.run();
         }
     }

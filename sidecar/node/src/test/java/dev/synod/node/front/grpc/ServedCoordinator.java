@@ -22,6 +22,9 @@ import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -160,11 +163,21 @@ public final class ServedCoordinator implements AutoCloseable {
 
     /** Opens a connection to one of the servers. */
     public ManagedChannel connect(int port) {
+        return connect(port, WINDOW_BYTES, Sockets.of(group)::newClient);
+    }
+
+    /** Opens a connection whose bytes pass {@code handler}, and which accepts {@code windowBytes} unread. */
+    public ManagedChannel connect(int windowBytes, ChannelHandler handler) {
+        return connect(port(), windowBytes,
+                () -> Sockets.of(group).newClient().pipeline().addFirst(handler).channel());
+    }
+
+    private ManagedChannel connect(int port, int windowBytes, ChannelFactory<Channel> sockets) {
         ManagedChannel connected = NettyChannelBuilder
                 .forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
                 .eventLoopGroup(group)
-                .channelFactory(Sockets.of(group)::newClient)
-                .flowControlWindow(WINDOW_BYTES)
+                .channelFactory(sockets)
+                .flowControlWindow(windowBytes)
                 .usePlaintext()
                 .build();
         channels.add(connected);
