@@ -39,20 +39,20 @@ final class Admission {
     /** A command that was admitted, with the bytes that it adds to the state. */
     private record Admitted(Growth growth, int bytes) {}
 
-    private final Member member;
+    private final MemberContext context;
     private final TreeMap<Long, Admitted> underWay = new TreeMap<>();
     private final List<Admitted> next = new ArrayList<>();
     private Ballot ballot = Ballot.BOTTOM;
     private long memoryUnderWay;
     private long bytesUnderWay;
 
-    Admission(Member member) {
-        this.member = member;
+    Admission(MemberContext context) {
+        this.context = context;
     }
 
     /** Starts a new list of commands, which will be proposed together or not at all. */
     void begin() {
-        Ballot now = member.replica().leadershipBallot();
+        Ballot now = context.replica.leadershipBallot();
         if (!now.equals(ballot)) {
             ballot = now;
             inherit();
@@ -67,10 +67,10 @@ final class Admission {
     private void inherit() {
         underWay.values().forEach(admitted -> count(admitted, -1));
         underWay.clear();
-        long from = Math.max(member.state().appliedIndex(), member.replica().base()) + 1;
-        for (long index = from; index <= member.replica().last(); index++) {
-            if (member.replica().entry(index).payload() instanceof Payload.Command command) {
-                underWay.put(index, admitted(member.state().growthOf(command.body()), command.body()));
+        long from = Math.max(context.state().appliedIndex(), context.replica.base()) + 1;
+        for (long index = from; index <= context.replica.last(); index++) {
+            if (context.replica.entry(index).payload() instanceof Payload.Command command) {
+                underWay.put(index, admitted(context.state().growthOf(command.body()), command.body()));
             }
         }
     }
@@ -88,13 +88,13 @@ final class Admission {
 
     /** Why {@code command} does not fit into the state; null if it was added to the list. */
     Reply.@Nullable Refused refusalOf(Bytes command) {
-        Growth growth = member.state().growthOf(command);
+        Growth growth = context.state().growthOf(command);
         String reason = growth.grows() ? reasonAgainst(growth, command.length()) : null;
         if (reason == null || isRepeat(growth)) {
             next.add(admitted(growth, command));
             return null;
         }
-        return new Reply.Refused(Refusal.STATE_QUOTA, reason, member.state().bytesMax());
+        return new Reply.Refused(Refusal.STATE_QUOTA, reason, context.state().bytesMax());
     }
 
     /** The commands of the list were proposed; the first has index {@code first}. */
@@ -129,7 +129,7 @@ final class Admission {
     }
 
     private @Nullable String reasonAgainst(Growth growth, int commandBytes) {
-        StateMachine state = member.state();
+        StateMachine state = context.state();
         if (growth.kind() == Growth.Kind.CHECKED_BY_STORE) {
             return reasonAgainstStore(state);
         }
@@ -168,7 +168,7 @@ final class Admission {
     }
 
     private @Nullable String reasonAgainstNamespace(Growth growth, long max) {
-        StateMachine state = member.state();
+        StateMachine state = context.state();
         long own = state.memoryBytesOf(growth.namespace());
         int namespaces = state.namespaces() + (own == 0 ? 1 : 0);
         long share = max / namespaces;

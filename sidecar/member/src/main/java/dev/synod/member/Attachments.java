@@ -4,6 +4,7 @@ import dev.synod.member.MemberEffects.SessionNotice;
 import dev.synod.member.PeerMessage.SessionRef;
 import dev.synod.paxos.Bytes;
 import dev.synod.paxos.Role;
+import dev.synod.state.Applied;
 import dev.synod.state.Cause;
 import dev.synod.state.Command;
 import dev.synod.state.Holder;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * The sessions of the applications beside this member: renews them with the leader in one message, and
  * notifies their applications when their {@link Guarantee} changes.
  */
-final class Attachments {
+final class Attachments implements Part {
     private static final class Attachment {
         final long session;
         final long generation;
@@ -82,7 +83,10 @@ final class Attachments {
      */
     private static final int SENT_MAX = 64;
 
-    private final Member member;
+    private final MemberContext context;
+    private final Proposals proposals;
+    private final Leases leases;
+    private final List<Part> parts;
     private final TreeMap<Long, Attachment> attachments = new TreeMap<>();
     /**
      * Sessions whose applications are gone, until they end, each with the time after which the leader is no
@@ -109,8 +113,12 @@ final class Attachments {
     private record Departure(long generation, long forgottenAtNanos) {}
 
     /** @param firstRenewId higher than all ids of earlier runs of this member */
-    Attachments(Member member, long firstRenewId) {
-        this.member = member;
+    Attachments(MemberContext context, Proposals proposals, Leases leases, List<Part> parts,
+            long firstRenewId) {
+        this.context = context;
+        this.proposals = proposals;
+        this.leases = leases;
+        this.parts = parts;
         this.lastRenewId = firstRenewId;
     }
 
@@ -145,7 +153,7 @@ final class Attachments {
     boolean isActive(long session) {
         Attachment attachment = attachments.get(session);
         return attachment != null && attachment.status == SessionStatus.ACTIVE
-                && member.nowNanos() < attachment.guarantee.untilNanos();
+                && context.nowNanos() < attachment.guarantee.untilNanos();
     }
 
     long guaranteedForNanos(long session, long nowNanos) {
@@ -153,7 +161,8 @@ final class Attachments {
         return attachment == null || attachment.isOver() ? 0 : attachment.guarantee.untilNanos() - nowNanos;
     }
 
-    long nextDeadlineNanos() {
+    @Override
+    public long nextDeadlineNanos() {
         return hasSessions() ? Math.min(renewAtNanos, lookAtNanos) : Long.MAX_VALUE;
     }
 
@@ -164,23 +173,17 @@ final class Attachments {
         Moment sentAt = now();
         long known = event.command() instanceof Command.AttachSession again ? again.session() : 0;
         attaching.merge(known, 1, Integer::sum);
-        member.proposals().submit(encoded, Proposal.Kind.REPEATABLE, event.timeoutNanos(),
-                new Proposal.Outcome() {
-                    @Override
-                    public void replied(long index, long revision, Reply reply) {
-                        attachEnded(known);
-                        answering.replied(index, revision, reply);
-                        if (reply instanceof Reply.Attached attached) {
-                            attached(index, revision, attached, sentAt);
-                        }
+        proposals.submit(encoded, Proposal.Kind.REPEATABLE, event.timeoutNanos(),
+                new Proposal.Outcome((index, revision, reply) -> {
+                    attachEnded(known);
+                    answering.onReply().replied(index, revision, reply);
+                    if (reply instanceof Reply.Attached attached) {
+                        attached(index, revision, attached, sentAt);
                     }
-
-                    @Override
-                    public void failed(Failure reason, boolean maybeApplied) {
-                        attachEnded(known);
-                        answering.failed(reason, maybeApplied);
-                    }
-                });
+                }, (reason, maybeApplied) -> {
+                    attachEnded(known);
+                    answering.onFailure().failed(reason, maybeApplied);
+                }));
     }
 
     private void attachEnded(long session) {
@@ -193,7 +196,7 @@ final class Attachments {
 
     /** A session was attached here, by a command that was sent at {@code sentAt}. */
     private void attached(long index, long revision, Reply.Attached reply, Moment sentAt) {
-        Attachment attachment = new Attachment(reply, index, revision, member.options());
+        Attachment attachment = new Attachment(reply, index, revision, context.options);
         attachment.guarantee.acknowledged(sentAt, now());
         Attachment before = attachments.get(reply.session());
         if (before != null && before.generation >= attachment.generation) {
@@ -205,16 +208,16 @@ final class Attachments {
         departed.remove(reply.session());
         attachments.put(reply.session(), attachment);
         setPace();
-        renewAtNanos = Math.min(renewAtNanos, member.nowNanos() + intervalNanos);
+        renewAtNanos = Math.min(renewAtNanos, context.nowNanos() + intervalNanos);
         become(attachment, statusNow(attachment));
-        compare(attachment, member.state());
+        compare(attachment, context.state());
         removeOver();
     }
 
     void detach(long session, long generation, long graceNanos) {
         Attachment attachment = attachments.get(session);
         if (attachment != null && attachment.generation == generation) {
-            attachment.leavesAtNanos = Deadlines.after(member.nowNanos(), graceNanos);
+            attachment.leavesAtNanos = Deadlines.after(context.nowNanos(), graceNanos);
             lookAtNanos = Math.min(lookAtNanos, attachment.leavesAtNanos);
         }
     }
@@ -223,16 +226,16 @@ final class Attachments {
         attachments.remove(attachment.session);
         setPace();
         departed.put(attachment.session, new Departure(attachment.generation,
-                Deadlines.after(member.nowNanos(), attachment.ttlNanos)));
-        renewAtNanos = member.nowNanos();
+                Deadlines.after(context.nowNanos(), attachment.ttlNanos)));
+        renewAtNanos = context.nowNanos();
     }
 
-    /** Handles the events of an applied command. */
-    void applied(List<StateEvent> events) {
+    @Override
+    public void applied(Applied applied) {
         if (attachments.isEmpty() && departed.isEmpty()) {
             return;
         }
-        for (StateEvent event : events) {
+        for (StateEvent event : applied.events()) {
             switch (event) {
                 case StateEvent.SessionAttached attached -> {
                     Attachment here = attachments.get(attached.session());
@@ -262,13 +265,14 @@ final class Attachments {
             String reason) {
         boolean unasked = cause == Cause.BROKEN || cause == Cause.TRANSFERRED;
         if (token != 0 && unasked && attachments.containsKey(session)) {
-            member.out()
+            context.out()
                     .tell(new SessionNotice.ClaimLost(session, election, name, owner, token, cause, reason));
         }
     }
 
-    /** The state was replaced by a snapshot's. */
-    void restored(StateMachine before, StateMachine now) {
+    @Override
+    public void restored(StateMachine before) {
+        StateMachine now = context.state();
         for (Attachment attachment : attachments.values()) {
             compare(attachment, now);
         }
@@ -331,24 +335,24 @@ final class Attachments {
 
     /** All sessions are renewed together, at the interval of the shortest TTL. */
     private void setPace() {
-        long interval = member.options().renewalNanosMax();
+        long interval = context.options.renewalNanosMax();
         for (Attachment attachment : attachments.values()) {
             interval = Math.min(interval, attachment.guarantee.intervalNanos());
         }
         if (interval < intervalNanos) {
-            renewAtNanos = member.nowNanos();
+            renewAtNanos = context.nowNanos();
         }
         intervalNanos = interval;
     }
 
     /** The current moment. The time of day comes from {@link MemberEvent.WallClock}. */
     Moment now() {
-        return new Moment(member.nowNanos(), wallAheadNanos);
+        return new Moment(context.nowNanos(), wallAheadNanos);
     }
 
     /** Ends the guarantees that the machine overslept, and renews the sessions at once. */
     void compare(long wallMillis) {
-        Moment now = Moment.of(member.nowNanos(), wallMillis);
+        Moment now = Moment.of(context.nowNanos(), wallMillis);
         wallAheadNanos = now.aheadNanos();
         for (Attachment attachment : List.copyOf(attachments.values())) {
             if (!attachment.isOver() && attachment.guarantee.compare(now)) {
@@ -360,14 +364,14 @@ final class Attachments {
     }
 
     /** Updates the status of all sessions, and renews them when it is time. */
-    void tick() {
-        if (member.nowNanos() >= lookAtNanos) {
+    void update() {
+        if (context.nowNanos() >= lookAtNanos) {
             look();
         }
-        if (hasSessions() && member.nowNanos() >= renewAtNanos) {
-            renewAtNanos = member.nowNanos() + intervalNanos;
+        if (hasSessions() && context.nowNanos() >= renewAtNanos) {
+            renewAtNanos = context.nowNanos() + intervalNanos;
             renew();
-            departed.values().removeIf(departure -> departure.forgottenAtNanos <= member.nowNanos());
+            departed.values().removeIf(departure -> departure.forgottenAtNanos <= context.nowNanos());
             tellDepartures();
         }
     }
@@ -375,7 +379,7 @@ final class Attachments {
     private void look() {
         lookAtNanos = Long.MAX_VALUE;
         for (Attachment attachment : List.copyOf(attachments.values())) {
-            if (attachment.leavesAtNanos <= member.nowNanos()) {
+            if (attachment.leavesAtNanos <= context.nowNanos()) {
                 depart(attachment);
             } else {
                 become(attachment, statusNow(attachment));
@@ -384,7 +388,7 @@ final class Attachments {
     }
 
     private SessionStatus statusNow(Attachment attachment) {
-        return attachment.isOver() ? attachment.status : attachment.guarantee.status(member.nowNanos());
+        return attachment.isOver() ? attachment.status : attachment.guarantee.status(context.nowNanos());
     }
 
     private void renew() {
@@ -398,11 +402,11 @@ final class Attachments {
         if (sent.size() > SENT_MAX) {
             sent.pollFirstEntry();
         }
-        if (member.replica().role() == Role.LEADER) {
-            member.leases().renew(sessions,
-                    withheld -> onRenewed(new PeerMessage.Renewed(member.nonce(), id, withheld)));
+        if (context.replica.role() == Role.LEADER) {
+            leases.renew(sessions,
+                    withheld -> onRenewed(new PeerMessage.Renewed(context.nonce, id, withheld)));
         } else {
-            sendToLeader(new PeerMessage.Renew(member.nonce(), id, sessions));
+            sendToLeader(new PeerMessage.Renew(context.nonce, id, sessions));
         }
     }
 
@@ -412,22 +416,22 @@ final class Attachments {
         }
         List<SessionRef> sessions = new ArrayList<>();
         departed.forEach((session, departure) -> sessions.add(new SessionRef(session, departure.generation)));
-        if (member.replica().role() == Role.LEADER) {
-            member.leases().onDeparted(sessions);
+        if (context.replica.role() == Role.LEADER) {
+            leases.onDeparted(sessions);
         } else {
             sendToLeader(new PeerMessage.Departed(sessions));
         }
     }
 
     private void sendToLeader(PeerMessage message) {
-        UUID leader = member.replica().leader();
-        if (leader != null && !leader.equals(member.self())) {
-            member.send(leader, message);
+        UUID leader = context.replica.leader();
+        if (leader != null && !leader.equals(context.self)) {
+            context.send(leader, message);
         }
     }
 
     void onRenewed(PeerMessage.Renewed message) {
-        Sent renewal = message.nonce() == member.nonce() ? sent.remove(message.id()) : null;
+        Sent renewal = message.nonce() == context.nonce ? sent.remove(message.id()) : null;
         if (renewal == null) {
             return;
         }
@@ -452,15 +456,15 @@ final class Attachments {
             return;
         }
         attachment.told = true;
-        member.out().tell(new SessionNotice.Status(attachment.session, attachment.generation, status,
+        context.out().tell(new SessionNotice.Status(attachment.session, attachment.generation, status,
                 attachment.guarantee.untilNanos()));
         if (status != SessionStatus.ACTIVE) {
-            member.parts().forEach(part -> part.sessionNotActive(attachment.session));
+            parts.forEach(part -> part.sessionNotActive(attachment.session));
         }
         if (status == SessionStatus.ACTIVE) {
-            member.claims().sessionActive(attachment.session);
+            parts.forEach(part -> part.sessionActive(attachment.session));
         } else if (attachment.isOver()) {
-            member.claims().sessionOver(attachment.session, status, attachment.ended);
+            parts.forEach(part -> part.sessionOver(attachment.session, status, attachment.ended));
         }
     }
 }

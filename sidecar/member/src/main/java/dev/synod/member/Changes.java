@@ -8,27 +8,27 @@ import java.util.List;
 import java.util.TreeMap;
 
 /** Changes requested by operators, until they are decided or durable. */
-final class Changes {
+final class Changes implements Part {
     private record Change(long id, Ballot ballot) {}
 
-    private final Member member;
+    private final MemberContext context;
     private final TreeMap<Long, List<Change>> proposed = new TreeMap<>();
     private final TreeMap<Long, List<Long>> activations = new TreeMap<>();
 
-    Changes(Member member) {
-        this.member = member;
+    Changes(MemberContext context) {
+        this.context = context;
     }
 
     void activate(long id) {
-        if (member.fault() != null) {
+        if (context.fault() != null) {
             failed(id, Failure.UNAVAILABLE, false);
             return;
         }
-        long sequence = member.paxos(new Event.Activate()).batchSequence();
+        long sequence = context.paxos(new Event.Activate()).batchSequence();
         if (sequence != 0) {
             activations.put(sequence, new ArrayList<>(List.of(id)));
         } else if (activations.isEmpty()) {
-            member.out().answer(id, new Answer.Changed()); // it was before
+            context.out().answer(id, new Answer.Changed()); // it was before
         } else {
             activations.lastEntry().getValue().add(id); // of the one that is not durable yet
         }
@@ -37,23 +37,23 @@ final class Changes {
     void durable(long sequence) {
         while (!activations.isEmpty() && activations.firstKey() <= sequence) {
             for (long id : activations.pollFirstEntry().getValue()) {
-                member.out().answer(id, new Answer.Changed());
+                context.out().answer(id, new Answer.Changed());
             }
         }
     }
 
     void change(long id, Event event) {
-        if (member.fault() != null) {
+        if (context.fault() != null) {
             failed(id, Failure.UNAVAILABLE, false);
             return;
         }
-        Effects effects = member.paxos(event);
+        Effects effects = context.paxos(event);
         Effects.Refusal refusal = effects.refusal();
         Ballot ballot = effects.proposedAt();
         if (refusal != null) {
             refused(id, refusal, effects.refusalReason() == null ? "" : effects.refusalReason());
         } else if (ballot == null) {
-            member.out().answer(id, new Answer.Changed());
+            context.out().answer(id, new Answer.Changed());
         } else {
             proposed.computeIfAbsent(effects.proposedFrom(), index -> new ArrayList<>(1))
                     .add(new Change(id, ballot));
@@ -65,10 +65,10 @@ final class Changes {
             case NOT_LEADER -> failed(id, Failure.NO_LEADER, false);
             case BUSY, CHANGING -> failed(id, Failure.BUSY, false);
             case DISK_FULL -> failed(id, Failure.DISK_FULL, false);
-            case WRONG_EPOCH -> member.out().answer(id, new Answer.NotAllowed(
-                    "the epoch is " + member.replica().epoch()
+            case WRONG_EPOCH -> context.out().answer(id, new Answer.NotAllowed(
+                    "the epoch is " + context.replica.epoch()
                             + ", not the expected one; read the status again"));
-            case NOT_ALLOWED -> member.out().answer(id, new Answer.NotAllowed(reason));
+            case NOT_ALLOWED -> context.out().answer(id, new Answer.NotAllowed(reason));
         }
     }
 
@@ -79,7 +79,7 @@ final class Changes {
         }
         for (Change change : here) {
             if (change.ballot().equals(proposedAt)) {
-                member.out().answer(change.id(), new Answer.Changed());
+                context.out().answer(change.id(), new Answer.Changed());
             } else {
                 failed(change.id(), Failure.NO_LEADER, false);
             }
@@ -97,7 +97,8 @@ final class Changes {
         }
     }
 
-    void failAll() {
+    @Override
+    public void failAll() {
         skippedTo(Long.MAX_VALUE);
         activations.values()
                 .forEach(ids -> ids.forEach(id -> failed(id, Failure.UNAVAILABLE, true)));
@@ -105,6 +106,6 @@ final class Changes {
     }
 
     private void failed(long id, Failure reason, boolean maybeApplied) {
-        member.out().answer(id, new Answer.Failed(reason, maybeApplied));
+        context.out().answer(id, new Answer.Failed(reason, maybeApplied));
     }
 }

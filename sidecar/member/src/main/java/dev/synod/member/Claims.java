@@ -3,6 +3,7 @@ package dev.synod.member;
 import dev.synod.member.MemberEffects.ClaimNotice;
 import dev.synod.member.Withdrawals.LockClaim;
 import dev.synod.paxos.Bytes;
+import dev.synod.state.Applied;
 import dev.synod.state.Cause;
 import dev.synod.state.Claimant;
 import dev.synod.state.Command;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *   late grant is withdrawn.
  * </ol>
  */
-final class Claims {
+final class Claims implements Part {
     private enum Stage {
         /** The command waits to be proposed, or is not decided yet. */
         SUBMITTED,
@@ -101,7 +102,9 @@ final class Claims {
     /** Maximum number at a time; more are refused (I18). */
     private static final int CLAIMS_MAX = 16_384;
 
-    private final Member member;
+    private final MemberContext context;
+    private final Proposals proposals;
+    private final Attachments attachments;
     private final Withdrawals withdrawals;
     /** Locks whose grants were reported to callers and are still held. */
     private final TreeMap<Key, Told> held = new TreeMap<>();
@@ -112,13 +115,11 @@ final class Claims {
     private final Deadlines<Claim> unsubmitted = new Deadlines<>();
     private int unseen;
 
-    Claims(Member member, Withdrawals withdrawals) {
-        this.member = member;
-        this.withdrawals = withdrawals;
-    }
-
-    int size() {
-        return byId.size();
+    Claims(MemberContext context, Proposals proposals, Attachments attachments) {
+        this.context = context;
+        this.proposals = proposals;
+        this.attachments = attachments;
+        this.withdrawals = new Withdrawals(context, proposals, attachments, this::isTold);
     }
 
     /** Number of calls that wait for a withdrawal, also of those that have ended. */
@@ -126,8 +127,10 @@ final class Claims {
         return withdrawals.waiting();
     }
 
-    long nextDeadlineNanos() {
-        return Math.min(deadlines.nextNanos(), unsubmitted.nextNanos());
+    @Override
+    public long nextDeadlineNanos() {
+        return Math.min(withdrawals.nextDeadlineNanos(),
+                Math.min(deadlines.nextNanos(), unsubmitted.nextNanos()));
     }
 
     // ---- asking -------------------------------------------------------------------------------------------
@@ -140,14 +143,14 @@ final class Claims {
             return;
         }
         if (command.queue()) {
-            long waited = Deadlines.after(member.nowNanos(), event.waitNanos());
+            long waited = Deadlines.after(context.nowNanos(), event.waitNanos());
             claim.deadline = waited == Long.MAX_VALUE ? null : deadlines.add(waited, claim);
         }
         Runnable submission = () -> submit(claim, encoded);
         if (withdrawals.after(key.ofLock(), submission)) {
             claim.submission = submission;
             claim.submittedBy =
-                    unsubmitted.add(Deadlines.after(member.nowNanos(), event.timeoutNanos()), claim);
+                    unsubmitted.add(Deadlines.after(context.nowNanos(), event.timeoutNanos()), claim);
         }
     }
 
@@ -162,10 +165,10 @@ final class Claims {
     }
 
     private boolean enter(Claim claim) {
-        boolean attached = member.attachments().status(claim.session()) != null;
+        boolean attached = attachments.status(claim.session()) != null;
         if (!attached || byId.size() >= CLAIMS_MAX) {
             Failure reason = attached ? Failure.BUSY : Failure.SESSION_NOT_ATTACHED;
-            member.out().answer(claim.id, new Answer.Failed(reason, false));
+            context.out().answer(claim.id, new Answer.Failed(reason, false));
             return false;
         }
         byId.put(claim.id, claim);
@@ -182,21 +185,14 @@ final class Claims {
             return; // it was cancelled while it waited for a withdrawal
         }
         submittedOrOver(claim);
-        member.proposals().submit(command, Proposal.Kind.REPEATABLE, claim.timeoutNanos,
-                new Proposal.Outcome() {
-                    @Override
-                    public void replied(long index, long revision, Reply reply) {
-                        Claims.this.replied(claim, index, revision, reply);
-                    }
-
-                    @Override
-                    public void failed(Failure reason, boolean maybeApplied) {
-                        if (maybeApplied) {
-                            leavesSomething(claim);
-                        }
-                        end(claim, new Answer.Failed(reason, maybeApplied));
-                    }
-                });
+        proposals.submit(command, Proposal.Kind.REPEATABLE, claim.timeoutNanos,
+                new Proposal.Outcome((index, revision, reply) -> replied(claim, index, revision, reply),
+                        (reason, maybeApplied) -> {
+                            if (maybeApplied) {
+                                leavesSomething(claim);
+                            }
+                            end(claim, new Answer.Failed(reason, maybeApplied));
+                        }));
     }
 
     private void submittedOrOver(Claim claim) {
@@ -244,10 +240,10 @@ final class Claims {
             return;
         }
         for (Claim claim : List.copyOf(byId.values())) {
-            if (claim.stage == Stage.UNSEEN && claim.seenAt <= member.state().appliedIndex()) {
+            if (claim.stage == Stage.UNSEEN && claim.seenAt <= context.state().appliedIndex()) {
                 unseen--;
                 claim.stage = Stage.QUEUED;
-                compare(claim, member.state());
+                compare(claim, context.state());
             }
         }
     }
@@ -278,11 +274,12 @@ final class Claims {
         return state.tokenOf(key.election() ? Domain.ELECTION : Domain.LOCK, key.name(), key.claimant());
     }
 
-    void applied(List<StateEvent> events) {
+    @Override
+    public void applied(Applied applied) {
         if (byId.isEmpty() && held.isEmpty()) {
             return;
         }
-        for (StateEvent event : events) {
+        for (StateEvent event : applied.events()) {
             if (event instanceof StateEvent.LockLeft left) {
                 held.remove(new Key(false, left.name(), left.claimant()));
             }
@@ -295,7 +292,7 @@ final class Claims {
                         claim -> grant(claim, e.leader().token()));
                 case StateEvent.CandidateQueued e -> each(true, e.name(), e.candidate().claimant(),
                         claim -> queued(claim,
-                                member.state().positionOf(e.name(), e.candidate().claimant())));
+                                context.state().positionOf(e.name(), e.candidate().claimant())));
                 case StateEvent.ElectionLeft e -> each(true, e.name(), e.claimant(),
                         claim -> left(claim, e.token(), e.cause()));
                 default -> {}
@@ -320,8 +317,9 @@ final class Claims {
         }
     }
 
-    /** The state was replaced by a snapshot's. */
-    void restored(StateMachine state) {
+    @Override
+    public void restored(StateMachine before) {
+        StateMachine state = context.state();
         held.entrySet().removeIf(told -> tokenOf(told.getKey(), state) != told.getValue().token());
         for (Claim claim : List.copyOf(byId.values())) {
             if (claim.stage == Stage.QUEUED || claim.stage == Stage.GRANTED) {
@@ -335,7 +333,7 @@ final class Claims {
     private void queued(Claim claim, int position) {
         claim.stage = Stage.QUEUED;
         if (claim.key.election() && position > 0) {
-            member.out().tell(new ClaimNotice.Queued(claim.id, position));
+            context.out().tell(new ClaimNotice.Queued(claim.id, position));
         }
     }
 
@@ -350,13 +348,13 @@ final class Claims {
     }
 
     private void tellGrant(Claim claim) {
-        boolean active = member.attachments().isActive(claim.session());
+        boolean active = attachments.isActive(claim.session());
         if (claim.told || !active) {
             return;
         }
         claim.told = true;
         if (claim.key.election()) {
-            member.out().tell(new ClaimNotice.Granted(claim.id, claim.token));
+            context.out().tell(new ClaimNotice.Granted(claim.id, claim.token));
             return;
         }
         Calls calls = byKey.get(claim.key);
@@ -371,7 +369,7 @@ final class Claims {
         if (grant.calls().size() < Told.CALLS_MAX) {
             grant.calls().add(claim.id);
         }
-        end(claim, new Answer.Replied(member.state().revision(), new Reply.Granted(claim.token)));
+        end(claim, new Answer.Replied(context.state().revision(), new Reply.Granted(claim.token)));
     }
 
     /** @param token the token of the grant that ended; 0 for a place in the queue */
@@ -386,7 +384,7 @@ final class Claims {
             return;
         }
         claim.token = 0;
-        member.out().tell(new ClaimNotice.Left(claim.id, token, cause));
+        context.out().tell(new ClaimNotice.Left(claim.id, token, cause));
         if (cause == Cause.TRANSFERRED) {
             claim.stage = Stage.QUEUED;
         } else {
@@ -395,7 +393,8 @@ final class Claims {
     }
 
     /** A session is active again: grants that were held back are reported. */
-    void sessionActive(long session) {
+    @Override
+    public void sessionActive(long session) {
         for (Claim claim : List.copyOf(byId.values())) {
             if (claim.session() == session && claim.stage == Stage.GRANTED) {
                 tellGrant(claim);
@@ -403,13 +402,9 @@ final class Claims {
         }
     }
 
-    /**
-     * A session ended, or its application is now attached to another member, where it repeats the claims that
-     * it still needs.
-     *
-     * @param cause why the session ended, if it did
-     */
-    void sessionOver(long session, SessionStatus how, Cause cause) {
+    /** An application that is now attached to another member repeats there the claims that it needs. */
+    @Override
+    public void sessionOver(long session, SessionStatus how, Cause cause) {
         for (Claim claim : List.copyOf(byId.values())) {
             if (claim.session() != session || claim.abandoned) {
                 continue;
@@ -424,7 +419,7 @@ final class Claims {
 
     private void end(Claim claim, Answer answer) {
         if (byId.get(claim.id) == claim && !claim.abandoned) {
-            member.out().answer(claim.id, answer);
+            context.out().answer(claim.id, answer);
         }
         remove(claim);
     }
@@ -462,7 +457,7 @@ final class Claims {
     }
 
     /** Whether this member reported exactly this grant to a caller; such a grant is not withdrawn. */
-    boolean isTold(LockClaim claim, long token) {
+    private boolean isTold(LockClaim claim, long token) {
         Told told = held.get(new Key(false, claim.name(), claim.claimant()));
         return told != null && told.token() == token;
     }
@@ -470,14 +465,16 @@ final class Claims {
     // ---- giving up ----------------------------------------------------------------------------------------
 
     /** Callers that time out leave the queue; the result of that command determines their answer. */
-    void tick() {
-        for (Claim late = unsubmitted.takeDue(member.nowNanos()); late != null;
-                late = unsubmitted.takeDue(member.nowNanos())) {
+    @Override
+    public void tick() {
+        withdrawals.tick();
+        for (Claim late = unsubmitted.takeDue(context.nowNanos()); late != null;
+                late = unsubmitted.takeDue(context.nowNanos())) {
             late.submittedBy = null;
             end(late, new Answer.Failed(Failure.NO_LEADER, false));
         }
-        for (Claim late = deadlines.takeDue(member.nowNanos()); late != null;
-                late = deadlines.takeDue(member.nowNanos())) {
+        for (Claim late = deadlines.takeDue(context.nowNanos()); late != null;
+                late = deadlines.takeDue(context.nowNanos())) {
             late.deadline = null;
             Calls calls = byKey.get(late.key);
             boolean alone = calls == null || calls.claims.size() == 1;
@@ -486,7 +483,7 @@ final class Claims {
                 end(late, new Answer.Failed(Failure.WAIT_TIMED_OUT, late.leaving));
             } else if (late.stage != Stage.GRANTED) {
                 late.leaving = true;
-                long end = Deadlines.after(member.nowNanos(), late.timeoutNanos);
+                long end = Deadlines.after(context.nowNanos(), late.timeoutNanos);
                 late.deadline = end == Long.MAX_VALUE ? null : deadlines.add(end, late);
                 if (late.stage != Stage.SUBMITTED) {
                     leaveQueue(late);
@@ -553,10 +550,10 @@ final class Claims {
         }
     }
 
-    /** This member no longer serves clients. */
-    void failAll(Failure reason) {
+    @Override
+    public void failAll() {
         for (Claim claim : List.copyOf(byId.values())) {
-            end(claim, new Answer.Failed(reason, true));
+            end(claim, new Answer.Failed(Failure.UNAVAILABLE, true));
         }
     }
 }

@@ -17,12 +17,12 @@ final class Digests {
     /** Number of comparisons that are kept, so that members slightly behind or ahead can take part. */
     private static final int REMEMBERED = 4;
 
-    private final Member member;
+    private final MemberContext context;
     private final TreeMap<Long, TreeMap<UUID, Long>> byIndex = new TreeMap<>();
     private boolean diverged;
 
-    Digests(Member member) {
-        this.member = member;
+    Digests(MemberContext context) {
+        this.context = context;
     }
 
     /** Whether the voters' last comparison found no quorum that agrees. */
@@ -32,20 +32,20 @@ final class Digests {
 
     /** The entry at {@code index} is applied. */
     void applied(long index) {
-        if (index % member.options().digestEvery() != 0 && !diverged) {
+        if (index % context.options.digestEvery() != 0 && !diverged) {
             return;
         }
-        long digest = member.state().digest();
-        note(member.self(), index, digest);
-        for (MemberRef peer : member.replica().configuration().everyone()) {
-            if (!peer.uuid().equals(member.self())) {
-                member.send(peer.uuid(), new PeerMessage.Digest(member.state().level(), index, digest));
+        long digest = context.state().digest();
+        note(context.self, index, digest);
+        for (MemberRef peer : context.replica.configuration().everyone()) {
+            if (!peer.uuid().equals(context.self)) {
+                context.send(peer.uuid(), new PeerMessage.Digest(context.state().level(), index, digest));
             }
         }
     }
 
     void onDigest(UUID from, PeerMessage.Digest message) {
-        if (message.form() <= Level.KNOWN && member.replica().configuration().isVoter(from)) {
+        if (message.form() <= Level.KNOWN && context.replica.configuration().isVoter(from)) {
             note(from, message.index(), message.digest());
         }
     }
@@ -60,14 +60,14 @@ final class Digests {
     }
 
     private void compare(long index, Map<UUID, Long> digests) {
-        Configuration configuration = member.replica().configuration();
+        Configuration configuration = context.replica.configuration();
         int quorum = configuration.quorums().accept();
         Long agreed = agreed(digests, configuration, quorum);
-        Long own = digests.get(member.self());
+        Long own = digests.get(context.self);
         if (agreed != null) {
             diverged = false;
             if (own != null && !own.equals(agreed)) {
-                member.becomeFaulty("the state after entry " + index + " has digest " + Long.toHexString(own)
+                context.becomeFaulty("the state after entry " + index + " has digest " + Long.toHexString(own)
                         + ", but " + quorum + " voters have " + Long.toHexString(agreed)
                         + ": this member's state is wrong, replace it");
             }

@@ -3,7 +3,6 @@ package dev.synod.member;
 import dev.synod.paxos.Ballot;
 import dev.synod.paxos.Bytes;
 import dev.synod.paxos.MemberRef;
-import dev.synod.state.Reply;
 import dev.synod.state.ReplyCodec;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,14 +28,18 @@ final class ForwardedCommands {
     /** A frame is sent once it has this many bytes of replies; a single reply may be longer. */
     private static final int FRAME_BYTES = 1 << 20;
 
-    private final Member member;
+    private final MemberContext context;
+    private final Proposals proposals;
+    private final Digests digests;
     /** The highest number accepted from each sender, at {@link #takenAt}. */
     private final TreeMap<Sender, Long> taken = new TreeMap<>();
     private Ballot takenAt = Ballot.BOTTOM;
     private final TreeMap<Sender, List<PeerMessage.Outcome>> outcomes = new TreeMap<>();
 
-    ForwardedCommands(Member member) {
-        this.member = member;
+    ForwardedCommands(MemberContext context, Proposals proposals, Digests digests) {
+        this.context = context;
+        this.proposals = proposals;
+        this.digests = digests;
     }
 
     /**
@@ -46,7 +49,7 @@ final class ForwardedCommands {
      */
     void onForward(UUID from, PeerMessage.Forward message) {
         Sender sender = new Sender(from, message.nonce());
-        boolean leads = message.term().equals(member.replica().leadershipBallot());
+        boolean leads = message.term().equals(context.replica.leadershipBallot());
         if (leads && !message.term().equals(takenAt)) {
             taken.clear(); // commands that were forwarded to an earlier ballot are ignored
             takenAt = message.term();
@@ -67,14 +70,14 @@ final class ForwardedCommands {
 
     /** Whether this member created the ballot, in this run or an earlier one. */
     private boolean isOwn(Ballot ballot) {
-        MemberRef own = member.replica().configuration().member(member.self());
+        MemberRef own = context.replica.configuration().member(context.self);
         return own != null && own.number() == ballot.member();
     }
 
     private void take(Sender sender, long id, Bytes command, boolean leads) {
         if (!leads) {
             failed(sender, id, Failure.NO_LEADER, false);
-        } else if (member.diverged()) {
+        } else if (digests.diverged()) {
             failed(sender, id, Failure.DIVERGED, false);
         } else {
             propose(sender, id, command);
@@ -82,18 +85,10 @@ final class ForwardedCommands {
     }
 
     private void propose(Sender from, long id, Bytes command) {
-        member.proposals().submit(command, Proposal.Kind.FORWARDED, Long.MAX_VALUE, new Proposal.Outcome() {
-            @Override
-            public void replied(long index, long revision, Reply reply) {
-                add(from,
-                        new PeerMessage.Outcome(id, index, revision, ReplyCodec.encode(reply), null, false));
-            }
-
-            @Override
-            public void failed(Failure reason, boolean maybeApplied) {
-                ForwardedCommands.this.failed(from, id, reason, maybeApplied);
-            }
-        });
+        proposals.submit(command, Proposal.Kind.FORWARDED, Long.MAX_VALUE, new Proposal.Outcome(
+                (index, revision, reply) -> add(from,
+                        new PeerMessage.Outcome(id, index, revision, ReplyCodec.encode(reply), null, false)),
+                (reason, maybeApplied) -> failed(from, id, reason, maybeApplied)));
     }
 
     private void failed(Sender from, long id, Failure reason, boolean maybeApplied) {
@@ -117,7 +112,7 @@ final class ForwardedCommands {
         int bytes = 0;
         for (PeerMessage.Outcome outcome : known) {
             if (!piece.isEmpty() && bytes + outcome.reply().length() > FRAME_BYTES) {
-                member.send(to.member(), new PeerMessage.Forwarded(to.nonce(), piece));
+                context.send(to.member(), new PeerMessage.Forwarded(to.nonce(), piece));
                 piece = new ArrayList<>();
                 bytes = 0;
             }
@@ -125,7 +120,7 @@ final class ForwardedCommands {
             bytes += outcome.reply().length();
         }
         if (!piece.isEmpty()) {
-            member.send(to.member(), new PeerMessage.Forwarded(to.nonce(), piece));
+            context.send(to.member(), new PeerMessage.Forwarded(to.nonce(), piece));
         }
     }
 }

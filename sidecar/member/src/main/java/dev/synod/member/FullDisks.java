@@ -18,12 +18,12 @@ final class FullDisks {
     /** How long the last message of a member stays valid. */
     private static final long BELIEVED_NANOS = 5 * TELL_NANOS;
 
-    private final Member member;
+    private final MemberContext context;
     private final Map<UUID, Long> heardNanos = new TreeMap<>();
     private long tellAtNanos = Long.MIN_VALUE;
 
-    FullDisks(Member member) {
-        this.member = member;
+    FullDisks(MemberContext context) {
+        this.context = context;
     }
 
     long nextDeadlineNanos() {
@@ -31,24 +31,24 @@ final class FullDisks {
     }
 
     private boolean tells() {
-        return member.replica().spaceExhausted() && member.options().levelMax() > Level.FIRST;
+        return context.replica.spaceExhausted() && context.options.levelMax() > Level.FIRST;
     }
 
     /** Called in every step. */
     void tick() {
-        if (!tells() || member.nowNanos() < tellAtNanos) {
+        if (!tells() || context.nowNanos() < tellAtNanos) {
             return;
         }
-        tellAtNanos = member.nowNanos() + TELL_NANOS;
-        UUID leader = member.leader();
-        if (leader != null && !leader.equals(member.self())) {
-            member.send(leader, new PeerMessage.DiskFull());
+        tellAtNanos = context.nowNanos() + TELL_NANOS;
+        UUID leader = context.replica.leader();
+        if (leader != null && !leader.equals(context.self)) {
+            context.send(leader, new PeerMessage.DiskFull());
         }
     }
 
     void onDiskFull(UUID from) {
-        if (member.options().levelMax() > Level.FIRST) {
-            heardNanos.put(from, member.nowNanos());
+        if (context.options.levelMax() > Level.FIRST) {
+            heardNanos.put(from, context.nowNanos());
         }
     }
 
@@ -57,14 +57,14 @@ final class FullDisks {
      * others.
      */
     boolean preventGrowth() {
-        if (member.replica().spaceExhausted()) {
+        if (context.replica.spaceExhausted()) {
             return true;
         }
         if (heardNanos.isEmpty()) {
             return false;
         }
-        heardNanos.values().removeIf(at -> member.nowNanos() - at > BELIEVED_NANOS);
-        var configuration = member.replica().configuration();
+        heardNanos.values().removeIf(at -> context.nowNanos() - at > BELIEVED_NANOS);
+        var configuration = context.replica.configuration();
         int withSpace = 0;
         for (MemberRef voter : configuration.voters()) {
             withSpace += heardNanos.containsKey(voter.uuid()) ? 0 : 1;

@@ -7,6 +7,7 @@ import dev.synod.state.Domain;
 import dev.synod.state.Label;
 import dev.synod.state.Session;
 import dev.synod.state.StateEvent;
+import dev.synod.state.StateMachine;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -144,13 +145,13 @@ public final class Handovers implements Part {
     @Override
     public void tick() {
         if (!started) {
-            restored();
+            restored(host.state());
         }
         caughtUp = caughtUp || host.ready();
     }
 
     @Override
-    public void restored() {
+    public void restored(StateMachine before) {
         started = true;
         caughtUp = false;
         clients.clear();

@@ -3,7 +3,6 @@ package dev.synod.member;
 import dev.synod.state.Command;
 import dev.synod.state.CommandCodec;
 import dev.synod.state.Limits;
-import dev.synod.state.Reply;
 import dev.synod.state.StateMachine;
 import java.util.ArrayDeque;
 
@@ -12,7 +11,7 @@ import java.util.ArrayDeque;
  * or the number that is kept, and earlier when history takes more than a third of the space that current
  * values leave.
  */
-final class HistoryKeeper {
+final class HistoryKeeper implements Part {
     /** Time between two entries whose only effect is a comparison of digests. */
     private static final long COMPARE_NANOS = 1_000_000_000;
 
@@ -27,26 +26,36 @@ final class HistoryKeeper {
     /** Samples of the revision within the time that history is kept. */
     private static final int SAMPLES = 32;
 
-    private final Member member;
+    private final MemberContext context;
+    private final Proposals proposals;
+    private final Leases leases;
+    private final Digests digests;
     private final ArrayDeque<Sample> samples = new ArrayDeque<>();
     private boolean underWay;
     private long compareAtNanos = Long.MIN_VALUE;
 
-    HistoryKeeper(Member member) {
-        this.member = member;
+    HistoryKeeper(MemberContext context, Proposals proposals, Leases leases, Digests digests) {
+        this.context = context;
+        this.proposals = proposals;
+        this.leases = leases;
+        this.digests = digests;
     }
 
-    /** Called in steps of a member whose sessions' clocks run, that is, of an established leader. */
-    void tick() {
-        StateMachine state = member.state();
-        MemberOptions options = member.options();
+    @Override
+    public void tick() {
+        if (!leases.established()) {
+            samples.clear();
+            return;
+        }
+        StateMachine state = context.state();
+        MemberOptions options = context.options;
         long step = Math.max(1, options.historyNanos() / SAMPLES);
-        if (samples.isEmpty() || member.nowNanos() - samples.getLast().atNanos() >= step) {
-            samples.addLast(new Sample(member.nowNanos(), state.revision()));
+        if (samples.isEmpty() || context.nowNanos() - samples.getLast().atNanos() >= step) {
+            samples.addLast(new Sample(context.nowNanos(), state.revision()));
         }
         long old = 0;
         while (!samples.isEmpty()
-                && member.nowNanos() - samples.getFirst().atNanos() >= options.historyNanos()) {
+                && context.nowNanos() - samples.getFirst().atNanos() >= options.historyNanos()) {
             old = samples.removeFirst().revision();
         }
         long revision = state.revision();
@@ -61,8 +70,8 @@ final class HistoryKeeper {
         long least = urgent ? 1 : Math.max(1, options.historyRevisions() / 10);
         if (!underWay && target >= state.compactedRevision() + least) {
             compact(target);
-        } else if (!underWay && member.diverged() && member.nowNanos() >= compareAtNanos) {
-            compareAtNanos = member.nowNanos() + COMPARE_NANOS;
+        } else if (!underWay && digests.diverged() && context.nowNanos() >= compareAtNanos) {
+            compareAtNanos = context.nowNanos() + COMPARE_NANOS;
             compact(state.compactedRevision()); // changes nothing, but the digests are compared after it
         }
     }
@@ -72,24 +81,9 @@ final class HistoryKeeper {
         return history > Math.max(0, Admission.forValues(max) - (all - history)) / SPACE_PART;
     }
 
-    /** This member does not lead: the samples are deleted. */
-    void rest() {
-        samples.clear();
-    }
-
     private void compact(long revision) {
         underWay = true;
-        member.proposals().submit(CommandCodec.encode(new Command.Compact(revision)),
-                Proposal.Kind.OF_THIS_LEADER, Long.MAX_VALUE, new Proposal.Outcome() {
-                    @Override
-                    public void replied(long index, long at, Reply reply) {
-                        underWay = false;
-                    }
-
-                    @Override
-                    public void failed(Failure reason, boolean maybeApplied) {
-                        underWay = false;
-                    }
-                });
+        proposals.submit(CommandCodec.encode(new Command.Compact(revision)),
+                Proposal.Kind.OF_THIS_LEADER, Long.MAX_VALUE, Proposal.Outcome.any(() -> underWay = false));
     }
 }

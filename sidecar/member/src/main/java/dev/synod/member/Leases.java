@@ -3,11 +3,12 @@ package dev.synod.member;
 import dev.synod.member.PeerMessage.SessionRef;
 import dev.synod.paxos.Ballot;
 import dev.synod.paxos.Role;
+import dev.synod.state.Applied;
 import dev.synod.state.Command;
 import dev.synod.state.CommandCodec;
-import dev.synod.state.Reply;
 import dev.synod.state.Session;
 import dev.synod.state.StateEvent;
+import dev.synod.state.StateMachine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +31,7 @@ import java.util.UUID;
  *   extend a deadline by at most one time to live, or by the longest gap if that is longer.
  * </ol>
  */
-final class Leases {
+final class Leases implements Part {
     private static final class Lease {
         final long attachGeneration;
         final long ttlNanos;
@@ -63,37 +64,49 @@ final class Leases {
 
     private static final long MILLISECOND_NANOS = 1_000_000;
 
-    private final Member member;
+    private final MemberContext context;
+    private final Proposals proposals;
+    private final Reads reads;
+    private final Levels levels;
     private final TreeMap<Long, Lease> leases = new TreeMap<>();
     private Ballot ballot = Ballot.BOTTOM;
     private boolean proposed;
     private boolean established;
     private long checkAtNanos = Long.MAX_VALUE;
 
-    Leases(Member member) {
-        this.member = member;
+    Leases(MemberContext context, Proposals proposals, Reads reads, Levels levels) {
+        this.context = context;
+        this.proposals = proposals;
+        this.reads = reads;
+        this.levels = levels;
     }
 
     boolean established() {
         return established;
     }
 
+    /** Whether it is established, and has not lost the role of the leader since {@link #lead} last ran. */
+    boolean leads() {
+        return established && context.replica.role() == Role.LEADER;
+    }
+
     /** Takes note of time in which this process did not run. */
     void noteGap(long sinceLastStepNanos) {
-        boolean gap = sinceLastStepNanos > 2 * member.options().paxos().heartbeatNanos();
+        boolean gap = sinceLastStepNanos > 2 * context.options.paxos().heartbeatNanos();
         if (established && gap) {
             leases.values().forEach(lease -> lease.extend(sinceLastStepNanos));
         }
     }
 
-    long nextDeadlineNanos() {
+    @Override
+    public long nextDeadlineNanos() {
         return checkAtNanos;
     }
 
     /** Follows the role of the member in the protocol. */
     void lead() {
-        Ballot now = member.replica().role() == Role.LEADER
-                ? member.replica().leadershipBallot()
+        Ballot now = context.replica.role() == Role.LEADER
+                ? context.replica.leadershipBallot()
                 : Ballot.BOTTOM;
         if (!now.equals(ballot)) {
             ballot = now;
@@ -102,38 +115,32 @@ final class Leases {
             leases.clear();
             checkAtNanos = Long.MAX_VALUE;
         }
-        member.levels().found();
-        if (!ballot.isBottom() && !proposed && !member.levels().isFounding()) {
+        levels.found();
+        if (!ballot.isBottom() && !proposed && !levels.isFounding()) {
             proposed = true;
             Ballot mine = ballot;
-            member.proposals().submitFirst(CommandCodec.encode(new Command.LeaderEstablished(mine)),
-                    new Proposal.Outcome() {
-                        @Override
-                        public void replied(long index, long revision, Reply reply) {}
-
-                        @Override
-                        public void failed(Failure reason, boolean maybeApplied) {
-                            proposed = proposed && !mine.equals(ballot);
-                        }
-                    });
+            proposals.submitFirst(CommandCodec.encode(new Command.LeaderEstablished(mine)),
+                    new Proposal.Outcome((_, _, _) -> {},
+                            (_, _) -> proposed = proposed && !mine.equals(ballot)));
         }
     }
 
     // ---- what was applied ---------------------------------------------------------------------------------
 
     /** A command was applied; the first may have been the one that establishes this leader. */
-    void applied(List<StateEvent> events) {
+    @Override
+    public void applied(Applied applied) {
         if (ballot.isBottom()) {
             return;
         }
         if (!established) {
-            if (member.state().term().equals(ballot)) {
+            if (context.state().term().equals(ballot)) {
                 established = true;
                 begin();
             }
             return;
         }
-        for (StateEvent event : events) {
+        for (StateEvent event : applied.events()) {
             switch (event) {
                 case StateEvent.SessionAttached attached ->
                         start(attached.session(), attached.attachGeneration(), attached.ttlMillis());
@@ -144,7 +151,8 @@ final class Leases {
     }
 
     /** The state was replaced by a snapshot's: a leader that skipped entries does not know its sessions. */
-    void restored() {
+    @Override
+    public void restored(StateMachine before) {
         if (established) {
             begin();
         }
@@ -152,14 +160,14 @@ final class Leases {
 
     private void begin() {
         leases.clear();
-        for (Session session : member.state().sessions()) {
+        for (Session session : context.state().sessions()) {
             start(session.id(), session.attachGeneration(), session.ttlMillis());
         }
     }
 
     private void start(long session, long attachGeneration, int ttlMillis) {
         long ttlNanos = ttlMillis * MILLISECOND_NANOS;
-        Lease lease = new Lease(attachGeneration, ttlNanos, member.nowNanos() + ttlNanos);
+        Lease lease = new Lease(attachGeneration, ttlNanos, context.nowNanos() + ttlNanos);
         leases.put(session, lease);
         checkAtNanos = Math.min(checkAtNanos, lease.deadlineNanos);
     }
@@ -173,7 +181,7 @@ final class Leases {
     }
 
     void onRenew(UUID from, PeerMessage.Renew message) {
-        renew(message.sessions(), withheld -> member.send(from,
+        renew(message.sessions(), withheld -> context.send(from,
                 new PeerMessage.Renewed(message.nonce(), message.id(), withheld)));
     }
 
@@ -182,18 +190,12 @@ final class Leases {
             return;
         }
         Ballot mine = ballot;
-        long arrivedNanos = member.nowNanos();
-        member.reads().confirmation(new Reads.Reader() {
-            @Override
-            public void readable() {
-                if (mine.equals(ballot)) {
-                    acknowledgement.renewed(confirmed(sessions, arrivedNanos));
-                }
+        long arrivedNanos = context.nowNanos();
+        reads.confirmation(new Reads.Reader(() -> {
+            if (mine.equals(ballot)) {
+                acknowledgement.renewed(confirmed(sessions, arrivedNanos));
             }
-
-            @Override
-            public void failed(Failure reason) {}
-        });
+        }, reason -> {}));
     }
 
     /** Renews the sessions that may be renewed, and returns the others. */
@@ -225,8 +227,9 @@ final class Leases {
     }
 
     /** Proposes the end of sessions that were not renewed in time. */
-    void tick() {
-        if (!established || member.nowNanos() < checkAtNanos) {
+    @Override
+    public void tick() {
+        if (!established || context.nowNanos() < checkAtNanos) {
             return;
         }
         checkAtNanos = Long.MAX_VALUE;
@@ -235,7 +238,7 @@ final class Leases {
             if (lease.ending) {
                 continue;
             }
-            if (lease.deadlineNanos <= member.nowNanos()) {
+            if (lease.deadlineNanos <= context.nowNanos()) {
                 end(entry.getKey(), lease);
             } else {
                 checkAtNanos = Math.min(checkAtNanos, lease.deadlineNanos);
@@ -246,18 +249,8 @@ final class Leases {
     private void end(long session, Lease lease) {
         lease.ending = true;
         Command command = new Command.ExpireSession(session, lease.attachGeneration, ballot);
-        member.proposals().submit(CommandCodec.encode(command), Proposal.Kind.OF_THIS_LEADER, Long.MAX_VALUE,
-                new Proposal.Outcome() {
-                    @Override
-                    public void replied(long index, long revision, Reply reply) {
-                        resume(session, lease);
-                    }
-
-                    @Override
-                    public void failed(Failure reason, boolean maybeApplied) {
-                        resume(session, lease);
-                    }
-                });
+        proposals.submit(CommandCodec.encode(command), Proposal.Kind.OF_THIS_LEADER, Long.MAX_VALUE,
+                Proposal.Outcome.any(() -> resume(session, lease)));
     }
 
     /**
@@ -267,7 +260,7 @@ final class Leases {
     private void resume(long session, Lease lease) {
         if (leases.get(session) == lease) {
             lease.ending = false;
-            lease.renew(member.nowNanos() + lease.ttlNanos);
+            lease.renew(context.nowNanos() + lease.ttlNanos);
             checkAtNanos = Math.min(checkAtNanos, lease.deadlineNanos);
         }
     }

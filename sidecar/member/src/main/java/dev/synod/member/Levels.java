@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *   read the entries that follow.
  * </ol>
  */
-final class Levels {
+final class Levels implements Part {
     private static final long TELL_NANOS = 1_000_000_000;
 
     /** How long the last message of a member stays valid. */
@@ -47,7 +48,9 @@ final class Levels {
     /** The level and size that every member supports. */
     private record Common(int level, long stateBytes) {}
 
-    private final Member member;
+    private final MemberContext context;
+    private final Changes changes;
+    private final BooleanSupplier established;
     private final TreeMap<UUID, Heard> heard = new TreeMap<>();
     private long tellAtNanos = Long.MIN_VALUE;
     private long ableSinceNanos = NEVER;
@@ -61,33 +64,38 @@ final class Levels {
     private long foundingUntilNanos;
     private boolean founding;
 
-    Levels(Member member) {
-        this.member = member;
+    Levels(MemberContext context, Changes changes, BooleanSupplier established) {
+        this.context = context;
+        this.changes = changes;
+        this.established = established;
     }
 
-    long nextDeadlineNanos() {
+    @Override
+    public long nextDeadlineNanos() {
         return isFirstRelease() ? NEVER : tellAtNanos;
     }
 
     /** Whether this member acts as the first release, which neither sends nor reads these messages. */
     private boolean isFirstRelease() {
-        return member.options().levelMax() == Level.FIRST;
+        return context.options.levelMax() == Level.FIRST;
     }
 
-    /** Called in every step. */
-    void tick() {
-        boolean changed = member.established() != leads || !Objects.equals(member.leader(), leader);
-        if (isFirstRelease() || !changed && member.nowNanos() < tellAtNanos) {
+    @Override
+    public void tick() {
+        boolean changed =
+                established.getAsBoolean() != leads || !Objects.equals(context.replica.leader(), leader);
+        if (isFirstRelease() || !changed && context.nowNanos() < tellAtNanos) {
             return;
         }
-        leads = member.established();
-        leader = member.leader();
-        tellAtNanos = member.nowNanos() + TELL_NANOS;
-        MemberOptions options = member.options();
-        var own = new PeerMessage.Abilities(options.levelMax(), member.state().level(), options.stateBytes());
-        for (MemberRef peer : member.replica().configuration().everyone()) {
-            if (!peer.uuid().equals(member.self())) {
-                member.send(peer.uuid(), own);
+        leads = established.getAsBoolean();
+        leader = context.replica.leader();
+        tellAtNanos = context.nowNanos() + TELL_NANOS;
+        MemberOptions options = context.options;
+        var own =
+                new PeerMessage.Abilities(options.levelMax(), context.state().level(), options.stateBytes());
+        for (MemberRef peer : context.replica.configuration().everyone()) {
+            if (!peer.uuid().equals(context.self)) {
+                context.send(peer.uuid(), own);
             }
         }
         agree();
@@ -107,35 +115,35 @@ final class Levels {
      * what its predecessors wrote; until then a cluster that was restarted looks new.
      */
     void found() {
-        boolean first = member.replica().role() == Role.LEADER && member.state().term().isBottom()
-                && member.state().isUntouched(); // unlike after a recovery, which begins new terms
+        boolean first = context.replica.role() == Role.LEADER && context.state().term().isBottom()
+                && context.state().isUntouched(); // unlike after a recovery, which begins new terms
         if (!first || isFirstRelease()) {
             founding = false;
             return;
         }
-        Ballot ballot = member.replica().leadershipBallot();
+        Ballot ballot = context.replica.leadershipBallot();
         if (!ballot.equals(founder)) {
             founder = ballot;
             founding = true;
-            foundingFrom = member.replica().last();
-            foundingUntilNanos = member.nowNanos() + FOUNDING_NANOS;
+            foundingFrom = context.replica.last();
+            foundingUntilNanos = context.nowNanos() + FOUNDING_NANOS;
         }
-        if (!founding || member.state().appliedIndex() < foundingFrom) {
+        if (!founding || context.state().appliedIndex() < foundingFrom) {
             return;
         }
         Common common = common();
-        boolean raised = common.level() > member.state().level()
-                && member.paxos(new Event.Agree(common.level(), common.stateBytes())).refusal() == null;
-        founding = !raised && member.state().level() < member.options().levelMax()
-                && member.nowNanos() < foundingUntilNanos;
+        boolean raised = common.level() > context.state().level()
+                && context.paxos(new Event.Agree(common.level(), common.stateBytes())).refusal() == null;
+        founding = !raised && context.state().level() < context.options.levelMax()
+                && context.nowNanos() < foundingUntilNanos;
     }
 
     /** Whether this release supports the level of the cluster; if not, the member stops. */
     boolean knows(int level) {
-        boolean known = level <= member.options().levelMax();
+        boolean known = level <= context.options.levelMax();
         if (!known) {
-            member.out().outdated();
-            member.becomeFaulty(Level.unknown("the cluster", level, member.options().levelMax()));
+            context.out().outdated();
+            context.becomeFaulty(Level.unknown("the cluster", level, context.options.levelMax()));
         }
         return known;
     }
@@ -147,7 +155,7 @@ final class Levels {
         if (!knows(abilities.level())) {
             return;
         }
-        Heard before = heard.put(from, new Heard(member.nowNanos(), abilities));
+        Heard before = heard.put(from, new Heard(context.nowNanos(), abilities));
         if (before == null) {
             agree();
         }
@@ -158,17 +166,17 @@ final class Levels {
      * in force.
      */
     private void agree() {
-        if (!member.established()) {
+        if (!established.getAsBoolean()) {
             ableSinceNanos = NEVER;
             proposedIndex = 0; // another leader may have cut the log below this index
             return;
         }
-        StateMachine state = member.state();
+        StateMachine state = context.state();
         Common common = common();
         if (common.level() <= state.level()) {
             ableSinceNanos = NEVER;
         } else if (ableSinceNanos == NEVER) {
-            ableSinceNanos = member.nowNanos();
+            ableSinceNanos = context.nowNanos();
         }
         boolean raises = raisesAfterNanos() <= 0;
         int level = raises ? common.level() : state.level();
@@ -176,8 +184,8 @@ final class Levels {
         boolean resizes = level > Level.FIRST && stateBytes != state.bytesMax();
         if ((raises || resizes) && state.appliedIndex() >= proposedIndex) {
             // If it is refused or lost, it is proposed again a second later.
-            member.paxos(new Event.Agree(level, stateBytes));
-            proposedIndex = member.replica().last();
+            context.paxos(new Event.Agree(level, stateBytes));
+            proposedIndex = context.replica.last();
         }
     }
 
@@ -187,22 +195,22 @@ final class Levels {
 
     /** Until this leader raises the level by itself; {@link #NEVER} when it does not. */
     long raisesAfterNanos() {
-        long after = member.options().levelAfterNanos();
+        long after = context.options.levelAfterNanos();
         return ableSinceNanos == NEVER || after == NEVER
                 ? NEVER
-                : after - (member.nowNanos() - ableSinceNanos);
+                : after - (context.nowNanos() - ableSinceNanos);
     }
 
     /** An operator asks for a level, or by 0 for the highest possible one. */
-    void raise(MemberEvent.RaiseLevel asked, Changes changes) {
+    void raise(MemberEvent.RaiseLevel asked) {
         Common common = common();
         int level = asked.level() == 0 ? common.level() : asked.level();
-        if (level <= member.state().level()) {
-            member.out().answer(asked.id(), new Answer.Changed());
-        } else if (!member.established()) {
-            member.out().answer(asked.id(), new Answer.Failed(Failure.NO_LEADER, false));
+        if (level <= context.state().level()) {
+            context.out().answer(asked.id(), new Answer.Changed());
+        } else if (!established.getAsBoolean()) {
+            context.out().answer(asked.id(), new Answer.Failed(Failure.NO_LEADER, false));
         } else if (common.level() < level) {
-            member.out().answer(asked.id(), new Answer.NotAllowed("level " + level + " is not supported by "
+            context.out().answer(asked.id(), new Answer.NotAllowed("level " + level + " is not supported by "
                     + String.join(", ", withoutSupportFor(level))
                     + ": upgrade these members, or start them if they do not run"));
         } else {
@@ -212,7 +220,7 @@ final class Levels {
 
     private List<String> withoutSupportFor(int level) {
         List<String> without = new ArrayList<>();
-        for (var each : member.replica().configuration().everyone()) {
+        for (var each : context.replica.configuration().everyone()) {
             if (levelMaxOf(each.uuid()) < level) {
                 without.add("member " + each.uuid() + " at " + each.address());
             }
@@ -222,8 +230,8 @@ final class Levels {
 
     /** The level that a member supports; the first while it is silent, as members of that release are. */
     private int levelMaxOf(UUID uuid) {
-        if (uuid.equals(member.self())) {
-            return member.options().levelMax();
+        if (uuid.equals(context.self)) {
+            return context.options.levelMax();
         }
         Heard last = recent(uuid);
         return last == null ? Level.FIRST : last.abilities().levelMax();
@@ -231,18 +239,18 @@ final class Levels {
 
     private @Nullable Heard recent(UUID uuid) {
         Heard last = heard.get(uuid);
-        return last == null || member.nowNanos() - last.atNanos() > BELIEVED_NANOS ? null : last;
+        return last == null || context.nowNanos() - last.atNanos() > BELIEVED_NANOS ? null : last;
     }
 
     private Common common() {
-        int level = member.options().levelMax();
-        long stateBytes = member.options().stateBytes();
-        for (MemberRef peer : member.replica().configuration().everyone()) {
-            if (!peer.uuid().equals(member.self())) {
+        int level = context.options.levelMax();
+        long stateBytes = context.options.stateBytes();
+        for (MemberRef peer : context.replica.configuration().everyone()) {
+            if (!peer.uuid().equals(context.self)) {
                 Heard last = recent(peer.uuid());
                 level = Math.min(level, levelMaxOf(peer.uuid()));
                 stateBytes = Math.min(stateBytes,
-                        last == null ? member.state().bytesMax() : last.abilities().stateBytes());
+                        last == null ? context.state().bytesMax() : last.abilities().stateBytes());
             }
         }
         return new Common(level, stateBytes);

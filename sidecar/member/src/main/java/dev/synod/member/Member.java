@@ -1,6 +1,5 @@
 package dev.synod.member;
 
-import dev.synod.paxos.Ballot;
 import dev.synod.paxos.Bytes;
 import dev.synod.paxos.Effects;
 import dev.synod.paxos.Entry;
@@ -8,7 +7,6 @@ import dev.synod.paxos.Event;
 import dev.synod.paxos.Payload;
 import dev.synod.paxos.Recovered;
 import dev.synod.paxos.Replica;
-import dev.synod.paxos.Role;
 import dev.synod.paxos.SeededRandom;
 import dev.synod.paxos.Snapshot;
 import dev.synod.paxos.SnapshotAction;
@@ -39,31 +37,20 @@ public final class Member {
     /** Numbers that one run of a process may use for its messages, before those of the next run begin. */
     private static final int NUMBERS_PER_RUN_BITS = 40;
 
-    private final UUID cluster;
-    private final UUID self;
-    private final long nonce;
-    private final MemberOptions options;
-    private final Replica replica;
-    private final Effects effects = new Effects();
+    private final MemberContext context;
     private final Proposals proposals;
     private final ForwardedCommands forwardedCommands;
     private final Reads reads;
     private final Leases leases;
     private final Attachments attachments;
-    private final Withdrawals withdrawals;
     private final Claims claims;
     private final Watches watches;
-    private final List<Part> parts = new ArrayList<>();
     private final Digests digests;
     private final Levels levels;
-    private final HistoryKeeper history;
     private final Changes changes;
     private final SnapshotSchedule snapshots;
-    private StateMachine state;
-    private @Nullable Snapshot restoring;
-    private @Nullable String fault;
-    private MemberEffects out = new MemberEffects();
-    private long nowNanos;
+    /** The order in which they are called, and so the order of their proposals and answers in a step. */
+    private final List<Part> parts = new ArrayList<>();
     private boolean stepped;
 
     /**
@@ -87,31 +74,36 @@ public final class Member {
         if (nowNanos < 0) {
             throw new IllegalArgumentException("the monotonic time " + nowNanos + " is below 0");
         }
-        this.cluster = recovered.cluster();
-        this.self = recovered.member();
-        this.nonce = recovered.nonce();
-        this.options = options;
-        this.nowNanos = nowNanos;
-        this.state = restored == null ? new StateMachine(recovered.cluster(), StoreRegistry.ALL) : restored;
-        this.replica = new Replica(recovered.keeping(options.keepEntries(), options.keepBytes()),
+        var state = restored == null ? new StateMachine(recovered.cluster(), StoreRegistry.ALL) : restored;
+        var replica = new Replica(recovered.keeping(options.keepEntries(), options.keepBytes()),
                 options.paxos(), random, nowNanos);
         long firstNumber = recovered.incarnation() << NUMBERS_PER_RUN_BITS;
-        this.proposals = new Proposals(this, firstNumber);
-        this.forwardedCommands = new ForwardedCommands(this);
-        this.reads = new Reads(this);
-        this.leases = new Leases(this);
-        this.attachments = new Attachments(this, firstNumber);
-        this.withdrawals = new Withdrawals(this);
-        this.claims = new Claims(this, withdrawals);
-        this.watches = new Watches(this);
-        var host = new PartHost(this);
+        context = new MemberContext(recovered, state, replica, options, nowNanos, this::noteEffects,
+                () -> parts.forEach(Part::failAll));
+        snapshots = new SnapshotSchedule(context, restoredIndex, random.child("snapshots"));
+        reads = new Reads(context);
+        digests = new Digests(context);
+        changes = new Changes(context);
+        levels = new Levels(context, changes, this::established);
+        proposals = new Proposals(context, levels, digests, parts, firstNumber);
+        forwardedCommands = new ForwardedCommands(context, proposals, digests);
+        leases = new Leases(context, proposals, reads, levels);
+        attachments = new Attachments(context, proposals, leases, parts, firstNumber);
+        claims = new Claims(context, proposals, attachments);
+        watches = new Watches(context, reads);
+        var host = new PartHost(context, proposals, reads, leases, attachments);
+        parts.addAll(List.of(proposals, reads, attachments, claims, leases, watches));
         factories.forEach(factory -> parts.add(factory.create(host)));
-        this.digests = new Digests(this);
-        this.levels = new Levels(this);
-        this.history = new HistoryKeeper(this);
-        this.changes = new Changes(this);
-        this.snapshots = new SnapshotSchedule(this, restoredIndex, random.child("snapshots"));
-        this.fault = recovered.fault();
+        parts.addAll(List.of(levels, new HistoryKeeper(context, proposals, leases, digests), changes));
+    }
+
+    private void noteEffects(Effects effects) {
+        for (SnapshotAction action : effects.snapshotActions()) {
+            if (action instanceof SnapshotAction.Take) {
+                snapshots.want();
+            }
+        }
+        effects.reads().forEach(reads::noteOutcome);
     }
 
     // ---- stepping -----------------------------------------------------------------------------------------
@@ -125,16 +117,15 @@ public final class Member {
      * @throws dev.synod.paxos.InvariantViolation when this member's own state is broken
      */
     public void step(long now, List<MemberEvent> events, MemberEffects effectsOut) {
-        leases.noteGap(now - nowNanos);
-        nowNanos = now;
-        out = effectsOut;
+        leases.noteGap(now - context.nowNanos());
+        context.beginStep(now, effectsOut);
         stepped = true;
-        attachments.tick();
+        attachments.update();
         for (MemberEvent event : events) {
             take(event);
         }
-        if (fault == null && nowNanos >= replica.nextDeadlineNanos()) {
-            paxos(new Event.Tick());
+        if (fault() == null && now >= replica().nextDeadlineNanos()) {
+            context.paxos(new Event.Tick());
         }
         settle();
     }
@@ -144,31 +135,31 @@ public final class Member {
             case MemberEvent.Tick e -> {}
             case MemberEvent.Received e -> receive(e.frame());
             case MemberEvent.Durable e -> {
-                paxos(new Event.Durable(e.sequence()));
+                context.paxos(new Event.Durable(e.sequence()));
                 changes.durable(e.sequence());
             }
             case MemberEvent.LinkClosed e -> {
-                boolean leading = e.peer().equals(replica.leader());
-                paxos(new Event.LinkClosed(e.peer()));
+                boolean leading = e.peer().equals(leader());
+                context.paxos(new Event.LinkClosed(e.peer()));
                 if (leading) {
                     proposals.leaderLost();
                 }
             }
             case MemberEvent.DiskFull e -> {
-                paxos(new Event.DiskFull(e.full(), e.spaceBytes()));
+                context.paxos(new Event.DiskFull(e.full(), e.spaceBytes()));
                 if (e.full()) {
                     snapshots.diskFull();
                 }
             }
             case MemberEvent.SnapshotWritten e -> {
                 snapshots.written(e.snapshot().index());
-                paxos(new Event.SnapshotTaken(e.snapshot(), e.base()));
+                context.paxos(new Event.SnapshotTaken(e.snapshot(), e.base()));
             }
             case MemberEvent.SnapshotNotWritten e -> snapshots.notWritten();
-            case MemberEvent.SnapshotStaged e -> paxos(new Event.SnapshotStaged(e.snapshot()));
-            case MemberEvent.StagingFailed e -> paxos(new Event.StagingFailed(e.snapshot()));
+            case MemberEvent.SnapshotStaged e -> context.paxos(new Event.SnapshotStaged(e.snapshot()));
+            case MemberEvent.StagingFailed e -> context.paxos(new Event.StagingFailed(e.snapshot()));
             case MemberEvent.ChunkRead e ->
-                    paxos(new Event.ChunkRead(e.peer(), e.snapshot(), e.offsetBytes(), e.data()));
+                    context.paxos(new Event.ChunkRead(e.peer(), e.snapshot(), e.offsetBytes(), e.data()));
             case MemberEvent.StateRestored e -> restored(e.snapshot(), e.state());
             case MemberEvent.Submit e -> submit(e.id(), e.command(), e.timeoutNanos());
             case MemberEvent.Attach e -> attach(e);
@@ -201,105 +192,48 @@ public final class Member {
             case MemberEvent.AddObserver e ->
                     changes.change(e.id(), new Event.AddObserver(e.uuid(), e.address()));
             case MemberEvent.RemoveObserver e -> changes.change(e.id(), new Event.RemoveObserver(e.uuid()));
-            case MemberEvent.RaiseLevel e -> levels.raise(e, changes);
+            case MemberEvent.RaiseLevel e -> levels.raise(e);
             case MemberEvent.TransferTo e -> changes.change(e.id(), new Event.TransferTo(e.target()));
         }
     }
 
     /** Repeats until the events cause no further work. */
     private void settle() {
-        proposals.tick();
-        reads.tick();
-        withdrawals.tick();
-        claims.tick();
-        leases.tick();
-        watches.tick();
         parts.forEach(Part::tick);
-        levels.tick();
-        if (leases.established()) {
-            history.tick();
-        } else {
-            history.rest();
-        }
         do {
             apply();
             leases.lead();
-            attachments.tick();
+            attachments.update();
             proposals.flush();
             reads.flush();
             apply();
             reads.serve();
             claims.look();
-        } while (fault == null && (proposals.isDirty() || canApply()));
+        } while (fault() == null && (proposals.isDirty() || canApply()));
         forwardedCommands.flush();
         snapshots.tick();
         watches.show();
     }
 
-    /** Passes an event to the protocol and carries out its effects, which are valid until the next call. */
-    Effects paxos(Event event) {
-        effects.clear();
-        if (fault != null) {
-            return effects; // it never sends again
-        }
-        replica.step(nowNanos, event, effects);
-        if (effects.batchSequence() != 0) {
-            out.write(new MemberEffects.Batch(effects.batchSequence(), List.copyOf(effects.records())));
-        }
-        for (SnapshotAction action : effects.snapshotActions()) {
-            switch (action) {
-                case SnapshotAction.Take take -> snapshots.want();
-                case SnapshotAction.Restore restore -> {
-                    restoring = restore.snapshot();
-                    state.trimMemory(); // the second state needs it
-                    out.act(restore);
-                }
-                default -> out.act(action);
-            }
-        }
-        for (Effects.Outgoing frame : effects.outgoing()) {
-            out.send(frame);
-        }
-        for (Effects.ReadOutcome outcome : effects.reads()) {
-            reads.noteOutcome(outcome);
-        }
-        if (effects.fault() != null) {
-            becomeFaulty(effects.fault());
-        }
-        return effects;
-    }
-
-    void becomeFaulty(String why) {
-        if (fault != null) {
-            return;
-        }
-        fault = why;
-        out.faulty(why);
-        proposals.failAll(Failure.UNAVAILABLE);
-        reads.failAll(Failure.UNAVAILABLE);
-        claims.failAll(Failure.UNAVAILABLE);
-        watches.failAll(Failure.UNAVAILABLE);
-        parts.forEach(Part::failAll);
-        changes.failAll();
-    }
-
     // ---- applying -----------------------------------------------------------------------------------------
 
     private boolean canApply() {
-        return fault == null && restoring == null && state.appliedIndex() < replica.decided();
+        return fault() == null && !restoring() && state().appliedIndex() < replica().decided();
     }
 
     private void apply() {
         while (canApply()) {
-            Entry entry = replica.entry(state.appliedIndex() + 1);
+            Entry entry = replica().entry(state().appliedIndex() + 1);
             if (entry.payload() instanceof Payload.Agreement next && !levels.knows(next.level())) {
                 return;
             }
-            Applied applied = state.apply(entry);
+            Applied applied = state().apply(entry);
             if (applied == null) {
                 proposals.applied(entry.index(), entry.proposedAt(), null);
             } else {
-                noteApplied(entry.index(), entry.proposedAt(), applied);
+                parts.forEach(part -> part.applied(applied));
+                proposals.applied(entry.index(), entry.proposedAt(), applied);
+                proposals.noteTerm();
             }
             changes.applied(entry.index(), entry.proposedAt());
             snapshots.applied(entry.weightBytes());
@@ -307,33 +241,14 @@ public final class Member {
         }
     }
 
-    private void noteApplied(long index, Ballot proposedAt, Applied applied) {
-        leases.applied(applied.events());
-        attachments.applied(applied.events());
-        claims.applied(applied.events());
-        watches.applied(applied);
-        parts.forEach(part -> part.applied(applied));
-        proposals.applied(index, proposedAt, applied);
-        proposals.noteTerm();
-    }
-
     private void restored(Snapshot snapshot, StateMachine restored) {
-        Snapshot awaited = restoring;
-        if (awaited == null || !awaited.ref().equals(snapshot.ref())) {
-            return; // a later one is on its way
-        }
-        restoring = null;
-        if (!levels.knows(restored.level())) {
+        if (!context.endRestoring(snapshot) || !levels.knows(restored.level())) {
             return;
         }
-        StateMachine before = state;
-        state = restored;
+        StateMachine before = state();
+        context.replaceState(restored);
         snapshots.restored(snapshot.index());
-        leases.restored();
-        attachments.restored(before, restored);
-        claims.restored(restored);
-        watches.restored(before);
-        parts.forEach(Part::restored);
+        parts.forEach(part -> part.restored(before));
         proposals.skippedTo(snapshot.index());
         changes.skippedTo(snapshot.index());
         proposals.noteTerm();
@@ -343,12 +258,11 @@ public final class Member {
 
     private void receive(byte[] frame) {
         if (!PeerCodec.isOfMember(frame)) {
-            paxos(new Event.Received(frame));
+            context.paxos(new Event.Received(frame));
             return;
         }
         PeerCodec.Framed framed = PeerCodec.decode(frame);
-        if (fault != null || framed == null || !framed.cluster().equals(cluster) || !framed.to().equals(self)
-                || replica.configuration().member(framed.from()) == null) {
+        if (framed == null || !context.accepts(framed)) {
             return;
         }
         switch (framed.message()) {
@@ -360,14 +274,6 @@ public final class Member {
             case PeerMessage.Digest m -> digests.onDigest(framed.from(), m);
             case PeerMessage.Abilities m -> levels.onAbilities(framed.from(), m);
             case PeerMessage.DiskFull m -> proposals.fullDisks().onDiskFull(framed.from());
-        }
-    }
-
-    /** Sends a frame, unless this member is silent. */
-    void send(UUID to, PeerMessage message) {
-        if (fault == null) {
-            byte[] frame = PeerCodec.encode(new PeerCodec.Framed(cluster, self, to, message));
-            out.send(new Effects.Outgoing(to, frame, 0, false));
         }
     }
 
@@ -384,12 +290,12 @@ public final class Member {
     private @Nullable Bytes encoded(long id, Command command) {
         Reply.Refused refused = Validity.refusalOf(command);
         if (refused != null) {
-            out.answer(id, new Answer.Replied(state.revision(), refused));
+            context.out().answer(id, new Answer.Replied(state().revision(), refused));
             return null;
         }
         Bytes encoded = CommandCodec.encode(command);
         if (encoded.length() > Limits.REQUEST_BYTES_MAX) {
-            out.answer(id, new Answer.Failed(Failure.TOO_LARGE, false));
+            context.out().answer(id, new Answer.Failed(Failure.TOO_LARGE, false));
             return null;
         }
         return encoded;
@@ -402,17 +308,9 @@ public final class Member {
     }
 
     private Proposal.Outcome answering(long id) {
-        return new Proposal.Outcome() {
-            @Override
-            public void replied(long index, long revision, Reply reply) {
-                out.answer(id, new Answer.Replied(revision, reply));
-            }
-
-            @Override
-            public void failed(Failure reason, boolean maybeApplied) {
-                out.answer(id, new Answer.Failed(reason, maybeApplied));
-            }
-        };
+        return new Proposal.Outcome(
+                (_, revision, reply) -> context.out().answer(id, new Answer.Replied(revision, reply)),
+                (reason, maybeApplied) -> context.out().answer(id, new Answer.Failed(reason, maybeApplied)));
     }
 
     private void attach(MemberEvent.Attach event) {
@@ -427,40 +325,36 @@ public final class Member {
     /** When {@link MemberEvent.Tick} is due, by the time of a step; {@link Long#MAX_VALUE} for never. */
     public long nextDeadlineNanos() {
         if (!stepped) {
-            return nowNanos;
+            return context.nowNanos();
         }
-        long next = attachments.nextDeadlineNanos();
-        if (fault != null) {
-            return next;
+        if (fault() != null) {
+            return attachments.nextDeadlineNanos(); // its sessions still lose their guarantees
         }
-        next = Math.min(next, replica.nextDeadlineNanos());
-        next = Math.min(next, Math.min(proposals.nextDeadlineNanos(), reads.nextDeadlineNanos()));
-        next = Math.min(next, Math.min(claims.nextDeadlineNanos(), watches.nextDeadlineNanos()));
-        next = Math.min(next, Math.min(withdrawals.nextDeadlineNanos(), levels.nextDeadlineNanos()));
+        long next = replica().nextDeadlineNanos();
         for (Part part : parts) {
             next = Math.min(next, part.nextDeadlineNanos());
         }
-        return Math.min(next, leases.nextDeadlineNanos());
+        return next;
     }
 
     /** The state as far as this member has applied it; to be read only, between steps. */
     public StateMachine state() {
-        return state;
+        return context.state();
     }
 
     /** The state of the protocol, for status and metrics; to be read only, between steps. */
     public Replica replica() {
-        return replica;
+        return context.replica;
     }
 
     /** The UUID of this member. */
     public UUID self() {
-        return self;
+        return context.self;
     }
 
     /** Why this member is FAULTY; null while it is not. */
     public @Nullable String fault() {
-        return fault;
+        return context.fault();
     }
 
     /**
@@ -468,13 +362,12 @@ public final class Member {
      * removed member no longer is, and neither can serve applications.
      */
     public boolean belongs() {
-        return replica.configuration().member(self) != null;
+        return context.belongs();
     }
 
     /** Whether it is ready to serve: it knows a leader and has applied all known decided entries. */
     public boolean ready() {
-        return fault == null && restoring == null && belongs() && replica.leader() != null
-                && state.appliedIndex() > 0 && state.appliedIndex() >= replica.decided();
+        return context.ready();
     }
 
     /** Whether the voters' digests differ and no quorum agrees, so that writes are refused. */
@@ -539,62 +432,16 @@ public final class Member {
 
     /** The leader as far as this member knows; itself when it leads. */
     public @Nullable UUID leader() {
-        return replica.leader();
+        return replica().leader();
     }
 
     /** Whether this member leads and its sessions' clocks run. */
     public boolean established() {
-        return replica.role() == Role.LEADER && leases.established();
-    }
-
-    // ---- for what makes up a member -----------------------------------------------------------------------
-
-    long nowNanos() {
-        return nowNanos;
-    }
-
-    MemberEffects out() {
-        return out;
-    }
-
-    MemberOptions options() {
-        return options;
-    }
-
-    long nonce() {
-        return nonce;
-    }
-
-    Proposals proposals() {
-        return proposals;
-    }
-
-    Reads reads() {
-        return reads;
-    }
-
-    Leases leases() {
-        return leases;
-    }
-
-    Attachments attachments() {
-        return attachments;
-    }
-
-    Claims claims() {
-        return claims;
-    }
-
-    List<Part> parts() {
-        return parts;
-    }
-
-    Levels levels() {
-        return levels;
+        return leases.leads();
     }
 
     /** Whether a received snapshot is being read, to replace the state. */
     public boolean restoring() {
-        return restoring != null;
+        return context.restoring();
     }
 }

@@ -1,11 +1,13 @@
 package dev.synod.member;
 
 import dev.synod.state.Applied;
+import dev.synod.state.Cause;
 import dev.synod.state.CommandHead;
+import dev.synod.state.StateMachine;
 
 /**
- * The decisions of a member for the clients of one further protocol. A part is deterministic like the member,
- * which calls it only during a step, in the order of the registration. It acts through its {@link PartHost}.
+ * One job of a member, such as its reads or the clients of a further protocol. A part is deterministic like
+ * the member, which calls its parts in a fixed order. A registered part acts through its {@link PartHost}.
  */
 public interface Part {
     /** Creates the part of one member. It must not use the host before the first step. */
@@ -21,7 +23,7 @@ public interface Part {
     default void take(MemberEvent.OfPart event) {}
 
     /** Called once in each step, after all events. */
-    void tick();
+    default void tick() {}
 
     /** When the next step is due; {@link Long#MAX_VALUE} for never. */
     default long nextDeadlineNanos() {
@@ -35,13 +37,19 @@ public interface Part {
     default void beforeProposing() {}
 
     /** A command was applied. Its submitter has not received the outcome yet. */
-    void applied(Applied applied);
+    default void applied(Applied applied) {}
 
     /** The state was replaced by a snapshot, so the events of some commands were skipped. */
-    void restored();
+    default void restored(StateMachine before) {}
+
+    /** A session of this member has become active. */
+    default void sessionActive(long session) {}
 
     /** A session of this member is suspended, in jeopardy, attached elsewhere, or has ended. */
     default void sessionNotActive(long session) {}
+
+    /** A session that is not active has moved, or has ended because of {@code cause}. */
+    default void sessionOver(long session, SessionStatus how, Cause cause) {}
 
     /** The member is FAULTY, and serves nobody from now on. */
     default void failAll() {}

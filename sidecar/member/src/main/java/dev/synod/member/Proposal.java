@@ -9,14 +9,22 @@ import org.jspecify.annotations.Nullable;
 
 /** A command that waits to be proposed, or whose outcome is not known yet. */
 public final class Proposal {
-    /** Receives the outcome of a command, exactly once. */
-    public interface Outcome {
-        /**
-         * The command was applied, or it was refused before it was proposed; {@code index} is 0 in the second
-         * case.
-         */
-        void replied(long index, long revision, Reply reply);
+    /** Receives the outcome of a command: exactly one of the two actions runs, once. */
+    public record Outcome(OnReply onReply, OnFailure onFailure) {
+        /** Runs {@code ended} after any outcome. */
+        public static Outcome any(Runnable ended) {
+            return new Outcome((_, _, _) -> ended.run(), (_, _) -> ended.run());
+        }
+    }
 
+    /** Receives the reply to a command. */
+    public interface OnReply {
+        /** The command was applied, or it was refused before it was proposed. Then {@code index} is 0. */
+        void replied(long index, long revision, Reply reply);
+    }
+
+    /** Receives the failure of a command. */
+    public interface OnFailure {
         /** The command ended without a reply. */
         void failed(Failure reason, boolean maybeApplied);
     }

@@ -27,11 +27,14 @@ import org.jspecify.annotations.Nullable;
  * another entry was decided at its index, and any command may then be proposed again. A command that was
  * forwarded and not answered may still be decided, so it is repeated only if that does no harm.
  */
-final class Proposals {
+final class Proposals implements Part {
     /** Maximum number of bytes of commands in one frame to the leader. */
     private static final int FORWARD_BYTES = 1 << 20;
 
-    private final Member member;
+    private final MemberContext context;
+    private final Levels levels;
+    private final Digests digests;
+    private final List<Part> parts;
     private final Admission admission;
     private final FullDisks fullDisks;
     private final WaitingCommands waiting = new WaitingCommands();
@@ -44,27 +47,30 @@ final class Proposals {
     private boolean dirty;
 
     /** @param firstForwardId higher than all ids of earlier runs of this member */
-    Proposals(Member member, long firstForwardId) {
-        this.member = member;
-        this.admission = new Admission(member);
-        this.fullDisks = new FullDisks(member);
+    Proposals(MemberContext context, Levels levels, Digests digests, List<Part> parts, long firstForwardId) {
+        this.context = context;
+        this.levels = levels;
+        this.digests = digests;
+        this.parts = parts;
+        this.admission = new Admission(context);
+        this.fullDisks = new FullDisks(context);
         this.lastForwardId = firstForwardId;
     }
 
     // ---- in -----------------------------------------------------------------------------------------------
 
     void submit(Bytes body, Kind kind, long timeoutNanos, Outcome outcome) {
-        if (member.fault() != null || kind.isBounded() && !member.belongs()) {
-            outcome.failed(Failure.UNAVAILABLE, false);
+        if (context.fault() != null || kind.isBounded() && !context.belongs()) {
+            outcome.onFailure().failed(Failure.UNAVAILABLE, false);
             return;
         }
         Proposal proposal = new Proposal(body, kind, outcome);
-        member.parts().forEach(part -> part.submitted(proposal.head));
-        if (kind.isBounded() && waiting.isCrowdedFor(proposal, member.options())) {
-            outcome.failed(Failure.BUSY, false);
+        parts.forEach(part -> part.submitted(proposal.head));
+        if (kind.isBounded() && waiting.isCrowdedFor(proposal, context.options)) {
+            outcome.onFailure().failed(Failure.BUSY, false);
             return;
         }
-        long deadline = Deadlines.after(member.nowNanos(), timeoutNanos);
+        long deadline = Deadlines.after(context.nowNanos(), timeoutNanos);
         if (deadline != Long.MAX_VALUE) {
             proposal.deadline = deadlines.add(deadline, proposal);
         }
@@ -92,9 +98,10 @@ final class Proposals {
         return fullDisks;
     }
 
-    long nextDeadlineNanos() {
+    @Override
+    public long nextDeadlineNanos() {
         long next = Math.min(deadlines.nextNanos(), fullDisks.nextDeadlineNanos());
-        if (!waiting.isEmpty() && forwardFromNanos > member.nowNanos()) {
+        if (!waiting.isEmpty() && forwardFromNanos > context.nowNanos()) {
             next = Math.min(next, forwardFromNanos);
         }
         if (!forwarded.isEmpty()) {
@@ -105,21 +112,22 @@ final class Proposals {
     }
 
     private long repeatAfterNanos() {
-        return Math.max(1, member.options().paxos().electionTimeoutNanos());
+        return Math.max(1, context.options.paxos().electionTimeoutNanos());
     }
 
     // ---- out ----------------------------------------------------------------------------------------------
 
-    void tick() {
+    @Override
+    public void tick() {
         fullDisks.tick();
-        for (Proposal late = deadlines.takeDue(member.nowNanos()); late != null;
-                late = deadlines.takeDue(member.nowNanos())) {
+        for (Proposal late = deadlines.takeDue(context.nowNanos()); late != null;
+                late = deadlines.takeDue(context.nowNanos())) {
             if (!late.done) {
                 late.deadline = null;
                 fail(late, Failure.NO_LEADER, late.mayLive || late.isOnItsWay());
             }
         }
-        long before = member.nowNanos() - repeatAfterNanos();
+        long before = context.nowNanos() - repeatAfterNanos();
         List<Proposal> old = new ArrayList<>();
         while (!forwarded.isEmpty() && forwarded.firstEntry().getValue().forwardedNanos <= before) {
             old.add(forwarded.pollFirstEntry().getValue());
@@ -130,19 +138,19 @@ final class Proposals {
     /** Proposes or forwards as many waiting commands as possible. */
     void flush() {
         dirty = false;
-        boolean leads = member.replica().role() == Role.LEADER;
+        boolean leads = context.replica.role() == Role.LEADER;
         if (!leads && !waiting.isEmpty()) {
             dropOwn();
         }
-        if (waiting.isEmpty() || member.levels().isFounding()) {
+        if (waiting.isEmpty() || levels.isFounding()) {
             return;
         }
-        if (member.diverged()) {
+        if (digests.diverged()) {
             // The leader's own commands stay: without them no session could be renewed.
             failWaiting(Failure.DIVERGED, proposal -> true);
         }
         if (leads) {
-            member.parts().forEach(Part::beforeProposing);
+            parts.forEach(Part::beforeProposing);
             propose();
         } else {
             forward();
@@ -168,7 +176,7 @@ final class Proposals {
 
     /** Whether the command adds anything to the state. */
     private boolean grows(Proposal proposal) {
-        return member.state().growthOf(proposal.body).grows();
+        return context.state().growthOf(proposal.body).grows();
     }
 
     private void propose() {
@@ -179,7 +187,7 @@ final class Proposals {
         int most = Integer.MAX_VALUE;
         while (most > 0 && !waiting.isEmpty()) {
             List<Proposal> next = chunk(most);
-            if (!member.replica().hasSpaceFor(bodiesOf(next))) {
+            if (!context.replica.hasSpaceFor(bodiesOf(next))) {
                 most = next.size() / 2; // checked before admission, which decodes every command
                 continue;
             }
@@ -187,7 +195,7 @@ final class Proposals {
             if (chunk.isEmpty()) {
                 continue; // none of them has space in the state
             }
-            Effects effects = member.paxos(new Event.Propose(bodiesOf(chunk), diskFull));
+            Effects effects = context.paxos(new Event.Propose(bodiesOf(chunk), diskFull));
             Effects.Refusal refusal = effects.refusal();
             if (refusal == null) {
                 proposed(chunk, effects.proposedFrom(), effects.proposedAt());
@@ -231,8 +239,8 @@ final class Proposals {
 
     /** The next commands that may fit the window, at least one; they stay where they are. */
     private List<Proposal> chunk(int most) {
-        MemberOptions options = member.options();
-        long space = options.paxos().windowEntries() - member.replica().proposalsUndecided();
+        MemberOptions options = context.options;
+        long space = options.paxos().windowEntries() - context.replica.proposalsUndecided();
         int entriesMax = Math.clamp(space, 1, most);
         return waiting.next(entriesMax, options.paxos().windowBytes() / 2);
     }
@@ -247,7 +255,7 @@ final class Proposals {
                 admitted.add(proposal);
             } else {
                 waiting.remove(proposal);
-                reply(proposal, 0, member.state().revision(), refused);
+                reply(proposal, 0, context.state().revision(), refused);
             }
         }
         return admitted;
@@ -264,10 +272,10 @@ final class Proposals {
     }
 
     private void forward() {
-        Ballot term = member.state().term();
+        Ballot term = context.state().term();
         UUID leader = establishedLeader(term);
-        int space = 4 * member.options().paxos().windowEntries() - forwarded.size();
-        if (leader == null || member.nowNanos() < forwardFromNanos || space <= 0) {
+        int space = 4 * context.options.paxos().windowEntries() - forwarded.size();
+        if (leader == null || context.nowNanos() < forwardFromNanos || space <= 0) {
             return;
         }
         forwardTerm = term;
@@ -278,19 +286,19 @@ final class Proposals {
                 waiting.remove(proposal);
                 commands.add(proposal.body);
                 proposal.forwarded = true;
-                proposal.forwardedNanos = member.nowNanos();
+                proposal.forwardedNanos = context.nowNanos();
                 forwarded.put(++lastForwardId, proposal);
             }
             space -= commands.size();
-            member.send(leader, new PeerMessage.Forward(member.nonce(), firstId, term, commands));
+            context.send(leader, new PeerMessage.Forward(context.nonce, firstId, term, commands));
         }
     }
 
     /** The leader that the applied log names, if it is the one that the protocol follows too; else null. */
     private @Nullable UUID establishedLeader(Ballot term) {
-        UUID leader = member.replica().leader();
-        MemberRef named = member.replica().configuration().voterNumbered(term.member());
-        if (leader == null || named == null || leader.equals(member.self())) {
+        UUID leader = context.replica.leader();
+        MemberRef named = context.replica.configuration().voterNumbered(term.member());
+        if (leader == null || named == null || leader.equals(context.self)) {
             return null;
         }
         return named.uuid().equals(leader) ? leader : null;
@@ -344,7 +352,7 @@ final class Proposals {
 
     /** Checks whether another leader was established. */
     void noteTerm() {
-        if (!forwarded.isEmpty() && !member.state().term().equals(forwardTerm)) {
+        if (!forwarded.isEmpty() && !context.state().term().equals(forwardTerm)) {
             leaderLost();
         }
         dirty |= !waiting.isEmpty();
@@ -381,9 +389,9 @@ final class Proposals {
         finish(proposal);
         Failure unknown = proposal.mayLive ? unknownOutcome(reply) : null;
         if (unknown != null) {
-            proposal.outcome.failed(unknown, true);
+            proposal.outcome.onFailure().failed(unknown, true);
         } else {
-            proposal.outcome.replied(index, revision, reply);
+            proposal.outcome.onReply().replied(index, revision, reply);
         }
     }
 
@@ -405,7 +413,7 @@ final class Proposals {
         if (waits) {
             waiting.remove(proposal);
         }
-        proposal.outcome.failed(reason, maybeApplied);
+        proposal.outcome.onFailure().failed(reason, maybeApplied);
     }
 
     private void finish(Proposal proposal) {
@@ -415,13 +423,14 @@ final class Proposals {
         }
     }
 
-    void failAll(Failure reason) {
+    @Override
+    public void failAll() {
         List<Proposal> all = waiting.all();
         proposed.values().forEach(all::addAll);
         all.addAll(forwarded.values());
         for (Proposal proposal : all) {
             if (!proposal.done) {
-                fail(proposal, reason, proposal.mayLive || proposal.isOnItsWay());
+                fail(proposal, Failure.UNAVAILABLE, proposal.mayLive || proposal.isOnItsWay());
             }
         }
         proposed.clear();
@@ -431,7 +440,7 @@ final class Proposals {
     // ---- from the leader ----------------------------------------------------------------------------------
 
     void onForwarded(PeerMessage.Forwarded message) {
-        if (message.nonce() != member.nonce()) {
+        if (message.nonce() != context.nonce) {
             return; // for a process with a copy of this volume
         }
         for (PeerMessage.Outcome outcome : message.outcomes()) {
@@ -447,7 +456,7 @@ final class Proposals {
      * it.
      */
     private void restForwarding() {
-        forwardFromNanos = member.nowNanos() + member.options().paxos().heartbeatNanos() / 4;
+        forwardFromNanos = context.nowNanos() + context.options.paxos().heartbeatNanos() / 4;
     }
 
     private void settle(Proposal proposal, PeerMessage.Outcome outcome) {

@@ -7,21 +7,21 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads that wait until the state may be read. All reads of one step share one ReadIndex of the protocol. A
  * failed attempt is repeated under a new number (etcd#20418) until its time runs out.
  */
-final class Reads {
-    /** Called exactly once, with the outcome of the read. */
-    interface Reader {
-        /** The state may be read now, and until the next step. */
-        void readable();
-
-        /** The read could not be served in time. */
-        void failed(Failure reason);
-    }
+final class Reads implements Part {
+    /**
+     * Exactly one of its actions runs, once.
+     *
+     * @param readable the state may be read now, and until the next step
+     * @param failed the read could not be served in time
+     */
+    record Reader(Runnable readable, Consumer<Failure> failed) {}
 
     private static final class Read {
         final Reader reader;
@@ -37,7 +37,7 @@ final class Reads {
         }
     }
 
-    private final Member member;
+    private final MemberContext context;
     private final ArrayDeque<Read> fresh = new ArrayDeque<>();
     private final TreeMap<Long, List<Read>> asked = new TreeMap<>();
     private final ArrayDeque<Read> granted = new ArrayDeque<>();
@@ -48,23 +48,14 @@ final class Reads {
     private long lastId;
     private long askFromNanos = Long.MIN_VALUE;
 
-    Reads(Member member) {
-        this.member = member;
+    Reads(MemberContext context) {
+        this.context = context;
     }
 
     /** Notifies the client when it may read. */
     void answer(MemberEvent.Read event) {
-        Reader reader = new Reader() {
-            @Override
-            public void readable() {
-                member.out().answer(event.id(), new Answer.MayRead());
-            }
-
-            @Override
-            public void failed(Failure reason) {
-                member.out().answer(event.id(), new Answer.Failed(reason, false));
-            }
-        };
+        var reader = new Reader(() -> context.out().answer(event.id(), new Answer.MayRead()),
+                reason -> context.out().answer(event.id(), new Answer.Failed(reason, false)));
         switch (event.consistency()) {
             case Consistency.Linearizable c -> linearizable(event.timeoutNanos(), reader);
             case Consistency.AtLeast c -> atLeast(c.revision(), event.timeoutNanos(), reader);
@@ -91,13 +82,13 @@ final class Reads {
     }
 
     private void enter(Read read, long timeoutNanos, ArrayDeque<Read> queue) {
-        boolean useless = member.fault() != null || queue == fresh && !member.belongs();
-        if (useless || waiting >= member.options().waitingMax()) {
+        boolean useless = context.fault() != null || queue == fresh && !context.belongs();
+        if (useless || waiting >= context.options.waitingMax()) {
             read.done = true;
-            read.reader.failed(useless ? Failure.UNAVAILABLE : Failure.BUSY);
+            read.reader.failed.accept(useless ? Failure.UNAVAILABLE : Failure.BUSY);
             return;
         }
-        long deadline = Deadlines.after(member.nowNanos(), timeoutNanos);
+        long deadline = Deadlines.after(context.nowNanos(), timeoutNanos);
         if (deadline != Long.MAX_VALUE) {
             read.deadline = deadlines.add(deadline, read);
         }
@@ -109,14 +100,16 @@ final class Reads {
         return waiting;
     }
 
-    long nextDeadlineNanos() {
+    @Override
+    public long nextDeadlineNanos() {
         long next = deadlines.nextNanos();
-        return fresh.isEmpty() ? next : Math.min(next, Math.max(askFromNanos, member.nowNanos()));
+        return fresh.isEmpty() ? next : Math.min(next, Math.max(askFromNanos, context.nowNanos()));
     }
 
-    void tick() {
-        for (Read late = deadlines.takeDue(member.nowNanos()); late != null;
-                late = deadlines.takeDue(member.nowNanos())) {
+    @Override
+    public void tick() {
+        for (Read late = deadlines.takeDue(context.nowNanos()); late != null;
+                late = deadlines.takeDue(context.nowNanos())) {
             late.deadline = null;
             fail(late, Failure.NO_LEADER);
         }
@@ -125,13 +118,13 @@ final class Reads {
     /** Requests one index from the protocol for all new reads. */
     void flush() {
         fresh.removeIf(read -> read.done);
-        if (fresh.isEmpty() || member.nowNanos() < askFromNanos) {
+        if (fresh.isEmpty() || context.nowNanos() < askFromNanos) {
             return;
         }
         lastId++;
         asked.put(lastId, new ArrayList<>(fresh));
         fresh.clear();
-        member.paxos(new Event.Read(lastId));
+        context.paxos(new Event.Read(lastId));
     }
 
     /** Stores the protocol's answer for a number; {@link #serve} acts on it. */
@@ -162,7 +155,7 @@ final class Reads {
                 read.index = outcome.index();
                 granted.add(read);
             } else if (read.repeated) {
-                askFromNanos = member.nowNanos() + member.options().paxos().heartbeatNanos() / 4;
+                askFromNanos = context.nowNanos() + context.options.paxos().heartbeatNanos() / 4;
                 fresh.add(read);
             } else {
                 fail(read, Failure.NO_LEADER);
@@ -177,8 +170,8 @@ final class Reads {
         List<Read> now = new ArrayList<>();
         for (Iterator<Read> i = reads.iterator(); i.hasNext();) {
             Read read = i.next();
-            boolean seen = read.index <= member.state().appliedIndex()
-                    && read.revision <= member.state().revision();
+            boolean seen = read.index <= context.state().appliedIndex()
+                    && read.revision <= context.state().revision();
             if (read.done || seen) {
                 i.remove();
                 now.add(read);
@@ -187,12 +180,13 @@ final class Reads {
         for (Read read : now) {
             if (!read.done) {
                 finish(read);
-                read.reader.readable();
+                read.reader.readable.run();
             }
         }
     }
 
-    void failAll(Failure reason) {
+    @Override
+    public void failAll() {
         List<Read> all = new ArrayList<>(fresh);
         asked.values().forEach(all::addAll);
         all.addAll(granted);
@@ -201,13 +195,13 @@ final class Reads {
         asked.clear();
         granted.clear();
         atLeast.clear();
-        all.forEach(read -> fail(read, reason));
+        all.forEach(read -> fail(read, Failure.UNAVAILABLE));
     }
 
     private void fail(Read read, Failure reason) {
         if (!read.done) {
             finish(read);
-            read.reader.failed(reason);
+            read.reader.failed.accept(reason);
         }
     }
 

@@ -23,7 +23,7 @@ final class SnapshotSchedule {
     /** By default, the limit of entries has this many for each 4 MiB of the limit of bytes. */
     private static final long ENTRIES_LEAST = 10_000;
 
-    private final Member member;
+    private final MemberContext context;
     private final SeededRandom random;
     /** The part of the default limits after which the next snapshot is due. */
     private long percent;
@@ -33,8 +33,8 @@ final class SnapshotSchedule {
     private boolean underWay;
     private long againAtNanos = Long.MIN_VALUE;
 
-    SnapshotSchedule(Member member, long lastIndex, SeededRandom random) {
-        this.member = member;
+    SnapshotSchedule(MemberContext context, long lastIndex, SeededRandom random) {
+        this.context = context;
         this.lastIndex = lastIndex;
         this.random = random;
         drawPercent();
@@ -57,7 +57,7 @@ final class SnapshotSchedule {
         underWay = false;
         wanted = false; // a peer that needs a newer one asks again
         lastIndex = Math.max(lastIndex, index);
-        againAtNanos = member.replica().diskFull() ? member.nowNanos() + AGAIN_AFTER_NANOS : againAtNanos;
+        againAtNanos = context.replica.diskFull() ? context.nowNanos() + AGAIN_AFTER_NANOS : againAtNanos;
     }
 
     /**
@@ -65,9 +65,9 @@ final class SnapshotSchedule {
      * more.
      */
     void diskFull() {
-        Snapshot newest = member.replica().snapshot();
+        Snapshot newest = context.replica.snapshot();
         if (newest != null) {
-            member.paxos(new Event.SnapshotTaken(newest, newest.index()));
+            context.paxos(new Event.SnapshotTaken(newest, newest.index()));
         }
     }
 
@@ -78,9 +78,9 @@ final class SnapshotSchedule {
     void notWritten() {
         underWay = false;
         wanted = true;
-        againAtNanos = member.nowNanos() + AGAIN_AFTER_NANOS;
-        member.paxos(new Event.SnapshotNotTaken());
-        if (member.replica().spaceExhausted()) {
+        againAtNanos = context.nowNanos() + AGAIN_AFTER_NANOS;
+        context.paxos(new Event.SnapshotNotTaken());
+        if (context.replica.spaceExhausted()) {
             diskFull();
         }
     }
@@ -96,12 +96,13 @@ final class SnapshotSchedule {
      * decided entries are applied.
      */
     void tick() {
-        Replica replica = member.replica();
-        long applied = member.state().appliedIndex();
+        Replica replica = context.replica;
+        long applied = context.state().appliedIndex();
         long since = applied - lastIndex;
         boolean due = reachedLimit(since) || replica.logFull() || replica.diskFull() || wanted;
-        boolean possible = since > 0 && !underWay && member.nowNanos() >= againAtNanos && !member.restoring()
-                && member.fault() == null && applied == replica.decided();
+        boolean possible =
+                since > 0 && !underWay && context.nowNanos() >= againAtNanos && !context.restoring()
+                        && context.fault() == null && applied == replica.decided();
         if (!due || !possible) {
             return;
         }
@@ -109,16 +110,17 @@ final class SnapshotSchedule {
         wanted = false;
         bytesSince = 0;
         drawPercent();
-        int keepEntries = replica.diskFull() ? 0 : member.options().keepEntries();
-        long base = replica.baseKeeping(applied, keepEntries, member.options().keepBytes());
-        member.out().write(new MemberEffects.WriteSnapshot(member.state().capture(), member.state().level(),
-                replica.configuration(), replica.seal(), base));
+        int keepEntries = replica.diskFull() ? 0 : context.options.keepEntries();
+        long base = replica.baseKeeping(applied, keepEntries, context.options.keepBytes());
+        context.out()
+                .write(new MemberEffects.WriteSnapshot(context.state().capture(), context.state().level(),
+                        replica.configuration(), replica.seal(), base));
     }
 
     private boolean reachedLimit(long entriesSince) {
-        MemberOptions options = member.options();
+        MemberOptions options = context.options;
         // A fifth of the state's size leaves the log some space for the writes during the snapshot.
-        long half = Math.min(member.state().bytes() / 2, options.stateBytes() / 5);
+        long half = Math.min(context.state().bytes() / 2, options.stateBytes() / 5);
         long bytes = Math.max(SNAPSHOT_BYTES_LEAST, half) * percent / 100;
         long entries = ENTRIES_LEAST * bytes / SNAPSHOT_BYTES_LEAST;
         return entriesSince >= (options.snapshotEntries() == AUTO ? entries : options.snapshotEntries())

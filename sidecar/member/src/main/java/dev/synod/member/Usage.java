@@ -75,7 +75,7 @@ public final class Usage implements Part {
     @Override
     public void tick() {
         if (!started) {
-            restored();
+            restored(host.state());
         }
         if (exactAbove == Long.MAX_VALUE && host.ready()) {
             exactAbove = host.state().revision();
@@ -172,7 +172,7 @@ public final class Usage implements Part {
 
     /** Reads the whole state. Grants that this member knew before keep their time. */
     @Override
-    public void restored() {
+    public void restored(StateMachine before) {
         started = true;
         exactAbove = Long.MAX_VALUE;
         TreeMap<Long, Long> known = new TreeMap<>();

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Bookmarks name only revisions that a quorum confirmed. A watch that gets no confirmation for too long ends,
  * so that silence always means that nothing changed (etcd#8980).
  */
-final class Watches {
+final class Watches implements Part {
     private static final class Watch {
         final long id;
         final WatchTarget target;
@@ -64,7 +64,8 @@ final class Watches {
     /** Maximum number at a time; more are refused (I18). */
     private static final int WATCHES_MAX = 4_096;
 
-    private final Member member;
+    private final MemberContext context;
+    private final Reads reads;
     private final TreeMap<Long, Watch> watches = new TreeMap<>();
     private final WatchIndex<Watch> started = new WatchIndex<>();
     /** Whether a watch has something to report at the end of this step. */
@@ -74,63 +75,59 @@ final class Watches {
     /** When the latest successful confirmation was requested. */
     private long confirmedNanos;
 
-    Watches(Member member) {
-        this.member = member;
+    Watches(MemberContext context, Reads reads) {
+        this.context = context;
+        this.reads = reads;
     }
 
     int size() {
         return watches.size();
     }
 
-    long nextDeadlineNanos() {
+    @Override
+    public long nextDeadlineNanos() {
         return watches.isEmpty() ? Long.MAX_VALUE : askAtNanos;
     }
 
     // ---- beginning ----------------------------------------------------------------------------------------
 
     void open(MemberEvent.Watch event) {
-        if (member.fault() != null) {
-            member.out().tell(new WatchNotice.Ended(event.id(), Failure.UNAVAILABLE, 0));
+        if (context.fault() != null) {
+            context.out().tell(new WatchNotice.Ended(event.id(), Failure.UNAVAILABLE, 0));
             return;
         }
         if (watches.size() >= WATCHES_MAX) {
-            member.out().tell(new WatchNotice.Ended(event.id(), Failure.BUSY, 0));
+            context.out().tell(new WatchNotice.Ended(event.id(), Failure.BUSY, 0));
             return;
         }
         if (watches.isEmpty()) {
-            askAtNanos = member.nowNanos() + member.options().bookmarkNanos();
+            askAtNanos = context.nowNanos() + context.options.bookmarkNanos();
         }
         Watch watch = new Watch(event.id(), event.target());
         watches.put(watch.id, watch);
-        long askedNanos = member.nowNanos();
-        member.reads().linearizable(member.options().silenceNanos(), new Reads.Reader() {
-            @Override
-            public void readable() {
-                confirmedNanos = Math.max(confirmedNanos, askedNanos);
-                if (watches.get(watch.id) == watch && !watch.started) {
-                    start(watch);
-                }
+        long askedNanos = context.nowNanos();
+        reads.linearizable(context.options.silenceNanos(), new Reads.Reader(() -> {
+            confirmedNanos = Math.max(confirmedNanos, askedNanos);
+            if (watches.get(watch.id) == watch && !watch.started) {
+                start(watch);
             }
-
-            @Override
-            public void failed(Failure reason) {
-                if (watches.get(watch.id) == watch && !watch.started) {
-                    end(watch, Failure.UNAVAILABLE, 0);
-                }
+        }, reason -> {
+            if (watches.get(watch.id) == watch && !watch.started) {
+                end(watch, Failure.UNAVAILABLE, 0);
             }
-        });
+        }));
     }
 
     private void start(Watch watch) {
         watch.started = true;
         started.add(watch.target, watch);
-        long revision = member.state().revision();
+        long revision = context.state().revision();
         if (watch.isOfState()) {
             show(watch, now -> new WatchNotice.Started(watch.id, now));
             return;
         }
         boolean resumes = watch.from() > 0 && watch.from() <= revision;
-        member.out().tell(new WatchNotice.Started(watch.id, resumes ? watch.from() - 1 : revision));
+        context.out().tell(new WatchNotice.Started(watch.id, resumes ? watch.from() - 1 : revision));
         if (resumes) {
             replay(watch, watch.from());
         }
@@ -139,10 +136,10 @@ final class Watches {
     /** Reports all changes from {@code from} until now. */
     private void replay(Watch watch, long from) {
         WatchTarget.Values target = (WatchTarget.Values) watch.target;
-        for (long next = from; next <= member.state().revision();) {
-            Replay replay = member.state().replay(target.range(), next, REPLAY_EVENTS);
+        for (long next = from; next <= context.state().revision();) {
+            Replay replay = context.state().replay(target.range(), next, REPLAY_EVENTS);
             if (!(replay instanceof Replay.Changes changes)) {
-                end(watch, Failure.COMPACTED, member.state().compactedRevision());
+                end(watch, Failure.COMPACTED, context.state().compactedRevision());
                 return;
             }
             if (changes.events().size() > eventsMax() + REPLAY_EVENTS) {
@@ -151,8 +148,8 @@ final class Watches {
             }
             next = changes.next();
             if (!changes.events().isEmpty()) {
-                long told = Math.min(next - 1, member.state().revision());
-                member.out().tell(new WatchNotice.Changes(watch.id, told, changes.events()));
+                long told = Math.min(next - 1, context.state().revision());
+                context.out().tell(new WatchNotice.Changes(watch.id, told, changes.events()));
             }
         }
     }
@@ -166,12 +163,13 @@ final class Watches {
 
     private void end(Watch watch, Failure reason, long current) {
         cancel(watch.id);
-        member.out().tell(new WatchNotice.Ended(watch.id, reason, current));
+        context.out().tell(new WatchNotice.Ended(watch.id, reason, current));
     }
 
     // ---- going on -----------------------------------------------------------------------------------------
 
-    void applied(Applied applied) {
+    @Override
+    public void applied(Applied applied) {
         if (watches.isEmpty() || applied.events().isEmpty()) {
             return;
         }
@@ -182,7 +180,7 @@ final class Watches {
             if (wanted.size() > eventsMax) {
                 overrun.add(watch);
             } else if (watch.shows == null && !wanted.isEmpty()) {
-                member.out().tell(new WatchNotice.Changes(watch.id, applied.revision(), wanted));
+                context.out().tell(new WatchNotice.Changes(watch.id, applied.revision(), wanted));
             }
         });
         overrun.forEach(watch -> end(watch, Failure.COMPACTED, applied.revision()));
@@ -194,7 +192,7 @@ final class Watches {
      * reads the current values.
      */
     private long eventsMax() {
-        long stateBytes = Math.max(member.state().bytesMax(), Limits.STATE_BYTES_MAX);
+        long stateBytes = Math.max(context.state().bytesMax(), Limits.STATE_BYTES_MAX);
         return Math.min(stateBytes / STATE_BYTES_PER_EVENT, EVENTS_LARGEST);
     }
 
@@ -202,7 +200,8 @@ final class Watches {
      * The state was replaced by a snapshot's: watches of values continue from the history, the others report
      * the current state.
      */
-    void restored(StateMachine before) {
+    @Override
+    public void restored(StateMachine before) {
         for (Watch watch : List.copyOf(watches.values())) {
             if (!watch.started) {
                 continue;
@@ -226,30 +225,31 @@ final class Watches {
             return;
         }
         showing = false;
-        long revision = member.state().revision();
+        long revision = context.state().revision();
         for (Watch watch : watches.values()) {
             LongFunction<WatchNotice> shows = watch.shows;
             if (shows != null) {
                 watch.shows = null;
-                member.out().tell(shows.apply(revision));
+                context.out().tell(shows.apply(revision));
             }
         }
     }
 
     /** Requests the next confirmation when it is time, and ends watches that had none for too long. */
-    void tick() {
+    @Override
+    public void tick() {
         if (watches.isEmpty()) {
             return;
         }
-        if (member.nowNanos() >= confirmedNanos + member.options().silenceNanos()) {
+        if (context.nowNanos() >= confirmedNanos + context.options.silenceNanos()) {
             for (Watch watch : List.copyOf(watches.values())) {
                 if (watch.started) {
                     end(watch, Failure.UNAVAILABLE, 0);
                 }
             }
         }
-        if (member.nowNanos() >= askAtNanos) {
-            askAtNanos = member.nowNanos() + member.options().bookmarkNanos();
+        if (context.nowNanos() >= askAtNanos) {
+            askAtNanos = context.nowNanos() + context.options.bookmarkNanos();
             if (!asking) {
                 ask();
             }
@@ -258,35 +258,27 @@ final class Watches {
 
     private void ask() {
         asking = true;
-        long askedNanos = member.nowNanos();
-        member.reads().linearizable(member.options().silenceNanos(), new Reads.Reader() {
-            @Override
-            public void readable() {
-                asking = false;
-                confirmedNanos = Math.max(confirmedNanos, askedNanos);
-                bookmark();
-            }
-
-            @Override
-            public void failed(Failure reason) {
-                asking = false;
-            }
-        });
+        long askedNanos = context.nowNanos();
+        reads.linearizable(context.options.silenceNanos(), new Reads.Reader(() -> {
+            asking = false;
+            confirmedNanos = Math.max(confirmedNanos, askedNanos);
+            bookmark();
+        }, reason -> asking = false));
     }
 
     private void bookmark() {
-        long revision = member.state().revision();
+        long revision = context.state().revision();
         for (Watch watch : watches.values()) {
             if (watch.started && watch.shows == null) {
-                member.out().tell(new WatchNotice.Bookmark(watch.id, revision));
+                context.out().tell(new WatchNotice.Bookmark(watch.id, revision));
             }
         }
     }
 
-    /** This member no longer serves clients. */
-    void failAll(Failure reason) {
+    @Override
+    public void failAll() {
         for (Watch watch : List.copyOf(watches.values())) {
-            end(watch, reason, 0);
+            end(watch, Failure.UNAVAILABLE, 0);
         }
     }
 }

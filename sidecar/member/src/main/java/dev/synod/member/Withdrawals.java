@@ -7,6 +7,7 @@ import dev.synod.state.Reply;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,16 +69,19 @@ final class Withdrawals {
         }
     }
 
-    private final Member member;
+    private final MemberContext context;
+    private final Proposals proposals;
+    private final Attachments attachments;
+    private final BiPredicate<LockClaim, Long> isReported;
     private final TreeMap<LockClaim, Withdrawal> underWay = new TreeMap<>();
     private long againAtNanos = Long.MAX_VALUE;
 
-    Withdrawals(Member member) {
-        this.member = member;
-    }
-
-    int size() {
-        return underWay.size();
+    Withdrawals(MemberContext context, Proposals proposals, Attachments attachments,
+            BiPredicate<LockClaim, Long> isReported) {
+        this.context = context;
+        this.proposals = proposals;
+        this.attachments = attachments;
+        this.isReported = isReported;
     }
 
     long nextDeadlineNanos() {
@@ -86,11 +90,11 @@ final class Withdrawals {
 
     /** Withdraws a claim; {@code caller} may be null, and is ignored when a withdrawal is already running. */
     void begin(LockClaim claim, @Nullable Caller caller) {
-        long generation = member.attachments().generation(claim.claimant().session());
+        long generation = attachments.generation(claim.claimant().session());
         if (generation == 0 || underWay.containsKey(claim)) {
             return;
         }
-        long since = member.attachments().sinceRevision(claim.claimant().session());
+        long since = attachments.sinceRevision(claim.claimant().session());
         Withdrawal withdrawal = new Withdrawal(claim, generation, since, caller);
         underWay.put(claim, withdrawal);
         send(withdrawal);
@@ -135,18 +139,9 @@ final class Withdrawals {
         LockClaim claim = withdrawal.claim;
         Command command = new Command.WithdrawLock(claim.claimant().session(), withdrawal.attachGeneration,
                 claim.name(), claim.claimant().owner(), withdrawal.token);
-        member.proposals().submit(CommandCodec.encode(command), Proposal.Kind.OWN, Long.MAX_VALUE,
-                new Proposal.Outcome() {
-                    @Override
-                    public void replied(long index, long revision, Reply reply) {
-                        Withdrawals.this.replied(withdrawal, index, reply);
-                    }
-
-                    @Override
-                    public void failed(Failure reason, boolean maybeApplied) {
-                        Withdrawals.this.failed(withdrawal);
-                    }
-                });
+        proposals.submit(CommandCodec.encode(command), Proposal.Kind.OWN, Long.MAX_VALUE,
+                new Proposal.Outcome((index, _, reply) -> replied(withdrawal, index, reply),
+                        (_, _) -> failed(withdrawal)));
     }
 
     private void replied(Withdrawal withdrawal, long index, Reply reply) {
@@ -157,7 +152,7 @@ final class Withdrawals {
             end(withdrawal, !nothing);
         } else if (withdrawal.caller != null && withdrawal.caller.granted(index)) {
             finish(withdrawal);
-        } else if (member.claims().isTold(withdrawal.claim, granted.token())
+        } else if (isReported.test(withdrawal.claim, granted.token())
                 || granted.token() <= withdrawal.sinceRevision) {
             end(withdrawal, true);
         } else {
@@ -167,9 +162,9 @@ final class Withdrawals {
     }
 
     private void failed(Withdrawal withdrawal) {
-        long generation = member.attachments().generation(withdrawal.session());
+        long generation = attachments.generation(withdrawal.session());
         boolean attached = generation == withdrawal.attachGeneration || isAttachedAgain(withdrawal);
-        if (member.fault() != null || !attached) {
+        if (context.fault() != null || !attached) {
             end(withdrawal, false);
         } else {
             again(withdrawal);
@@ -180,7 +175,6 @@ final class Withdrawals {
      * Whether the session was attached to this member again since the withdrawal began, or is being attached.
      */
     private boolean isAttachedAgain(Withdrawal withdrawal) {
-        Attachments attachments = member.attachments();
         return attachments.isAttaching(withdrawal.session())
                 || attachments.generation(withdrawal.session()) > withdrawal.attachGeneration;
     }
@@ -188,15 +182,15 @@ final class Withdrawals {
     private void again(Withdrawal withdrawal) {
         withdrawal.waits = true;
         againAtNanos = Math.min(againAtNanos,
-                member.nowNanos() + member.options().paxos().heartbeatNanos());
+                context.nowNanos() + context.options.paxos().heartbeatNanos());
     }
 
     /** Continues for the session's current attachment, if it is attached to this member. */
     private void renew(Withdrawal withdrawal) {
-        long generation = member.attachments().generation(withdrawal.session());
+        long generation = attachments.generation(withdrawal.session());
         if (generation > withdrawal.attachGeneration + 1) {
             // In between the session was attached to another member.
-            withdrawal.sinceRevision = member.attachments().sinceRevision(withdrawal.session());
+            withdrawal.sinceRevision = attachments.sinceRevision(withdrawal.session());
         }
         withdrawal.attachGeneration = Math.max(withdrawal.attachGeneration, generation);
     }
@@ -217,7 +211,7 @@ final class Withdrawals {
 
     /** Repeats withdrawals that were refused. */
     void tick() {
-        if (member.nowNanos() < againAtNanos) {
+        if (context.nowNanos() < againAtNanos) {
             return;
         }
         againAtNanos = Long.MAX_VALUE;

@@ -37,6 +37,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Members over a perfect disk and a network that cuts links on request, in virtual time. */
@@ -44,6 +45,8 @@ public final class Cluster {
     public static final long MILLIS = 1_000_000;
     private static final long DELAY = MILLIS / 2;
     public static final Bytes SECRET = Bytes.of(new byte[32]);
+
+    private record Probe(PartHost host) implements Part {}
 
     /** A member, and its output. */
     public final class Node {
@@ -77,7 +80,7 @@ public final class Cluster {
             Recovered recovered = new Recovered(CLUSTER, uuid, 1, uuid.getLeastSignificantBits(), true,
                     Ballot.BOTTOM, Ballot.BOTTOM, Seal.NONE, configuration, 0, null, 0, List.of(), 0, null,
                     null);
-            member = new Member(recovered, null, options, PartRegistry.ALL, random.child(uuid.toString()),
+            member = new Member(recovered, null, options, parts(), random.child(uuid.toString()),
                     now);
         }
 
@@ -95,12 +98,16 @@ public final class Cluster {
             Recovered recovered = new Recovered(CLUSTER, uuid, ++incarnation, uuid.getLeastSignificantBits(),
                     true, before.promised(), before.accepted(), Seal.NONE, before.configuration(), 0, null, 0,
                     log, 0, null, null);
-            member = new Member(recovered, null, options, PartRegistry.ALL,
+            member = new Member(recovered, null, options, parts(),
                     random.child(uuid + " " + incarnation), now);
         }
 
+        private List<Part.Factory> parts() {
+            return Stream.concat(PartRegistry.ALL.stream(), Stream.<Part.Factory>of(Probe::new)).toList();
+        }
+
         public PartHost host() {
-            return new PartHost(member);
+            return member.part(Probe.class).host();
         }
 
         public void step(MemberEvent... events) {

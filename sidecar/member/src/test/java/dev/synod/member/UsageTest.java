@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.member.ClientUsage.Report;
 import dev.synod.paxos.Bytes;
+import dev.synod.paxos.Options;
 import dev.synod.state.Command;
 import dev.synod.state.Label;
 import dev.synod.state.LockMode;
@@ -103,7 +104,7 @@ final class UsageTest {
         long before = ((Reply.Granted) acquire(session, "n/a")).token();
         cluster.pass(500);
         assertThat(leader.member.part(Usage.class).age(session, before, cluster.now).exact()).isTrue();
-        cluster.restart(leader.member.options());
+        cluster.restart(MemberOptions.of(Options.DEFAULT));
         leader = cluster.leader();
         cluster.pass(500);
         long after = ((Reply.Granted) acquire(session, "n/b")).token();
@@ -121,7 +122,7 @@ final class UsageTest {
         leader.reply(new Command.Campaign(Request.unremembered(session), "n/e", "c", HASH));
         cluster.pass(500);
         List<Report> fromEvents = reports(leader);
-        leader.member.part(Usage.class).restored();
+        leader.member.part(Usage.class).restored(leader.member.state());
         assertThat(reports(leader)).isEqualTo(fromEvents);
     }
 

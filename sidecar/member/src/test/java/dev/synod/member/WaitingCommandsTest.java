@@ -8,7 +8,6 @@ import dev.synod.state.Command;
 import dev.synod.state.CommandCodec;
 import dev.synod.state.LockMode;
 import dev.synod.state.Operation;
-import dev.synod.state.Reply;
 import dev.synod.state.Request;
 import org.junit.jupiter.api.Test;
 
@@ -16,13 +15,8 @@ final class WaitingCommandsTest {
     private final WaitingCommands waiting = new WaitingCommands();
 
     private static Proposal proposal(Command command) {
-        return new Proposal(CommandCodec.encode(command), Proposal.Kind.REPEATABLE, new Proposal.Outcome() {
-            @Override
-            public void replied(long index, long revision, Reply reply) {}
-
-            @Override
-            public void failed(Failure reason, boolean maybeApplied) {}
-        });
+        return new Proposal(CommandCodec.encode(command), Proposal.Kind.REPEATABLE,
+                Proposal.Outcome.any(() -> {}));
     }
 
     private static Proposal put(long session) {

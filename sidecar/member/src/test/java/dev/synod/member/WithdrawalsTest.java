@@ -49,7 +49,7 @@ final class WithdrawalsTest {
         cluster.await(() -> follower.sentTo(leader, PeerMessage.Renew.class).size() > before);
         long renewal = follower.sentTo(leader, PeerMessage.Renew.class).getLast().id();
         byte[] renewed = PeerCodec.encode(new PeerCodec.Framed(new UUID(7, 7), leader.uuid, follower.uuid,
-                new PeerMessage.Renewed(follower.member.nonce(), renewal, List.of())));
+                new PeerMessage.Renewed(follower.uuid.getLeastSignificantBits(), renewal, List.of())));
         follower.step(new MemberEvent.Received(renewed), new MemberEvent.GiveBack(waiting, command));
         assertThat(follower.answers).containsKey(waiting);
         cluster.await(() -> leader.member.state().lock("l").holders().isEmpty());
@@ -185,8 +185,8 @@ final class WithdrawalsTest {
         away.step(new MemberEvent.Cancel(first));
         long second = away.acquire(new Command.AcquireLock(Request.unremembered(session), "l", "o",
                 LockMode.EXCLUSIVE, 1, false), 0);
-        assertThat(away.member.claims().behindWithdrawals()).isEqualTo(1);
+        assertThat(away.member.part(Claims.class).behindWithdrawals()).isEqualTo(1);
         assertThat(away.failureOf(second).reason()).isEqualTo(Failure.NO_LEADER);
-        assertThat(away.member.claims().behindWithdrawals()).as("calls in memory").isZero();
+        assertThat(away.member.part(Claims.class).behindWithdrawals()).as("calls in memory").isZero();
     }
 }

@@ -1,7 +1,6 @@
 package dev.synod.member.tree;
 
 import dev.synod.member.Deadlines;
-import dev.synod.member.Failure;
 import dev.synod.member.PartHost;
 import dev.synod.member.Proposal;
 import dev.synod.member.tree.TreeOutput.Change;
@@ -9,7 +8,6 @@ import dev.synod.member.tree.TreeRequest.Watch;
 import dev.synod.state.Applied;
 import dev.synod.state.Command;
 import dev.synod.state.CommandCodec;
-import dev.synod.state.Reply;
 import dev.synod.state.StateEvent;
 import dev.synod.state.tree.Acl;
 import dev.synod.state.tree.Acls;
@@ -495,17 +493,9 @@ final class TreeClients implements TreeWatches.Listener {
         connection.closes = true;
         Command command = new Command.CloseSession(connection.session);
         host.submit(CommandCodec.encode(command), Proposal.Kind.REPEATABLE, connection.ttlNanos,
-                new Proposal.Outcome() {
-                    @Override
-                    public void replied(long index, long revision, Reply reply) {
-                        // This member will see the session end, if it has not yet.
-                    }
-
-                    @Override
-                    public void failed(Failure reason, boolean maybeApplied) {
-                        hangUp(connection, "the end of the session was not decided: " + reason);
-                    }
-                });
+                new Proposal.Outcome((_, _, _) -> {
+                    // This member will see the session end, if it has not yet.
+                }, (reason, _) -> hangUp(connection, "the end of the session was not decided: " + reason)));
     }
 
     // ---- writes -------------------------------------------------------------------------------------------

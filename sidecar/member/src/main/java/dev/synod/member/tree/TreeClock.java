@@ -1,11 +1,9 @@
 package dev.synod.member.tree;
 
-import dev.synod.member.Failure;
 import dev.synod.member.Moment;
 import dev.synod.member.PartHost;
 import dev.synod.member.Proposal;
 import dev.synod.state.CommandCodec;
-import dev.synod.state.Reply;
 import dev.synod.state.tree.TreeCommand;
 
 /**
@@ -39,16 +37,8 @@ final class TreeClock {
         }
         writtenMillis = millis;
         host.submitFirst(CommandCodec.encode(new TreeCommand.SetTreeClock(millis).asCommand()),
-                new Proposal.Outcome() {
-                    @Override
-                    public void replied(long index, long revision, Reply reply) {
-                        // It takes effect on what follows; nobody waits for it.
-                    }
-
-                    @Override
-                    public void failed(Failure reason, boolean maybeApplied) {
-                        writtenMillis = 0;
-                    }
-                });
+                new Proposal.Outcome((_, _, _) -> {
+                    // It takes effect on what follows; nobody waits for it.
+                }, (_, _) -> writtenMillis = 0));
     }
 }

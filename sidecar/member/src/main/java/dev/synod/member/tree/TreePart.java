@@ -6,6 +6,7 @@ import dev.synod.member.Part;
 import dev.synod.member.PartHost;
 import dev.synod.state.Applied;
 import dev.synod.state.CommandHead;
+import dev.synod.state.StateMachine;
 import dev.synod.state.tree.TreeCommand;
 import java.util.Map;
 import java.util.Set;
@@ -74,7 +75,7 @@ public final class TreePart implements Part {
     }
 
     @Override
-    public void restored() {
+    public void restored(StateMachine before) {
         clients.restored();
     }
 

@@ -1,11 +1,9 @@
 package dev.synod.member.tree;
 
-import dev.synod.member.Failure;
 import dev.synod.member.PartHost;
 import dev.synod.member.Proposal;
 import dev.synod.state.Command;
 import dev.synod.state.CommandCodec;
-import dev.synod.state.Reply;
 import dev.synod.state.tree.Tree;
 import dev.synod.state.tree.TreeCommand;
 import dev.synod.state.tree.TreeNode;
@@ -45,17 +43,8 @@ final class TreePruner {
     }
 
     private void submit(Command command) {
+        // If the node was changed meanwhile, it stays. After a failure, a later search finds it again.
         host.submit(CommandCodec.encode(command), Proposal.Kind.OF_THIS_LEADER, Long.MAX_VALUE,
-                new Proposal.Outcome() {
-                    @Override
-                    public void replied(long index, long revision, Reply reply) {
-                        // Nobody waits for it; if the node was changed meanwhile, it stays.
-                    }
-
-                    @Override
-                    public void failed(Failure reason, boolean maybeApplied) {
-                        // It is found again in a minute, or by the next leader.
-                    }
-                });
+                Proposal.Outcome.any(() -> {}));
     }
 }

@@ -123,30 +123,25 @@ final class TreeWrites<R> {
     /** The outcome comes with the events of the command, when this member applies it. */
     private void submit(Batch<R> batch) {
         batch.ignored = false;
-        host.submit(batch.command, Proposal.Kind.REPEATABLE, ttlNanos, new Proposal.Outcome() {
-            @Override
-            public void replied(long index, long revision, Reply reply) {
-                switch (reply) {
-                    case Reply.Done done when done.changed() -> {}
-                    case Reply.Done done -> ignored(batch, index);
-                    case Reply.Refused refused when refused.reason() == Refusal.STATE_QUOTA
-                            && batch.refused.isEmpty() ->
-                            refuse(batch);
-                    default -> hangUp.accept("a write was refused: " + reply);
-                }
+        var outcome = new Proposal.Outcome((index, _, reply) -> {
+            switch (reply) {
+                case Reply.Done done when done.changed() -> {}
+                case Reply.Done done -> ignored(batch, index);
+                case Reply.Refused refused when refused.reason() == Refusal.STATE_QUOTA
+                        && batch.refused.isEmpty() ->
+                        refuse(batch);
+                default -> hangUp.accept("a write was refused: " + reply);
             }
-
-            @Override
-            public void failed(Failure reason, boolean maybeApplied) {
-                if (reason == Failure.BUSY && !maybeApplied) {
-                    ignored(batch, 0); // there is space later
-                } else if (reason == Failure.DISK_FULL && batch.refused.isEmpty()) {
-                    refuse(batch);
-                } else {
-                    hangUp.accept("a write was not decided: " + reason);
-                }
+        }, (reason, maybeApplied) -> {
+            if (reason == Failure.BUSY && !maybeApplied) {
+                ignored(batch, 0); // there is space later
+            } else if (reason == Failure.DISK_FULL && batch.refused.isEmpty()) {
+                refuse(batch);
+            } else {
+                hangUp.accept("a write was not decided: " + reason);
             }
         });
+        host.submit(batch.command, Proposal.Kind.REPEATABLE, ttlNanos, outcome);
     }
 
     /** It may also have been ignored because it had taken effect before; then this member will apply that. */
