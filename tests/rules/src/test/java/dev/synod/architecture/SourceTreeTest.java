@@ -14,6 +14,9 @@ import org.junit.jupiter.api.Test;
 final class SourceTreeTest {
 
     private static final int LINES_MAX = 600;
+    /** Each of these files is one algorithm, which would be harder to check in several pieces. */
+    private static final List<String> MAY_BE_LONGER =
+            List.of("paxos/LeaderElection.java", "paxos/Leadership.java", "member/tree/TreeClients.java");
     private static final int COLUMNS_MAX = 110;
 
     private static final List<String> FOLDERS =
@@ -28,15 +31,15 @@ final class SourceTreeTest {
             "[^"\\\\\\n]*+(?:\\\\.[^"\\\\\\n]*+)*+"(\\s*\\+\\s*(?="))?""");
 
     @Test
-    void noFileHasMoreThan600Lines() throws IOException {
+    void onlyNamedFilesHaveMoreThan600Lines() throws IOException {
         List<String> found = new ArrayList<>();
         for (Path file : javaFiles()) {
             int lines = Files.readAllLines(file).size();
-            if (lines > LINES_MAX) {
+            if (lines > LINES_MAX && MAY_BE_LONGER.stream().noneMatch(file::endsWith)) {
                 found.add(file + " has " + lines + " lines, more than " + LINES_MAX);
             }
         }
-        assertThat(found).isEmpty();
+        assertThat(found).as("split these files by job, or name them in MAY_BE_LONGER").isEmpty();
     }
 
     @Test
