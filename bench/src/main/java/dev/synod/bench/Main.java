@@ -78,7 +78,7 @@ public final class Main {
                     copy, page);
             page = Files.copy(page, copy, StandardCopyOption.REPLACE_EXISTING);
         }
-        Document.replaceFigures(page, Text.markdownSummary(report), Text.markdown(report.tables()));
+        Document.replaceSummary(page, Text.markdownSummary(report));
         return !report.disturbed();
     }
 }

@@ -46,7 +46,7 @@ final class Text {
     }
 
     /** Tables as Markdown. */
-    static String markdown(List<Report.Table> tables) {
+    private static String markdown(List<Report.Table> tables) {
         StringBuilder text = new StringBuilder();
         for (Report.Table table : tables) {
             text.append("\n**").append(table.title()).append("**\n\n").append(row(table.header()))

@@ -15,22 +15,20 @@ final class DocumentTest {
     @Test
     void onlyTheTextBetweenTheTwoLinesIsReplaced() throws IOException {
         String text = "before\n" + Document.BEGIN + "old\n" + Document.END + "after\n";
-        assertThat(Document.replaced(text, Document.BEGIN, "new\n", PAGE))
+        assertThat(Document.replaced(text, "new\n", PAGE))
                 .isEqualTo("before\n" + Document.BEGIN + "new\n" + Document.END + "after\n");
     }
 
     @Test
     void aPageWithoutTheTwoLinesIsNotChanged() {
-        assertThatThrownBy(() -> Document.replaced("figures\n", Document.BEGIN, "new\n", PAGE))
+        assertThatThrownBy(() -> Document.replaced("figures\n", "new\n", PAGE))
                 .isInstanceOf(IOException.class).hasMessageContaining("has no place for results");
     }
 
     @Test
-    void theDocumentationHasAPlaceForTheSummaryAndOneForAllResults(@TempDir Path folder) throws IOException {
+    void theDocumentationHasAPlaceForTheSummary(@TempDir Path folder) throws IOException {
         Path copy = Files.copy(PAGE, folder.resolve("page.md"));
-        Document.replaceFigures(copy, "ten\n", "all\n");
-        assertThat(Files.readString(copy)).containsSubsequence(
-                Document.BEGIN_SUMMARY + "ten\n" + Document.END,
-                "## Measure it yourself", Document.BEGIN + "all\n" + Document.END);
+        Document.replaceSummary(copy, "ten\n");
+        assertThat(Files.readString(copy)).contains(Document.BEGIN + "ten\n" + Document.END);
     }
 }
