@@ -26,6 +26,7 @@
         <module>spec</module>
         <module>log</module>
         <module>node</module>
+        <module>admin</module>
         <module>cli</module>
         <module>backup</module>
         <module>image</module>

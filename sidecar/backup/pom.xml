@@ -22,7 +22,7 @@
         <!-- Receives a backup from a member, and writes a volume from one. -->
         <dependency>
             <groupId>dev.synod</groupId>
-            <artifactId>synod-cli</artifactId>
+            <artifactId>synod-admin</artifactId>
         </dependency>
         <!-- The protocol of S3, with signatures and retries. -->
         <dependency>

@@ -14,6 +14,11 @@
     <description>synodctl.</description>
 
     <dependencies>
+        <!-- The admin port, backups, errors and output. -->
+        <dependency>
+            <groupId>dev.synod</groupId>
+            <artifactId>synod-admin</artifactId>
+        </dependency>
         <!-- Inspects volumes, and starts a new cluster from one. -->
         <dependency>
             <groupId>dev.synod</groupId>

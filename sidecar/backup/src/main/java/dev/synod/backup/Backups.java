@@ -1,9 +1,9 @@
 package dev.synod.backup;
 
-import dev.synod.cli.backup.BackupFolder;
-import dev.synod.cli.cluster.IncomingBackup;
-import dev.synod.cli.command.CommandException;
-import dev.synod.cli.command.ExitStatus;
+import dev.synod.admin.backup.BackupFolder;
+import dev.synod.admin.backup.IncomingBackup;
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
 import dev.synod.storage.VolumeKeys;
 import java.io.IOException;
 import java.io.InputStream;

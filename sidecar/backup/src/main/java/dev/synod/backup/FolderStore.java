@@ -1,6 +1,6 @@
 package dev.synod.backup;
 
-import dev.synod.cli.backup.BackupFolder;
+import dev.synod.admin.backup.BackupFolder;
 import dev.synod.storage.FileDiskRights;
 import java.io.IOException;
 import java.io.InputStream;

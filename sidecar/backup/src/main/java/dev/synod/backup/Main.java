@@ -1,13 +1,13 @@
 package dev.synod.backup;
 
-import dev.synod.cli.Failure;
-import dev.synod.cli.admin.AdminPort;
-import dev.synod.cli.cluster.AdminOptions;
-import dev.synod.cli.cluster.IncomingBackup;
-import dev.synod.cli.command.CommandException;
-import dev.synod.cli.command.ExitStatus;
-import dev.synod.cli.output.Output;
-import dev.synod.cli.output.Printable;
+import dev.synod.admin.backup.IncomingBackup;
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
+import dev.synod.admin.failure.Failure;
+import dev.synod.admin.output.Output;
+import dev.synod.admin.output.Printable;
+import dev.synod.admin.port.AdminOptions;
+import dev.synod.admin.port.AdminPort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package dev.synod.backup;
 
-import dev.synod.cli.command.CommandException;
-import dev.synod.cli.command.ExitStatus;
-import dev.synod.cli.volume.Target;
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
+import dev.synod.admin.volume.Target;
 import dev.synod.paxos.Bytes;
 import dev.synod.paxos.Configuration;
 import dev.synod.paxos.Seal;

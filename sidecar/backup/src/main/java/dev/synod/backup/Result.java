@@ -1,6 +1,6 @@
 package dev.synod.backup;
 
-import dev.synod.cli.output.Printable;
+import dev.synod.admin.output.Printable;
 import java.util.List;
 
 /**

@@ -1,7 +1,7 @@
 package dev.synod.backup;
 
-import dev.synod.cli.command.CommandException;
-import dev.synod.cli.command.ExitStatus;
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
 import dev.synod.node.core.KeyFile;
 import dev.synod.storage.VolumeKeys;
 import java.io.IOException;

@@ -4,7 +4,7 @@
  *
  * <p>In: the admin port of a member, a store, and a key. Out: verified backups, or a volume.
  *
- * <p>It may use synodctl's code and the AWS SDK. No other program has this package on its class path.
+ * <p>It may use {@code dev.synod.admin} and the AWS SDK. No other program has this package on its class path.
  */
 @NullMarked
 package dev.synod.backup;

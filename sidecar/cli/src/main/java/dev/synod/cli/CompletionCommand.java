@@ -1,6 +1,6 @@
 package dev.synod.cli;
 
-import dev.synod.cli.output.Output;
+import dev.synod.admin.output.Output;
 import java.util.Locale;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;

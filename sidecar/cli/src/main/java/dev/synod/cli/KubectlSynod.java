@@ -1,11 +1,11 @@
 package dev.synod.cli;
 
+import dev.synod.admin.output.Output;
 import dev.synod.cli.command.Version;
 import dev.synod.cli.kubectl.ClusterStatusCommand;
 import dev.synod.cli.kubectl.OverviewCommand;
 import dev.synod.cli.kubectl.ReportCommand;
 import dev.synod.cli.kubectl.RequestCommand;
-import dev.synod.cli.output.Output;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;

@@ -1,13 +1,14 @@
 package dev.synod.cli;
 
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
+import dev.synod.admin.failure.Failure;
+import dev.synod.admin.output.Output;
 import dev.synod.cli.cluster.WaitCommand;
-import dev.synod.cli.command.CommandException;
-import dev.synod.cli.command.ExitStatus;
+import dev.synod.cli.command.Notices;
 import dev.synod.cli.command.Version;
 import dev.synod.cli.election.ElectionCommand;
 import dev.synod.cli.lock.LockCommand;
-import dev.synod.cli.output.Notices;
-import dev.synod.cli.output.Output;
 import dev.synod.cli.session.SessionCommand;
 import dev.synod.cli.values.KvCommand;
 import dev.synod.cli.zookeeper.ZkCommand;

@@ -1,5 +1,6 @@
 package dev.synod.cli;
 
+import dev.synod.admin.output.Output;
 import dev.synod.cli.access.CanCommand;
 import dev.synod.cli.access.WhoamiCommand;
 import dev.synod.cli.cluster.BackupCommand;
@@ -13,7 +14,6 @@ import dev.synod.cli.dev.DevCommand;
 import dev.synod.cli.election.ElectionCommand;
 import dev.synod.cli.inject.InjectCommand;
 import dev.synod.cli.lock.LockCommand;
-import dev.synod.cli.output.Output;
 import dev.synod.cli.overview.FeedCommand;
 import dev.synod.cli.overview.UiCommand;
 import dev.synod.cli.quickstart.QuickstartCommand;

@@ -3,7 +3,7 @@
  *
  * <p>In: a command line, files, and the answers of sidecars and of members' admin ports. Out: text, JSON or
  * YAML on standard output, errors of one line, and an exit status of
- * {@link dev.synod.cli.command.ExitStatus}.
+ * {@link dev.synod.admin.failure.ExitStatus}.
  *
  * <p>It may touch the client, the admin API and, for volumes, {@code storage}. It makes no decisions for a
  * cluster.

@@ -2,7 +2,7 @@ package dev.synod.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.synod.cli.command.ExitStatus;
+import dev.synod.admin.failure.ExitStatus;
 import dev.synod.node.LoopbackMember;
 import dev.synod.node.core.StartException;
 import dev.synod.node.settings.Setting;

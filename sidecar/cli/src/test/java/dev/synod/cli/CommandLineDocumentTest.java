@@ -2,7 +2,7 @@ package dev.synod.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.synod.cli.command.ExitStatus;
+import dev.synod.admin.failure.ExitStatus;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

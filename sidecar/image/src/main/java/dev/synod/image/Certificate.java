@@ -1,6 +1,6 @@
 package dev.synod.image;
 
-import dev.synod.cli.admin.AdminPort;
+import dev.synod.admin.port.AdminPort;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,8 @@
 package dev.synod.image;
 
+import dev.synod.admin.port.AdminPort;
 import dev.synod.admin.v1.InitialMember;
 import dev.synod.admin.v1.MemberStatus;
-import dev.synod.cli.admin.AdminPort;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.InputStream;

@@ -29,12 +29,16 @@ final class ModuleDependenciesTest {
                     "org.springframework", "io.micrometer", "org.slf4j", "org.aopalliance", "reactor.core",
                     "org.reactivestreams", "dev.synod.coordination.v1"),
             new Rule("dev.synod.junit", "dev.synod.client", "org.junit.jupiter.api", "org.springframework"),
+            new Rule("dev.synod.admin", "dev.synod.client", "dev.synod.api", "dev.synod.spec",
+                    "dev.synod.coordination.v1", "dev.synod.paxos", "dev.synod.state", "dev.synod.storage",
+                    "dev.synod.node.core", "dev.synod.node.tls", "io.grpc", "com.google", "org.snakeyaml",
+                    "picocli"),
             new Rule("dev.synod.cli", "dev.synod.client", "dev.synod.api", "dev.synod.spec",
-                    "dev.synod.coordination.v1", "dev.synod.admin.v1", "dev.synod.paxos", "dev.synod.state",
+                    "dev.synod.coordination.v1", "dev.synod.admin", "dev.synod.paxos", "dev.synod.state",
                     "dev.synod.storage", "dev.synod.member", "dev.synod.node", "io.grpc", "io.netty.buffer",
                     "com.google.protobuf", "com.google.rpc", "com.google.gson", "org.snakeyaml", "picocli",
                     "com.sun.net.httpserver"),
-            new Rule("dev.synod.backup", "dev.synod.cli", "dev.synod.node.core", "dev.synod.paxos",
+            new Rule("dev.synod.backup", "dev.synod.admin", "dev.synod.node.core", "dev.synod.paxos",
                     "dev.synod.state", "dev.synod.storage", "software.amazon.awssdk", "picocli", "javax.net"),
             new Rule("dev.synod.node", "dev.synod.api", "dev.synod.spec", "dev.synod.coordination.v1",
                     "dev.synod.admin.v1", "dev.synod.transport.v1", "dev.synod.paxos", "dev.synod.state",
@@ -69,7 +73,8 @@ final class ModuleDependenciesTest {
 
     private static Rule ofClientCommands(String name) {
         return new Rule("dev.synod.cli." + name, "dev.synod.cli", "dev.synod.client", "dev.synod.api",
-                "dev.synod.coordination.v1", "io.grpc", "com.google.protobuf", "picocli");
+                "dev.synod.admin.failure", "dev.synod.admin.output", "dev.synod.coordination.v1", "io.grpc",
+                "com.google.protobuf", "picocli");
     }
 
     @BeforeAll

@@ -1,6 +1,6 @@
 package dev.synod.cli.child;
 
-import dev.synod.cli.command.CommandException;
+import dev.synod.admin.failure.CommandException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;

@@ -1,10 +1,12 @@
 package dev.synod.cli.cluster;
 
-import dev.synod.cli.admin.AdminPort;
-import dev.synod.cli.backup.BackupFolder;
-import dev.synod.cli.command.CommandException;
-import dev.synod.cli.command.ExitStatus;
-import dev.synod.cli.output.Output;
+import dev.synod.admin.backup.BackupFolder;
+import dev.synod.admin.backup.IncomingBackup;
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
+import dev.synod.admin.output.Output;
+import dev.synod.admin.port.AdminOptions;
+import dev.synod.admin.port.AdminPort;
 import dev.synod.storage.FileDiskRights;
 import java.io.IOException;
 import java.nio.channels.Channels;

@@ -1,5 +1,6 @@
 package dev.synod.cli.cluster;
 
+import dev.synod.admin.backup.IncomingBackup;
 import dev.synod.admin.v1.StreamBackupResponse;
 import dev.synod.paxos.MalformedException;
 import dev.synod.state.Restore;

@@ -1,9 +1,10 @@
 package dev.synod.cli.cluster;
 
+import dev.synod.admin.failure.ExitStatus;
+import dev.synod.admin.output.OutputOption;
+import dev.synod.admin.port.AdminOptions;
+import dev.synod.admin.port.AdminPort;
 import dev.synod.admin.v1.MemberStatus;
-import dev.synod.cli.admin.AdminPort;
-import dev.synod.cli.command.ExitStatus;
-import dev.synod.cli.output.OutputOption;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

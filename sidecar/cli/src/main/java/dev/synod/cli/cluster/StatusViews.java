@@ -1,11 +1,11 @@
 package dev.synod.cli.cluster;
 
+import dev.synod.admin.output.Printable;
+import dev.synod.admin.output.Tree;
 import dev.synod.admin.v1.Ballot;
 import dev.synod.admin.v1.ConfiguredMember;
 import dev.synod.admin.v1.MemberStatus;
 import dev.synod.cli.command.Spans;
-import dev.synod.cli.output.Printable;
-import dev.synod.cli.output.Tree;
 import dev.synod.cli.sidecar.Claims;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,12 +1,13 @@
 package dev.synod.cli.cluster;
 
+import dev.synod.admin.failure.ExitStatus;
+import dev.synod.admin.output.OutputOption;
+import dev.synod.admin.output.Tree;
+import dev.synod.admin.port.AdminOptions;
+import dev.synod.admin.port.AdminPort;
 import dev.synod.admin.v1.ConfiguredMember;
 import dev.synod.admin.v1.MemberStatus;
-import dev.synod.cli.admin.AdminPort;
-import dev.synod.cli.command.ExitStatus;
 import dev.synod.cli.command.Spans;
-import dev.synod.cli.output.OutputOption;
-import dev.synod.cli.output.Tree;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Callable;

@@ -1,9 +1,9 @@
 package dev.synod.cli.cluster;
 
-import dev.synod.cli.command.CommandException;
-import dev.synod.cli.command.ExitStatus;
+import dev.synod.admin.failure.CallFailure;
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
 import dev.synod.cli.command.Spans;
-import dev.synod.cli.sidecar.CallFailure;
 import dev.synod.cli.sidecar.Sidecar;
 import dev.synod.cli.sidecar.SidecarOptions;
 import dev.synod.coordination.v1.GetSessionRequest;

@@ -1,5 +1,7 @@
 package dev.synod.cli.command;
 
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
 import dev.synod.api.TextFile;
 import java.io.IOException;
 import java.nio.file.FileSystemException;

@@ -1,8 +1,8 @@
 /**
- * The basic types of all commands: exit statuses, errors, durations, input files, the version, and the names
- * that commands had in earlier releases.
+ * What many commands need: durations, input files, notices, the version, and the names that commands had in
+ * earlier releases.
  *
- * <p>It may use picocli and {@code dev.synod.api}, and no other package of {@code synodctl}.
+ * <p>It may use no other package of {@code synodctl}.
  */
 @NullMarked
 package dev.synod.cli.command;

@@ -1,7 +1,7 @@
 package dev.synod.cli.demo;
 
-import dev.synod.cli.command.CommandException;
-import dev.synod.cli.command.ExitStatus;
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
 import dev.synod.client.Commit.NamedLockToken;
 import dev.synod.client.Coordination;
 import dev.synod.client.CoordinationException;

@@ -1,11 +1,11 @@
 package dev.synod.cli.dev;
 
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
+import dev.synod.admin.port.AdminPort;
 import dev.synod.admin.v1.InitialMember;
 import dev.synod.admin.v1.MemberStatus;
 import dev.synod.admin.v1.Phase;
-import dev.synod.cli.admin.AdminPort;
-import dev.synod.cli.command.CommandException;
-import dev.synod.cli.command.ExitStatus;
 import dev.synod.state.InitialState;
 import dev.synod.storage.ReadOnlyFileDisk;
 import dev.synod.storage.VolumeInspection;

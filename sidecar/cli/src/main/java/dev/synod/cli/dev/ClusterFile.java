@@ -1,7 +1,7 @@
 package dev.synod.cli.dev;
 
-import dev.synod.cli.command.CommandException;
-import dev.synod.cli.command.ExitStatus;
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
 import dev.synod.cli.command.Input;
 import dev.synod.cli.yaml.YamlObject;
 import dev.synod.spec.schema.Schema;

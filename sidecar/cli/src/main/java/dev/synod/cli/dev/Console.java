@@ -1,8 +1,8 @@
 package dev.synod.cli.dev;
 
-import dev.synod.cli.command.CommandException;
-import dev.synod.cli.output.Output;
-import dev.synod.cli.output.Printable;
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.output.Output;
+import dev.synod.admin.output.Printable;
 import java.io.PrintWriter;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;

@@ -1,8 +1,8 @@
 package dev.synod.cli.dev;
 
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
 import dev.synod.cli.child.ProcessFamily;
-import dev.synod.cli.command.CommandException;
-import dev.synod.cli.command.ExitStatus;
 import dev.synod.cli.dev.LocalCluster.LocalMember;
 import java.io.IOException;
 import java.nio.file.Files;

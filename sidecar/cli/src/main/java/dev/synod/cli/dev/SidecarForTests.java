@@ -1,9 +1,9 @@
 package dev.synod.cli.dev;
 
 import com.google.gson.JsonObject;
-import dev.synod.cli.command.CommandException;
-import dev.synod.cli.command.ExitStatus;
-import dev.synod.cli.output.Output;
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
+import dev.synod.admin.output.Output;
 import dev.synod.node.LoopbackMember;
 import dev.synod.node.core.ExitCode;
 import dev.synod.node.core.StartException;

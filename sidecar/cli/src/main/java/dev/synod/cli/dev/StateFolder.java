@@ -1,8 +1,8 @@
 package dev.synod.cli.dev;
 
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
 import dev.synod.api.TextFile;
-import dev.synod.cli.command.CommandException;
-import dev.synod.cli.command.ExitStatus;
 import dev.synod.storage.FileDiskRights;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -1,7 +1,7 @@
 package dev.synod.cli.dev;
 
-import dev.synod.cli.command.CommandException;
-import dev.synod.cli.command.ExitStatus;
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package dev.synod.cli.election;
 
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
 import dev.synod.cli.child.GuardedChild;
 import dev.synod.cli.child.ReleaseOnExit;
-import dev.synod.cli.command.CommandException;
-import dev.synod.cli.command.ExitStatus;
+import dev.synod.cli.command.Notices;
 import dev.synod.cli.command.Spans;
-import dev.synod.cli.output.Notices;
 import dev.synod.cli.sidecar.ClientOptions;
 import dev.synod.cli.sidecar.SidecarOptions;
 import dev.synod.client.Candidacy;

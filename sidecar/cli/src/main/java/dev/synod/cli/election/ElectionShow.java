@@ -1,7 +1,7 @@
 package dev.synod.cli.election;
 
-import dev.synod.cli.command.ExitStatus;
-import dev.synod.cli.output.OutputOption;
+import dev.synod.admin.failure.ExitStatus;
+import dev.synod.admin.output.OutputOption;
 import dev.synod.cli.sidecar.Sidecar;
 import dev.synod.cli.sidecar.SidecarOptions;
 import dev.synod.coordination.v1.Election;

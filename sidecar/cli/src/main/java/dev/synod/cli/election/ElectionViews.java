@@ -1,8 +1,8 @@
 package dev.synod.cli.election;
 
 import com.google.protobuf.ByteString;
-import dev.synod.cli.output.Table;
-import dev.synod.cli.output.Tree;
+import dev.synod.admin.output.Table;
+import dev.synod.admin.output.Tree;
 import dev.synod.cli.sidecar.Claims;
 import dev.synod.cli.values.Values;
 import dev.synod.coordination.v1.Candidate;

@@ -1,6 +1,6 @@
 package dev.synod.cli.election;
 
-import dev.synod.cli.output.Tree;
+import dev.synod.admin.output.Tree;
 import dev.synod.cli.sidecar.Claims;
 import dev.synod.cli.sidecar.WatchCommand;
 import dev.synod.coordination.v1.Election;

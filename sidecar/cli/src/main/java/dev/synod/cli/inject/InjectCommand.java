@@ -1,10 +1,10 @@
 package dev.synod.cli.inject;
 
-import dev.synod.cli.command.CommandException;
-import dev.synod.cli.command.ExitStatus;
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
+import dev.synod.admin.output.Output;
 import dev.synod.cli.command.Input;
 import dev.synod.cli.command.Version;
-import dev.synod.cli.output.Output;
 import dev.synod.spec.AccessRule;
 import dev.synod.spec.inject.Agent;
 import dev.synod.spec.schema.Quantities;

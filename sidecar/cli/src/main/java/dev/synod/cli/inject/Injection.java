@@ -1,8 +1,8 @@
 package dev.synod.cli.inject;
 
-import dev.synod.cli.command.CommandException;
-import dev.synod.cli.command.ExitStatus;
-import dev.synod.cli.output.Format;
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
+import dev.synod.admin.output.Format;
 import dev.synod.cli.yaml.NotYaml;
 import dev.synod.spec.inject.Agent;
 import dev.synod.spec.inject.AgentPod;

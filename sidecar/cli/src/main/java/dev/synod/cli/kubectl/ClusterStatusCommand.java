@@ -1,10 +1,10 @@
 package dev.synod.cli.kubectl;
 
-import dev.synod.cli.command.ExitStatus;
+import dev.synod.admin.failure.ExitStatus;
+import dev.synod.admin.output.Output;
+import dev.synod.admin.output.Printable;
+import dev.synod.admin.output.Table;
 import dev.synod.cli.command.Spans;
-import dev.synod.cli.output.Output;
-import dev.synod.cli.output.Printable;
-import dev.synod.cli.output.Table;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;

@@ -4,8 +4,8 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
-import dev.synod.cli.command.CommandException;
-import dev.synod.cli.command.ExitStatus;
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
 import java.util.List;
 import java.util.Objects;
 

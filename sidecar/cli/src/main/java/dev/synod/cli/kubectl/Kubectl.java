@@ -2,8 +2,8 @@ package dev.synod.cli.kubectl;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.synod.cli.command.CommandException;
-import dev.synod.cli.command.ExitStatus;
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;

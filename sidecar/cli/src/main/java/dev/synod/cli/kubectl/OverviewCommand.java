@@ -1,10 +1,10 @@
 package dev.synod.cli.kubectl;
 
-import dev.synod.cli.command.CommandException;
-import dev.synod.cli.command.ExitStatus;
-import dev.synod.cli.output.Notices;
-import dev.synod.cli.output.OutputOption;
-import dev.synod.cli.output.Tree;
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
+import dev.synod.admin.output.OutputOption;
+import dev.synod.admin.output.Tree;
+import dev.synod.cli.command.Notices;
 import dev.synod.cli.overview.OverviewSource;
 import dev.synod.cli.overview.OverviewViews;
 import dev.synod.cli.overview.PageOptions;

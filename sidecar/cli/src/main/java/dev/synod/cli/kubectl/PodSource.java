@@ -1,7 +1,7 @@
 package dev.synod.cli.kubectl;
 
-import dev.synod.cli.command.CommandException;
-import dev.synod.cli.command.ExitStatus;
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
 import dev.synod.cli.overview.FeedCommand;
 import dev.synod.cli.overview.OverviewSource;
 import dev.synod.coordination.v1.GetOverviewResponse;

@@ -3,11 +3,11 @@ package dev.synod.cli.kubectl;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.JsonArray;
-import dev.synod.cli.command.CommandException;
-import dev.synod.cli.command.ExitStatus;
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
+import dev.synod.admin.output.Format;
+import dev.synod.admin.output.Output;
 import dev.synod.cli.command.Version;
-import dev.synod.cli.output.Format;
-import dev.synod.cli.output.Output;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;

@@ -2,10 +2,10 @@ package dev.synod.cli.kubectl;
 
 import static java.util.stream.Collectors.joining;
 
-import dev.synod.cli.command.CommandException;
-import dev.synod.cli.command.ExitStatus;
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
+import dev.synod.admin.output.Output;
 import dev.synod.cli.command.Spans;
-import dev.synod.cli.output.Output;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.synod.cli.lock;
 
-import dev.synod.cli.output.Table;
-import dev.synod.cli.output.Tree;
+import dev.synod.admin.output.Table;
+import dev.synod.admin.output.Tree;
 import dev.synod.cli.sidecar.Claims;
 import dev.synod.cli.sidecar.ListCommand;
 import dev.synod.cli.sidecar.Pages;

@@ -1,8 +1,8 @@
 package dev.synod.cli.lock;
 
-import dev.synod.cli.command.ExitStatus;
-import dev.synod.cli.output.OutputOption;
-import dev.synod.cli.output.Table;
+import dev.synod.admin.failure.ExitStatus;
+import dev.synod.admin.output.OutputOption;
+import dev.synod.admin.output.Table;
 import dev.synod.cli.sidecar.Claims;
 import dev.synod.cli.sidecar.Sidecar;
 import dev.synod.cli.sidecar.SidecarOptions;

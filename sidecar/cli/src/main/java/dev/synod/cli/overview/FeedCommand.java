@@ -1,10 +1,10 @@
 package dev.synod.cli.overview;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import dev.synod.cli.command.CommandException;
-import dev.synod.cli.command.ExitStatus;
-import dev.synod.cli.output.Output;
-import dev.synod.cli.output.Printable;
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
+import dev.synod.admin.output.Output;
+import dev.synod.admin.output.Printable;
 import dev.synod.cli.sidecar.Sidecar;
 import dev.synod.cli.sidecar.SidecarOptions;
 import dev.synod.coordination.v1.GetOverviewResponse;

@@ -1,8 +1,8 @@
 package dev.synod.cli.overview;
 
-import dev.synod.cli.command.CommandException;
-import dev.synod.cli.command.ExitStatus;
-import dev.synod.cli.sidecar.CallFailure;
+import dev.synod.admin.failure.CallFailure;
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
 import dev.synod.cli.sidecar.Sidecar;
 import dev.synod.coordination.v1.GetOverviewRequest;
 import dev.synod.coordination.v1.GetOverviewResponse;

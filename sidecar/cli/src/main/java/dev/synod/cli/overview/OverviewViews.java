@@ -2,9 +2,9 @@ package dev.synod.cli.overview;
 
 import static java.util.stream.Collectors.joining;
 
+import dev.synod.admin.output.Table;
+import dev.synod.admin.output.Tree;
 import dev.synod.cli.command.Spans;
-import dev.synod.cli.output.Table;
-import dev.synod.cli.output.Tree;
 import dev.synod.cli.sidecar.Claims;
 import dev.synod.coordination.v1.Claimant;
 import dev.synod.coordination.v1.GetOverviewResponse;

@@ -1,8 +1,8 @@
 package dev.synod.cli.overview;
 
-import dev.synod.cli.command.CommandException;
-import dev.synod.cli.command.ExitStatus;
-import dev.synod.cli.output.Output;
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
+import dev.synod.admin.output.Output;
 import java.io.IOException;
 import java.net.BindException;
 import java.util.concurrent.CountDownLatch;

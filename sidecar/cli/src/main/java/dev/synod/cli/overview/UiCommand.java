@@ -1,6 +1,6 @@
 package dev.synod.cli.overview;
 
-import dev.synod.cli.command.ExitStatus;
+import dev.synod.admin.failure.ExitStatus;
 import dev.synod.cli.sidecar.Sidecar;
 import dev.synod.cli.sidecar.SidecarOptions;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package dev.synod.cli.quickstart;
 
-import dev.synod.cli.output.Tree;
+import dev.synod.admin.output.Tree;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.synod.cli.quickstart;
 
 import com.google.gson.GsonBuilder;
-import dev.synod.cli.command.CommandException;
-import dev.synod.cli.command.ExitStatus;
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
 import dev.synod.cli.command.Spans;
 import dev.synod.cli.dev.ClusterFile;
 import dev.synod.cli.dev.Console;

@@ -1,13 +1,13 @@
 package dev.synod.cli.session;
 
 import com.google.protobuf.Duration;
-import dev.synod.cli.command.ExitStatus;
+import dev.synod.admin.failure.ExitStatus;
+import dev.synod.admin.output.Output;
+import dev.synod.admin.output.OutputOption;
+import dev.synod.admin.output.Table;
+import dev.synod.admin.output.Tree;
 import dev.synod.cli.command.FormerForms;
 import dev.synod.cli.command.Spans;
-import dev.synod.cli.output.Output;
-import dev.synod.cli.output.OutputOption;
-import dev.synod.cli.output.Table;
-import dev.synod.cli.output.Tree;
 import dev.synod.cli.sidecar.ListCommand;
 import dev.synod.cli.sidecar.Pages;
 import dev.synod.cli.sidecar.Sidecar;

@@ -1,6 +1,6 @@
 package dev.synod.cli.sidecar;
 
-import dev.synod.cli.output.Tree;
+import dev.synod.admin.output.Tree;
 import dev.synod.coordination.v1.Claimant;
 import java.util.Locale;
 import java.util.Map;

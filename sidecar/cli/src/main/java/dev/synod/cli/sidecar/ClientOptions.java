@@ -1,7 +1,9 @@
 package dev.synod.cli.sidecar;
 
-import dev.synod.cli.command.CommandException;
-import dev.synod.cli.command.ExitStatus;
+import dev.synod.admin.failure.CallFailure;
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
+import dev.synod.admin.failure.Unanswered;
 import dev.synod.cli.command.Spans;
 import dev.synod.client.Coordination;
 import dev.synod.client.CoordinationException;

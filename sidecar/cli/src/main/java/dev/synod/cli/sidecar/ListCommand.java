@@ -1,9 +1,9 @@
 package dev.synod.cli.sidecar;
 
-import dev.synod.cli.command.ExitStatus;
-import dev.synod.cli.output.OutputOption;
-import dev.synod.cli.output.Table;
-import dev.synod.cli.output.Tree;
+import dev.synod.admin.failure.ExitStatus;
+import dev.synod.admin.output.OutputOption;
+import dev.synod.admin.output.Table;
+import dev.synod.admin.output.Tree;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;

@@ -1,8 +1,9 @@
 package dev.synod.cli.sidecar;
 
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
+import dev.synod.admin.failure.Unanswered;
 import dev.synod.api.TextFile;
-import dev.synod.cli.command.CommandException;
-import dev.synod.cli.command.ExitStatus;
 import dev.synod.coordination.v1.AccessServiceGrpc;
 import dev.synod.coordination.v1.AccessServiceGrpc.AccessServiceBlockingStub;
 import dev.synod.coordination.v1.ElectionServiceGrpc;

@@ -1,7 +1,7 @@
 package dev.synod.cli.values;
 
-import dev.synod.cli.command.CommandException;
-import dev.synod.cli.command.ExitStatus;
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
 import dev.synod.coordination.v1.ClaimKind;
 import dev.synod.coordination.v1.Fence;
 import java.util.ArrayList;

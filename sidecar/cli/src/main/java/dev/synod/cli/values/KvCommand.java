@@ -1,7 +1,7 @@
 package dev.synod.cli.values;
 
+import dev.synod.admin.output.Output;
 import dev.synod.cli.command.FormerForms;
-import dev.synod.cli.output.Output;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;

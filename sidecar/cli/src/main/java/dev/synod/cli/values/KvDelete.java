@@ -1,9 +1,9 @@
 package dev.synod.cli.values;
 
-import dev.synod.cli.command.CommandException;
-import dev.synod.cli.command.ExitStatus;
-import dev.synod.cli.output.OutputOption;
-import dev.synod.cli.output.Tree;
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
+import dev.synod.admin.output.OutputOption;
+import dev.synod.admin.output.Tree;
 import dev.synod.cli.sidecar.Sidecar;
 import dev.synod.cli.sidecar.SidecarOptions;
 import dev.synod.coordination.v1.DeleteRangeRequest;

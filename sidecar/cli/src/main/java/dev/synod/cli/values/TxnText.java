@@ -1,8 +1,8 @@
 package dev.synod.cli.values;
 
 import com.google.protobuf.ByteString;
-import dev.synod.cli.command.CommandException;
-import dev.synod.cli.command.ExitStatus;
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
 import dev.synod.coordination.v1.Compare;
 import dev.synod.coordination.v1.Operation;
 import dev.synod.coordination.v1.Relation;

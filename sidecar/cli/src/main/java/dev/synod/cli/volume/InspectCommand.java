@@ -1,6 +1,7 @@
 package dev.synod.cli.volume;
 
-import dev.synod.cli.output.OutputOption;
+import dev.synod.admin.output.OutputOption;
+import dev.synod.admin.volume.KeyOption;
 import dev.synod.storage.Disk;
 import dev.synod.storage.ReadOnlyFileDisk;
 import dev.synod.storage.VolumeInspection;

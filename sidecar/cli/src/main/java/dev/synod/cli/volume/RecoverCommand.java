@@ -1,5 +1,6 @@
 package dev.synod.cli.volume;
 
+import dev.synod.admin.volume.Target;
 import dev.synod.storage.LostCluster;
 import dev.synod.storage.LostCluster.Damage;
 import dev.synod.storage.ReadOnlyFileDisk;

@@ -1,8 +1,8 @@
 package dev.synod.cli.volume;
 
-import dev.synod.cli.output.Printable;
-import dev.synod.cli.output.Table;
-import dev.synod.cli.output.Tree;
+import dev.synod.admin.output.Printable;
+import dev.synod.admin.output.Table;
+import dev.synod.admin.output.Tree;
 import dev.synod.paxos.Configuration;
 import dev.synod.paxos.MemberRef;
 import dev.synod.paxos.Snapshot;

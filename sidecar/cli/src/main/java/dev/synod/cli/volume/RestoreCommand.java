@@ -1,10 +1,11 @@
 package dev.synod.cli.volume;
 
-import dev.synod.cli.backup.BackupFolder;
-import dev.synod.cli.command.CommandException;
-import dev.synod.cli.command.ExitStatus;
+import dev.synod.admin.backup.BackupFolder;
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
+import dev.synod.admin.output.Output;
+import dev.synod.admin.volume.Target;
 import dev.synod.cli.command.Input;
-import dev.synod.cli.output.Output;
 import dev.synod.storage.LostCluster;
 import dev.synod.storage.NotRecoverableException;
 import java.io.IOException;

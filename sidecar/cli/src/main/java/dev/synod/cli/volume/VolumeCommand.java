@@ -1,6 +1,6 @@
 package dev.synod.cli.volume;
 
-import dev.synod.cli.output.Output;
+import dev.synod.admin.output.Output;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;

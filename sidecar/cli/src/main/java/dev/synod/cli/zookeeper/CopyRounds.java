@@ -1,8 +1,8 @@
 package dev.synod.cli.zookeeper;
 
-import dev.synod.cli.command.CommandException;
-import dev.synod.cli.command.ExitStatus;
-import dev.synod.cli.output.Output;
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
+import dev.synod.admin.output.Output;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,9 +1,9 @@
 package dev.synod.cli.zookeeper;
 
-import dev.synod.cli.admin.AdminPort;
-import dev.synod.cli.cluster.AdminOptions;
-import dev.synod.cli.command.ExitStatus;
-import dev.synod.cli.output.Output;
+import dev.synod.admin.failure.ExitStatus;
+import dev.synod.admin.output.Output;
+import dev.synod.admin.port.AdminOptions;
+import dev.synod.admin.port.AdminPort;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;

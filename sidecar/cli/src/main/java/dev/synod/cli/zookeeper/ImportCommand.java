@@ -1,10 +1,10 @@
 package dev.synod.cli.zookeeper;
 
-import dev.synod.cli.admin.AdminPort;
-import dev.synod.cli.cluster.AdminOptions;
-import dev.synod.cli.command.CommandException;
-import dev.synod.cli.command.ExitStatus;
-import dev.synod.cli.output.Output;
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
+import dev.synod.admin.output.Output;
+import dev.synod.admin.port.AdminOptions;
+import dev.synod.admin.port.AdminPort;
 import dev.synod.state.tree.Paths;
 import java.io.IOException;
 import java.util.ArrayList;

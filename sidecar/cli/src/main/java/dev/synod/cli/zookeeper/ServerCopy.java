@@ -1,8 +1,8 @@
 package dev.synod.cli.zookeeper;
 
-import dev.synod.cli.admin.AdminPort;
-import dev.synod.cli.command.CommandException;
-import dev.synod.cli.command.ExitStatus;
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
+import dev.synod.admin.port.AdminPort;
 import dev.synod.member.tree.TreeRequest;
 import dev.synod.state.tree.Acls;
 import dev.synod.state.tree.CreateMode;

@@ -1,6 +1,6 @@
 package dev.synod.cli.zookeeper;
 
-import dev.synod.cli.command.CommandException;
+import dev.synod.admin.failure.CommandException;
 import dev.synod.cli.command.Spans;
 import java.time.Duration;
 import java.util.ArrayList;

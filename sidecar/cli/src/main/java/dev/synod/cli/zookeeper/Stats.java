@@ -1,6 +1,6 @@
 package dev.synod.cli.zookeeper;
 
-import dev.synod.cli.output.Tree;
+import dev.synod.admin.output.Tree;
 import dev.synod.state.tree.Stat;
 import java.time.Instant;
 

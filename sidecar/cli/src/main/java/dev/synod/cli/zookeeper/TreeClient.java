@@ -1,8 +1,8 @@
 package dev.synod.cli.zookeeper;
 
-import dev.synod.cli.command.CommandException;
-import dev.synod.cli.command.ExitStatus;
-import dev.synod.cli.sidecar.CallFailure;
+import dev.synod.admin.failure.CallFailure;
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
 import dev.synod.member.tree.TreeAnswer;
 import dev.synod.member.tree.TreeRequest;
 import dev.synod.node.core.HostPort;

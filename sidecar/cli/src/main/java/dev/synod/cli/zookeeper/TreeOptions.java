@@ -1,7 +1,7 @@
 package dev.synod.cli.zookeeper;
 
-import dev.synod.cli.command.CommandException;
-import dev.synod.cli.command.ExitStatus;
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
 import dev.synod.cli.command.Spans;
 import dev.synod.member.tree.TreeAnswer;
 import dev.synod.member.tree.TreeRequest;

@@ -1,10 +1,10 @@
 package dev.synod.cli.zookeeper;
 
-import dev.synod.cli.command.CommandException;
-import dev.synod.cli.command.ExitStatus;
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
+import dev.synod.admin.output.OutputOption;
+import dev.synod.admin.output.Tree;
 import dev.synod.cli.command.Spans;
-import dev.synod.cli.output.OutputOption;
-import dev.synod.cli.output.Tree;
 import dev.synod.cli.values.Values;
 import dev.synod.paxos.Bytes;
 import dev.synod.state.tree.Acls;

@@ -1,10 +1,10 @@
 package dev.synod.cli.zookeeper;
 
 import com.google.protobuf.ByteString;
-import dev.synod.cli.command.ExitStatus;
-import dev.synod.cli.output.Output;
-import dev.synod.cli.output.OutputOption;
-import dev.synod.cli.output.Tree;
+import dev.synod.admin.failure.ExitStatus;
+import dev.synod.admin.output.Output;
+import dev.synod.admin.output.OutputOption;
+import dev.synod.admin.output.Tree;
 import dev.synod.cli.values.Values;
 import dev.synod.member.tree.TreeAnswer;
 import dev.synod.member.tree.TreeRequest;

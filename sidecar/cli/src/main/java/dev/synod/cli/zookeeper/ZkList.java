@@ -1,8 +1,8 @@
 package dev.synod.cli.zookeeper;
 
-import dev.synod.cli.command.ExitStatus;
-import dev.synod.cli.output.OutputOption;
-import dev.synod.cli.output.Tree;
+import dev.synod.admin.failure.ExitStatus;
+import dev.synod.admin.output.OutputOption;
+import dev.synod.admin.output.Tree;
 import dev.synod.member.tree.TreeAnswer;
 import dev.synod.member.tree.TreeRequest;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.synod.cli.zookeeper;
 
-import dev.synod.cli.command.ExitStatus;
-import dev.synod.cli.output.OutputOption;
-import dev.synod.cli.output.Tree;
+import dev.synod.admin.failure.ExitStatus;
+import dev.synod.admin.output.OutputOption;
+import dev.synod.admin.output.Tree;
 import dev.synod.cli.values.Values;
 import dev.synod.paxos.Bytes;
 import dev.synod.state.tree.Stat;

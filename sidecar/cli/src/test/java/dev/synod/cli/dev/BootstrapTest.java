@@ -3,7 +3,7 @@ package dev.synod.cli.dev;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.synod.cli.command.CommandException;
+import dev.synod.admin.failure.CommandException;
 import dev.synod.paxos.Configuration;
 import dev.synod.storage.FileDisk;
 import dev.synod.storage.Volume;

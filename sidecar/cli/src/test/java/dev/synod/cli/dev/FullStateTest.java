@@ -2,9 +2,9 @@ package dev.synod.cli.dev;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.admin.port.AdminPort;
 import dev.synod.admin.v1.MemberStatus;
 import dev.synod.cli.Run;
-import dev.synod.cli.admin.AdminPort;
 import dev.synod.cli.dev.LocalCluster.LocalMember;
 import dev.synod.client.Coordination;
 import dev.synod.client.CoordinationException;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import dev.synod.admin.output.Output;
 import dev.synod.cli.Run;
 import dev.synod.cli.dev.LocalCluster.LocalMember;
-import dev.synod.cli.output.Output;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintWriter;

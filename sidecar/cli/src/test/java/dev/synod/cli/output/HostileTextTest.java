@@ -2,6 +2,7 @@ package dev.synod.cli.output;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.admin.output.Output;
 import dev.synod.cli.Main;
 import dev.synod.cli.Run;
 import java.io.ByteArrayOutputStream;
@@ -101,18 +102,18 @@ final class HostileTextTest {
     /** A command that used System.out directly would not replace control characters. */
     @Test
     void onlyTheClassesOutputAndConsolePrint() throws IOException {
-        Path sources = Path.of(Objects.requireNonNull(System.getProperty("synod.tree")),
-                "sidecar/cli/src/main/java/dev/synod/cli");
+        Path sidecar = Path.of(Objects.requireNonNull(System.getProperty("synod.tree")), "sidecar");
         Pattern prints = Pattern.compile("getOut\\(\\)|getErr\\(\\)|System\\.(out|err)|printStackTrace");
-        try (Stream<Path> files = Files.walk(sources)) {
+        try (Stream<Path> cli = Files.walk(sidecar.resolve("cli/src/main/java"));
+                Stream<Path> admin = Files.walk(sidecar.resolve("admin/src/main/java"))) {
             List<String> printing = new ArrayList<>();
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
+            for (Path file : Stream.concat(cli, admin).filter(Files::isRegularFile).toList()) {
                 if (prints.matcher(Files.readString(file)).find()) {
-                    printing.add(sources.relativize(file).toString());
+                    printing.add(file.getFileName().toString());
                 }
             }
-            assertThat(printing).containsExactlyInAnyOrder("Main.java", "dev/Console.java",
-                    "output/Notices.java", "output/Output.java", "output/OutputOption.java");
+            assertThat(printing).containsExactlyInAnyOrder("Main.java", "Console.java", "Notices.java",
+                    "Output.java", "OutputOption.java");
         }
     }
 

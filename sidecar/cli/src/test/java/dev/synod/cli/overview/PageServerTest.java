@@ -3,9 +3,9 @@ package dev.synod.cli.overview;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
 import dev.synod.cli.Run;
-import dev.synod.cli.command.CommandException;
-import dev.synod.cli.command.ExitStatus;
 import dev.synod.coordination.v1.GetOverviewResponse;
 import java.io.IOException;
 import java.net.InetAddress;

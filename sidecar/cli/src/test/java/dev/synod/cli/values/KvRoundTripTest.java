@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.synod.admin.output.Output;
 import dev.synod.cli.Run;
-import dev.synod.cli.output.Output;
 import dev.synod.testkit.SynodExtension;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

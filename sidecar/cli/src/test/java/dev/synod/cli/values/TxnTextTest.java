@@ -3,7 +3,7 @@ package dev.synod.cli.values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.synod.cli.command.CommandException;
+import dev.synod.admin.failure.CommandException;
 import dev.synod.coordination.v1.Compare;
 import dev.synod.coordination.v1.Operation;
 import dev.synod.coordination.v1.Relation;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import dev.synod.admin.volume.NewEra;
+import dev.synod.admin.volume.RevisionOptions;
 import dev.synod.cli.Run;
 import dev.synod.state.Command;
 import dev.synod.state.StateMachine;

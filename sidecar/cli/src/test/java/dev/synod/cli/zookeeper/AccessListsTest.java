@@ -3,9 +3,9 @@ package dev.synod.cli.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
 import dev.synod.cli.Run;
-import dev.synod.cli.command.CommandException;
-import dev.synod.cli.command.ExitStatus;
 import dev.synod.state.tree.Acl;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,8 +3,8 @@ package dev.synod.cli.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.synod.cli.admin.AdminPort;
-import dev.synod.cli.command.CommandException;
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.port.AdminPort;
 import dev.synod.member.tree.TreeAnswer;
 import dev.synod.member.tree.TreeRequest;
 import dev.synod.paxos.Bytes;

@@ -4,10 +4,10 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.synod.admin.failure.ExitStatus;
+import dev.synod.admin.port.AdminPort;
 import dev.synod.cli.Run;
-import dev.synod.cli.admin.AdminPort;
 import dev.synod.cli.cluster.ReceivedBackup;
-import dev.synod.cli.command.ExitStatus;
 import dev.synod.state.tree.Lifetime;
 import dev.synod.state.tree.TreeElement;
 import java.util.ArrayList;

@@ -3,9 +3,9 @@ package dev.synod.cli.zookeeper;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.admin.failure.ExitStatus;
+import dev.synod.admin.output.Output;
 import dev.synod.cli.Run;
-import dev.synod.cli.command.ExitStatus;
-import dev.synod.cli.output.Output;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.synod.e2e.faults;
 
+import dev.synod.admin.port.AdminPort;
 import dev.synod.admin.v1.InitialMember;
 import dev.synod.admin.v1.MemberStatus;
 import dev.synod.admin.v1.Role;
-import dev.synod.cli.admin.AdminPort;
 import dev.synod.e2e.faults.Sidecar.Port;
 import dev.synod.image.Certificate;
 import dev.synod.image.Distribution;

@@ -1,0 +1,10 @@
+/**
+ * Writes the first volume of a new cluster, from a surviving volume or a backup.
+ *
+ * <p>It may touch {@code storage}. Of {@code state}, it uses only what reads a state, and the command for a
+ * new era.
+ */
+@NullMarked
+package dev.synod.admin.volume;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,26 @@
+package dev.synod.cli.command;
+
+import dev.synod.admin.output.Printable;
+import java.io.PrintWriter;
+import java.util.function.Consumer;
+import picocli.CommandLine;
+import picocli.CommandLine.Help.Ansi;
+import picocli.CommandLine.Model.CommandSpec;
+
+/** Messages for the user, each as one line on standard error. */
+public final class Notices {
+    private Notices() {}
+
+    /** Prints messages for the user while a command runs. */
+    public static Consumer<String> of(CommandSpec command) {
+        return message -> say(command.commandLine().getErr(), message);
+    }
+
+    /** Prints one message after the name of the program. */
+    public static void say(PrintWriter err, String message) {
+        String line = Printable.line(message.replaceAll("\\s*\\R\\s*", " "));
+        String program = "@|bold " + Version.program() + ":|@ ";
+        err.println(Ansi.AUTO.new Text(program, CommandLine.Help.defaultColorScheme(Ansi.AUTO)) + line);
+        err.flush();
+    }
+}
