@@ -221,6 +221,11 @@
             </dependency>
             <dependency>
                 <groupId>dev.synod</groupId>
+                <artifactId>synod-harness</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.synod</groupId>
                 <artifactId>synod-api</artifactId>
                 <version>${project.version}</version>
             </dependency>
@@ -262,6 +267,16 @@
             <dependency>
                 <groupId>dev.synod</groupId>
                 <artifactId>synod-backup</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.synod</groupId>
+                <artifactId>synod-launcher</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.synod</groupId>
+                <artifactId>synod-image</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>

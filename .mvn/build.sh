@@ -46,7 +46,7 @@ with_progress() {
 # sources_of MODULE [TEST OF FIND]...: the files that may go into a module. synodctl uses the Java client.
 sources_of() (
     folders=("$tree"/{sidecar,clients/java,clients/pom.xml})
-    [[ $1 == sidecar/* ]] || folders+=("$tree"/{crds,operator,clients/testkit,tests} "$tree/$1")
+    [[ $1 == sidecar/* ]] || folders+=("$tree"/{crds,operator,clients/testkit,tests/simulation,tests/harness} "$tree/$1")
     shift
     cd / || return # find wants to come back, and the caller's folder may be closed to this user
     find "$tree/pom.xml" "${folders[@]}" -name target -prune -o \

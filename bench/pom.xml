@@ -22,8 +22,7 @@
         <!-- Runs members of the folder distribution. -->
         <dependency>
             <groupId>dev.synod</groupId>
-            <artifactId>synod-image</artifactId>
-            <version>${project.version}</version>
+            <artifactId>synod-launcher</artifactId>
         </dependency>
         <!-- The client that applications use. -->
         <dependency>
@@ -112,6 +111,12 @@
             <artifactId>jspecify</artifactId>
         </dependency>
 
+        <!-- A test moves data from a real ZooKeeper with synodctl. -->
+        <dependency>
+            <groupId>dev.synod</groupId>
+            <artifactId>synod-cli</artifactId>
+            <scope>test</scope>
+        </dependency>
         <!-- Test engine. -->
         <dependency>
             <groupId>org.junit.jupiter</groupId>

@@ -29,6 +29,7 @@
         <module>admin</module>
         <module>cli</module>
         <module>backup</module>
+        <module>image/launcher</module>
         <module>image</module>
         <module>image/oci</module>
     </modules>

@@ -17,6 +17,9 @@
     <modules>
         <module>simulation</module>
         <module>rules</module>
+        <module>harness</module>
+        <module>faults</module>
+        <module>floods</module>
         <module>pods</module>
     </modules>
 
@@ -24,6 +27,31 @@
         <!-- Only for this tree: installed, but not part of a release. -->
         <maven.deploy.skip>true</maven.deploy.skip>
     </properties>
+
+    <build>
+        <pluginManagement>
+            <plugins>
+                <plugin>
+                    <groupId>org.apache.maven.plugins</groupId>
+                    <artifactId>maven-dependency-plugin</artifactId>
+                    <executions>
+                        <execution>
+                            <!-- For the scripts "run", which run the classes in the tree. -->
+                            <id>class-path</id>
+                            <phase>compile</phase>
+                            <goals>
+                                <goal>build-classpath</goal>
+                            </goals>
+                            <configuration>
+                                <includeScope>runtime</includeScope>
+                                <outputFile>${project.build.directory}/class-path</outputFile>
+                            </configuration>
+                        </execution>
+                    </executions>
+                </plugin>
+            </plugins>
+        </pluginManagement>
+    </build>
 
     <profiles>
         <profile>

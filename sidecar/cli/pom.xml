@@ -75,12 +75,6 @@
             <artifactId>jspecify</artifactId>
         </dependency>
 
-        <!-- The checkers for histories of real processes. -->
-        <dependency>
-            <groupId>dev.synod</groupId>
-            <artifactId>synod-simulation</artifactId>
-            <scope>test</scope>
-        </dependency>
         <!-- Connections between real processes that tests can interrupt. -->
         <dependency>
             <groupId>dev.synod</groupId>

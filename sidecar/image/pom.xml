@@ -62,6 +62,12 @@
                 </exclusion>
             </exclusions>
         </dependency>
+        <!-- Starts members for the training. This scope keeps it out of the distribution. -->
+        <dependency>
+            <groupId>dev.synod</groupId>
+            <artifactId>synod-launcher</artifactId>
+            <scope>provided</scope>
+        </dependency>
         <!-- The client for the training and the measurement, which synodctl also contains. -->
         <dependency>
             <groupId>dev.synod</groupId>

@@ -10,31 +10,19 @@
     </parent>
 
     <artifactId>synod-e2e</artifactId>
-    <name>Synod e2e</name>
-    <description>An application that keeps a history, and the scenarios on real pods that it runs through.</description>
+    <name>Synod on pods</name>
+    <description>Scenarios on real pods under load; see run.</description>
 
     <dependencies>
-        <!-- The client for the application in the pods. -->
+        <!-- The application in the pods, and the checks of its history. -->
         <dependency>
             <groupId>dev.synod</groupId>
-            <artifactId>synod-client</artifactId>
-        </dependency>
-        <!-- Writes its history as lines of JSON. -->
-        <dependency>
-            <groupId>com.google.code.gson</groupId>
-            <artifactId>gson</artifactId>
+            <artifactId>synod-harness</artifactId>
         </dependency>
         <!-- Nullness annotations, compile time only. -->
         <dependency>
             <groupId>org.jspecify</groupId>
             <artifactId>jspecify</artifactId>
-        </dependency>
-
-        <!-- The checkers for histories. -->
-        <dependency>
-            <groupId>dev.synod</groupId>
-            <artifactId>synod-simulation</artifactId>
-            <version>${project.version}</version>
         </dependency>
         <!-- The types of the objects on Kubernetes, and the operator, which the scenarios start as a process. -->
         <dependency>
@@ -47,27 +35,10 @@
             <version>${project.version}</version>
             <scope>runtime</scope>
         </dependency>
-        <!-- Adds agents to applications. Also runs clusters as processes, to test the workload and the checks. -->
+        <!-- Adds agents to applications. -->
         <dependency>
             <groupId>dev.synod</groupId>
             <artifactId>synod-cli</artifactId>
-        </dependency>
-        <!-- The certificates and the distribution for tests/faults/run. -->
-        <dependency>
-            <groupId>dev.synod</groupId>
-            <artifactId>synod-image</artifactId>
-            <version>${project.version}</version>
-        </dependency>
-        <!-- ZooKeeper's own client, for the applications of tests/faults/run. Without Netty, which it needs for TLS only. -->
-        <dependency>
-            <groupId>org.apache.zookeeper</groupId>
-            <artifactId>zookeeper</artifactId>
-            <exclusions>
-                <exclusion>
-                    <groupId>io.netty</groupId>
-                    <artifactId>*</artifactId>
-                </exclusion>
-            </exclusions>
         </dependency>
         <!-- The client of the API server, which uses the HTTP client of the JDK. -->
         <dependency>
@@ -107,20 +78,6 @@
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-dependency-plugin</artifactId>
-                <executions>
-                    <execution>
-                        <!-- For tests/pods/run, which runs the classes in the tree. -->
-                        <id>class-path</id>
-                        <phase>compile</phase>
-                        <goals>
-                            <goal>build-classpath</goal>
-                        </goals>
-                        <configuration>
-                            <includeScope>runtime</includeScope>
-                            <outputFile>${project.build.directory}/class-path</outputFile>
-                        </configuration>
-                    </execution>
-                </executions>
             </plugin>
         </plugins>
     </build>

@@ -14,6 +14,8 @@
     <description>Tests of the whole repository: dependencies, banned calls, the form of sources, and links.</description>
 
     <properties>
+        <!-- There is no jar to install. -->
+        <maven.install.skip>true</maven.install.skip>
         <tests.classes>concurrent</tests.classes>
     </properties>
 

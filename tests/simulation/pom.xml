@@ -82,21 +82,10 @@
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-dependency-plugin</artifactId>
-                <executions>
-                    <execution>
-                        <!-- The libraries for the script "run" in this folder, which runs the classes in the tree. -->
-                        <id>class-path</id>
-                        <phase>compile</phase>
-                        <goals>
-                            <goal>build-classpath</goal>
-                        </goals>
-                        <configuration>
-                            <includeScope>runtime</includeScope>
-                            <excludeGroupIds>dev.synod</excludeGroupIds>
-                            <outputFile>${project.build.directory}/class-path</outputFile>
-                        </configuration>
-                    </execution>
-                </executions>
+                <configuration>
+                    <!-- The script "run" adds the classes of the modules itself. -->
+                    <excludeGroupIds>dev.synod</excludeGroupIds>
+                </configuration>
             </plugin>
         </plugins>
     </build>

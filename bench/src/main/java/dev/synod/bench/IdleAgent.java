@@ -2,7 +2,7 @@ package dev.synod.bench;
 
 import dev.synod.bench.cluster.Client;
 import dev.synod.bench.cluster.SynodCluster;
-import dev.synod.image.MemberProcess;
+import dev.synod.launcher.MemberProcess;
 import java.time.Duration;
 
 /** Measures an agent whose application has made a few calls, and then only keeps its session. */

@@ -2,7 +2,7 @@ package dev.synod.bench;
 
 import dev.synod.bench.cluster.Client;
 import dev.synod.bench.cluster.Cluster;
-import dev.synod.image.Patience;
+import dev.synod.launcher.Patience;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

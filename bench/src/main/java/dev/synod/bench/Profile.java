@@ -2,7 +2,7 @@ package dev.synod.bench;
 
 import dev.synod.bench.cluster.Cluster;
 import dev.synod.bench.cluster.SynodCluster;
-import dev.synod.image.Certificate;
+import dev.synod.launcher.Certificate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package dev.synod.bench.cluster;
 
-import dev.synod.image.Certificate;
-import dev.synod.image.Credentials;
+import dev.synod.launcher.Certificate;
+import dev.synod.launcher.Credentials;
 import io.grpc.ManagedChannel;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

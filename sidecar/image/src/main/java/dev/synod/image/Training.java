@@ -1,6 +1,11 @@
 package dev.synod.image;
 
-import dev.synod.image.Distribution.Start;
+import dev.synod.launcher.Certificate;
+import dev.synod.launcher.Credentials;
+import dev.synod.launcher.Distribution.Start;
+import dev.synod.launcher.Distribution;
+import dev.synod.launcher.MemberProcess;
+import dev.synod.launcher.Patience;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 /**
- * Runs the folder distribution as users do, to train its AOT caches and to measure it. Not shipped. In: the
- * folder, the number of runs, and the paths of the caches. Out: caches, and measurements on standard output.
- * May touch: processes that it started, a working folder, loopback, the client, and synodctl's connection to
- * admin ports.
+ * Trains the AOT caches of the folder distribution, and measures their effect. Not shipped.
+ *
+ * <p>In: the folder, the number of runs, and the paths of the caches. Out: caches, and measurements on
+ * standard output. It may use the launcher and the client.
  */
 @NullMarked
 package dev.synod.image;

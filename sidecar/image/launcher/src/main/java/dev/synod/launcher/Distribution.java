@@ -1,0 +1,72 @@
+package dev.synod.launcher;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A folder distribution of {@code sidecar/image/build}.
+ *
+ * @param home the folder that holds {@code bin}, {@code lib} and {@code runtime}
+ */
+public record Distribution(Path home) {
+    /** How to start the JVM of a program. */
+    public sealed interface Start {
+        /** As shipped. */
+        record Shipped() implements Start {}
+
+        /** As shipped, with the size of the state and the heap for it. */
+        record Sized(int stateMib) implements Start {}
+
+        /** Without an AOT cache. */
+        record Uncached() implements Start {}
+
+        /** Writes an AOT cache at its end. The path must not contain spaces. */
+        record Training(Path cache) implements Start {}
+    }
+
+    /** Finds the distribution in a folder. */
+    public static Distribution in(String folder) {
+        Path home = Path.of(folder).toAbsolutePath().normalize();
+        if (!Files.isExecutable(home.resolve("bin/synod"))) {
+            throw new IllegalArgumentException("""
+                    '%s' is not a distribution, because it has no bin/synod; build one with \
+                    sidecar/image/build"""
+                    .formatted(home));
+        }
+        return new Distribution(home);
+    }
+
+    /** The sidecar. */
+    ProcessBuilder sidecar(Start start, List<String> arguments) {
+        return program("synod", start, arguments);
+    }
+
+    /** synodctl. */
+    public ProcessBuilder synodctl(Start start, List<String> arguments) {
+        return program("synodctl", start, arguments);
+    }
+
+    private ProcessBuilder program(String name, Start start, List<String> arguments) {
+        List<String> command = new ArrayList<>();
+        command.add(home.resolve("bin").resolve(name).toString());
+        command.addAll(arguments);
+        ProcessBuilder builder = new ProcessBuilder(command);
+        Map<String, String> environment = builder.environment();
+        environment.keySet().removeIf(variable -> variable.startsWith("SYNOD_"));
+        switch (start) {
+            case Start.Shipped() -> {}
+            case Start.Sized(int stateMib) -> environment.put("SYNOD_STATE_SIZE", stateMib + "MiB");
+            case Start.Uncached() -> environment.put("SYNOD_AOT_CACHE", "none");
+            case Start.Training(Path cache) -> {
+                environment.put("SYNOD_AOT_CACHE", "none");
+                // Profiles are useful only for C2, which is off, and would take a third of the cache.
+                environment.put("SYNOD_JAVA_OPTIONS",
+                        "-XX:+UnlockDiagnosticVMOptions -XX:-AOTRecordTraining -XX:AOTCacheOutput=" + cache);
+            }
+        }
+        return builder;
+    }
+}

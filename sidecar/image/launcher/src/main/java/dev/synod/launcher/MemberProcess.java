@@ -1,0 +1,321 @@
+package dev.synod.launcher;
+
+import dev.synod.admin.port.AdminPort;
+import dev.synod.admin.v1.InitialMember;
+import dev.synod.admin.v1.MemberStatus;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A member on loopback: a process of the distribution with its own volume, which can be started several
+ * times. Not thread-safe, except for the methods that only read the state of the process.
+ */
+public final class MemberProcess implements AutoCloseable {
+    private static final long PROBE_SECONDS = 60;
+    private static final int PORTS = 5;
+    private static final int PORT_LEAST = 20_000;
+    private static final int PORT_MOST = 32_000;
+    /** The ports of all members. Those of a member that does not run are not in use, but not free either. */
+    private static final Set<Integer> CHOSEN = ConcurrentHashMap.newKeySet();
+
+    private final Distribution distribution;
+    private final Path folder;
+    private final Credentials credentials;
+    private final List<String> flags;
+    private final List<Integer> ports;
+    private final AdminPort admin;
+    final UUID id = UUID.randomUUID();
+
+    private volatile @Nullable Process process;
+    private long startedNanos;
+
+    /**
+     * Does not start the process yet.
+     *
+     * @param folder the folder for the files of this member
+     * @param flags more settings
+     */
+    public MemberProcess(Distribution distribution, Path folder, Credentials credentials, List<String> flags)
+            throws IOException {
+        this.distribution = distribution;
+        this.folder = Files.createDirectories(folder);
+        this.credentials = credentials;
+        this.flags = flags;
+        ports = freePorts();
+        admin = credentials.adminPort("127.0.0.1:" + ports.get(2));
+    }
+
+    /**
+     * The ports are below those of outgoing connections, because such a connection could take a port before
+     * the member listens there.
+     */
+    private static List<Integer> freePorts() throws IOException {
+        List<ServerSocket> sockets = new ArrayList<>();
+        try {
+            while (sockets.size() < PORTS) {
+                int port = ThreadLocalRandom.current().nextInt(PORT_LEAST, PORT_MOST);
+                if (!CHOSEN.add(port)) {
+                    continue;
+                }
+                try {
+                    sockets.add(new ServerSocket(port, 1, InetAddress.getLoopbackAddress()));
+                } catch (BindException e) {
+                    // Another process uses this port, so try the next one.
+                }
+            }
+            return sockets.stream().map(ServerSocket::getLocalPort).toList();
+        } finally {
+            for (ServerSocket socket : sockets) {
+                socket.close();
+            }
+        }
+    }
+
+    /** The settings that make a process an agent of these members. */
+    public static List<String> agentFlags(List<MemberProcess> members) {
+        return List.of("--form", "agent", "--members",
+                String.join(",", members.stream().map(MemberProcess::peerAddress).toList()));
+    }
+
+    /** The address for applications. */
+    public String endpoint() {
+        return "127.0.0.1:" + ports.get(0);
+    }
+
+    /** The address for probes and metrics. */
+    public int probesPort() {
+        return ports.get(3);
+    }
+
+    /** The address of the HTTP API. */
+    public int httpPort() {
+        return ports.get(4);
+    }
+
+    /** The address for other members and for agents. */
+    public String peerAddress() {
+        return "127.0.0.1:" + ports.get(1);
+    }
+
+    // ---- the process --------------------------------------------------------------------------------------
+
+    /** Starts its process on its volume. */
+    public void start(Distribution.Start how) throws IOException {
+        List<String> arguments = new ArrayList<>(List.of(
+                "--volume", folder.resolve("volume").toString(), "--member-name",
+                folder.getFileName().toString(),
+                "--listen-native", endpoint(), "--listen-peers", peerAddress(),
+                "--listen-admin", "127.0.0.1:" + ports.get(2),
+                "--listen-probes", "127.0.0.1:" + ports.get(3),
+                "--listen-http", "127.0.0.1:" + ports.get(4)));
+        arguments.addAll(credentials.flags());
+        arguments.addAll(flags);
+        ProcessBuilder builder = distribution.sidecar(how, arguments)
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
+        startedNanos = System.nanoTime();
+        process = builder.start();
+    }
+
+    /** The log of its processes. */
+    public Path log() {
+        return folder.resolve("log");
+    }
+
+    /** Its process, for reading only. */
+    public ProcessHandle handle() {
+        return running().toHandle();
+    }
+
+    /** The exit status of its process; null while it runs. */
+    public @Nullable Integer exitStatus() {
+        Process current = running();
+        return current.isAlive() ? null : current.exitValue();
+    }
+
+    /** Kills its process, as the kernel does if there is not enough memory. */
+    public void kill() throws InterruptedException {
+        running().destroyForcibly().waitFor();
+    }
+
+    private Process running() {
+        Process current = process;
+        if (current == null) {
+            throw new IllegalStateException(folder + ": no process was started");
+        }
+        return current;
+    }
+
+    private void checkAlive() {
+        if (!running().isAlive()) {
+            throw new IllegalStateException(
+                    "the member exited with status " + running().exitValue() + "; see " + log());
+        }
+    }
+
+    /** Waits until the startup probe succeeds: the member has read its volume, or waits to be formatted. */
+    public void awaitStarted() {
+        Patience.await("the member to start; see " + log(), () -> probe("/healthz/started"));
+    }
+
+    /** Waits until the readiness probe succeeds, and returns the nanoseconds since the start. */
+    public long awaitReady() {
+        Patience.await("the member to be ready; see " + log(), () -> probe("/healthz/ready"));
+        return System.nanoTime() - startedNanos;
+    }
+
+    /** Reads the metrics once, as Prometheus does. */
+    public boolean scrape() {
+        return probe("/metrics");
+    }
+
+    private boolean probe(String path) {
+        checkAlive();
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), ports.get(3))) {
+            socket.setSoTimeout((int) TimeUnit.SECONDS.toMillis(PROBE_SECONDS));
+            OutputStream out = socket.getOutputStream();
+            out.write(("GET " + path + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n")
+                    .getBytes(StandardCharsets.US_ASCII));
+            InputStream in = socket.getInputStream();
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8).startsWith("HTTP/1.1 200 ");
+        } catch (IOException e) {
+            return false; // the port is not open yet
+        }
+    }
+
+    /** The resident memory, including shared pages of files. */
+    public double residentMib() throws IOException {
+        return memoryMib("VmRSS:");
+    }
+
+    /** The highest resident memory since its start. */
+    public double peakMib() throws IOException {
+        return memoryMib("VmHWM:");
+    }
+
+    /** The resident memory without pages of files, which are shared with other members and can be dropped. */
+    public double ownMib() throws IOException {
+        return memoryMib("RssAnon:");
+    }
+
+    private double memoryMib(String name) throws IOException {
+        for (String line : Files.readAllLines(Path.of("/proc", String.valueOf(running().pid()), "status"))) {
+            if (line.startsWith(name)) {
+                return Long.parseLong(line.replaceAll("\\D", "")) / 1024.0;
+            }
+        }
+        throw new IOException("the kernel does not report the memory of process " + running().pid());
+    }
+
+    /** Sends TERM, and waits until the process has ended. */
+    public void end() throws InterruptedException {
+        running().destroy();
+        if (!running().waitFor(Patience.LONG.toSeconds(), TimeUnit.SECONDS) || running().exitValue() != 0) {
+            throw new IllegalStateException(
+                    "the member did not shut down cleanly after SIGTERM (%s); see %s"
+                            .formatted(
+                                    running().isAlive() ? "it still runs" : "status " + running().exitValue(),
+                                    log()));
+        }
+    }
+
+    // ---- administration -----------------------------------------------------------------------------------
+
+    /**
+     * Makes a call that may be repeated. Returns false if the member does not answer yet, or is not ready for
+     * it.
+     */
+    private boolean isDone(Consumer<AdminPort> call) {
+        checkAlive();
+        try {
+            call.accept(admin);
+            return true;
+        } catch (StatusRuntimeException e) {
+            return switch (e.getStatus().getCode()) {
+                case FAILED_PRECONDITION, UNAVAILABLE, DEADLINE_EXCEEDED -> false;
+                default -> throw e;
+            };
+        }
+    }
+
+    /** Creates one cluster of members that wait with empty volumes. */
+    public static void formCluster(List<MemberProcess> members) {
+        UUID cluster = UUID.randomUUID();
+        List<InitialMember> voters = members.stream()
+                .map(member -> InitialMember.newBuilder()
+                        .setMemberId(member.id.toString()).setAddress(member.peerAddress()).build())
+                .toList();
+        for (MemberProcess member : members) {
+            Patience.await("a volume to be formatted; see " + member.log(),
+                    () -> member.isDone(admin -> admin.format(cluster, member.id, voters)));
+        }
+        for (MemberProcess member : members) {
+            Patience.await("a member to be activated; see " + member.log(),
+                    () -> member.isDone(admin -> admin.activate(cluster)));
+        }
+        members.forEach(MemberProcess::awaitReady);
+    }
+
+    /** Adds this member, which waits with an empty volume, to the cluster of the leader as an observer. */
+    public void join(MemberProcess leader) {
+        UUID cluster = UUID.fromString(leader.status().getClusterId());
+        Patience.await("a volume to be formatted; see " + log(),
+                () -> isDone(port -> port.format(cluster, id, List.of())));
+        Patience.await("an observer to be added; see " + leader.log(),
+                () -> leader.isDone(port -> port.addObserver(id, peerAddress())));
+    }
+
+    /** Waits until it reports its status. */
+    public MemberStatus status() {
+        List<MemberStatus> reported = new ArrayList<>();
+        Patience.await("a status; see " + log(), () -> isDone(port -> reported.add(port.status())));
+        return reported.getFirst();
+    }
+
+    /** Whether it reports that it leads. */
+    public boolean leads() {
+        checkAlive();
+        MemberStatus status = admin.statusIfAny();
+        return status != null && status.getLeader().equals(id.toString());
+    }
+
+    /** Transfers the leadership to a member, and waits until this member reports that it leads. */
+    public static void makeLeader(MemberProcess wanted, List<MemberProcess> members) {
+        Patience.await("a member to lead; see " + wanted.log(), () -> {
+            for (MemberProcess other : members) {
+                if (other != wanted && other.leads()) {
+                    other.isDone(admin -> admin.transferLeadership(wanted.id.toString()));
+                }
+            }
+            return wanted.leads();
+        });
+    }
+
+    /** Kills the process if it still runs. */
+    @Override
+    public void close() {
+        admin.close();
+        Process current = process;
+        if (current != null) {
+            current.destroyForcibly();
+        }
+    }
+}

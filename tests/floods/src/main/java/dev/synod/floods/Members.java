@@ -1,0 +1,172 @@
+package dev.synod.floods;
+
+import dev.synod.launcher.Credentials;
+import dev.synod.launcher.Distribution;
+import dev.synod.launcher.MemberProcess;
+import dev.synod.launcher.Patience;
+import dev.synod.spec.SidecarMemory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * The flooded cluster of three members, with or without an agent. Not thread-safe, except for methods that
+ * only read.
+ */
+final class Members implements AutoCloseable {
+    private static final int MEMBERS = 3;
+
+    private final Distribution distribution;
+    private final Path work;
+    private final Credentials credentials;
+    private final String cgroups;
+    private final boolean hasAgent;
+    private final int stateMib;
+    private volatile List<MemberProcess> flooded = List.of();
+    private int clusters;
+
+    /**
+     * Does not start the members yet.
+     *
+     * @param cgroups for each hierarchy, the beginning of the paths of five cgroups, which end with 0 to 4
+     *     and are for one process each; separated by spaces, and empty if there are none
+     */
+    Members(Distribution distribution, Path work, Credentials credentials, String cgroups, boolean hasAgent,
+            int stateMib) {
+        this.distribution = distribution;
+        this.work = work;
+        this.credentials = credentials;
+        this.cgroups = cgroups;
+        this.hasAgent = hasAgent;
+        this.stateMib = stateMib;
+    }
+
+    /** All three members, and then the agent. */
+    List<MemberProcess> flooded() {
+        return flooded;
+    }
+
+    List<MemberProcess> members() {
+        return flooded.subList(0, MEMBERS);
+    }
+
+    /** The name of a process in {@link #flooded}. */
+    static String name(int index) {
+        return index < MEMBERS ? "member " + index : "the agent";
+    }
+
+    /** The process that gets the requests of a flood: the agent, or else the leader. */
+    MemberProcess target() {
+        return hasAgent ? flooded.getLast() : leader();
+    }
+
+    /** Whether the kernel limits the memory of the members. */
+    boolean capped() {
+        return !cgroups.isEmpty();
+    }
+
+    /** The memory limit of each process, as in a container. */
+    long memoryMib() {
+        return SidecarMemory.containerBytes((long) stateMib << 20) >> 20;
+    }
+
+    /** Starts a process of {@link #flooded} on its volume. */
+    void start(int index) throws IOException {
+        start(flooded.get(index), index);
+    }
+
+    /** A further member, which does not run yet. The caller closes it. */
+    MemberProcess newcomer() throws IOException {
+        return new MemberProcess(
+                distribution, work.resolve("cluster-" + clusters).resolve("newcomer"), credentials,
+                List.of());
+    }
+
+    /** Starts the {@link #newcomer}, and adds it to the cluster. */
+    void join(MemberProcess newcomer) throws IOException {
+        start(newcomer, MEMBERS + 1);
+        newcomer.join(leader());
+    }
+
+    private void start(MemberProcess member, int index) throws IOException {
+        member.start(new Distribution.Start.Sized(stateMib));
+        for (String cgroup : capped() ? cgroups.split(" ", -1) : new String[0]) {
+            Files.writeString(Path.of(cgroup + index, "cgroup.procs"), String.valueOf(member.handle().pid()));
+        }
+    }
+
+    private void startMembers() throws IOException {
+        for (int i = 0; i < MEMBERS; i++) {
+            start(i);
+        }
+    }
+
+    /** Prepares the members for the next flood: if one does not run, a new cluster replaces them. */
+    void prepare() throws IOException, InterruptedException {
+        if (flooded.isEmpty() || flooded.stream().anyMatch(member -> member.exitStatus() != null)) {
+            renew();
+        } else {
+            flooded.forEach(MemberProcess::awaitReady);
+        }
+    }
+
+    private void renew() throws IOException, InterruptedException {
+        for (MemberProcess member : flooded) {
+            member.kill();
+            member.close();
+        }
+        clusters++;
+        Path folder = work.resolve("cluster-" + clusters);
+        List<MemberProcess> all = new ArrayList<>();
+        for (int i = 0; i < MEMBERS; i++) {
+            all.add(new MemberProcess(distribution, folder.resolve("member-" + i), credentials, List.of()));
+        }
+        if (hasAgent) {
+            String addresses = all.stream().map(MemberProcess::peerAddress).collect(Collectors.joining(","));
+            all.add(new MemberProcess(distribution, folder.resolve("agent"), credentials,
+                    List.of("--form", "agent", "--members", addresses)));
+        }
+        flooded = List.copyOf(all);
+        startMembers();
+        members().forEach(MemberProcess::awaitStarted);
+        MemberProcess.formCluster(members());
+        leader();
+        if (hasAgent) {
+            start(MEMBERS);
+            flooded.getLast().awaitReady();
+        }
+    }
+
+    /** Waits for a leader, and returns it. */
+    MemberProcess leader() {
+        List<MemberProcess> found = new ArrayList<>();
+        Patience.await("a leader", () -> {
+            for (MemberProcess member : members()) {
+                if (member.leads()) {
+                    found.add(member);
+                    return true;
+                }
+            }
+            return false;
+        });
+        return found.getFirst();
+    }
+
+    /** Kills all three members at once, and starts them again on their volumes. */
+    void killAndStart() throws IOException, InterruptedException {
+        for (MemberProcess member : members()) {
+            member.kill();
+        }
+        startMembers();
+        flooded.forEach(MemberProcess::awaitReady);
+        leader();
+    }
+
+    @Override
+    public void close() {
+        flooded.forEach(MemberProcess::close);
+    }
+}
