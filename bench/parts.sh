@@ -6,6 +6,7 @@
 bench=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")" && pwd)
 tree=$(cd "$bench/.." && pwd)
 . "$tree/.mvn/build.sh"
+. "$tree/tests/harness/namespace.sh"
 target=$bench/$output
 work=$bench/target/work
 
@@ -47,13 +48,10 @@ make_work() {
 # Runs a command in a separate network namespace for at most three hours, and exits with its status.
 run_apart() {
     local status
-    # All processes end with the first process of their namespace, even if that is killed.
-    local apart=(unshare --net --pid --fork --kill-child --mount-proc)
-    "${apart[@]}" true 2>/dev/null || apart+=(--map-root-user)
-    "${apart[@]}" true || fail "cannot create a network namespace; run this as root, or allow user namespaces"
+    find_namespace
     ulimit -n "$(ulimit -Hn)"
     # If this script is killed, the command gets TERM.
-    setpriv --pdeathsig TERM timeout --kill-after=5 3h "${apart[@]}" bash -c 'ip link set lo up && exec "$@"' bench "$@" 9>&- &
+    setpriv --pdeathsig TERM timeout --kill-after=5 3h "${isolated[@]}" "$@" 9>&- &
     run=$!
     wait "$run" && status=0 || status=$?
     run=
