@@ -87,7 +87,7 @@ final class OneHolderTest {
     @ParameterizedTest
     @ValueSource(strings = {"member", "agent"})
     void aHolderBehindABrokenProxyStopsBeforeTheNextOneStarts(String sidecar) throws Exception {
-        var proxy = new LinkProxy(0, port(sidecar), (from, to) -> null);
+        var proxy = new LinkProxy(port(sidecar));
         try (Coordination first = client(proxy.port()).ttl(Duration.ofSeconds(3))
                 .callTimeout(Duration.ofSeconds(2)).connect();
                 Coordination next = client(port("member")).connect()) {

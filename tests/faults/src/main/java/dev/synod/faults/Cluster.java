@@ -8,6 +8,7 @@ import dev.synod.faults.Sidecar.Port;
 import dev.synod.launcher.Certificate;
 import dev.synod.launcher.Distribution;
 import dev.synod.launcher.Patience;
+import dev.synod.testkit.link.LinkProxy;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -25,7 +26,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Three members and two agents with TLS, the forwarders before some of them, and their network. */
+/** Three members and two agents with TLS, the proxies before some of them, and their network. */
 final class Cluster implements AutoCloseable {
     private static final int MEMBERS = 3;
     private static final int AGENTS = 2;
@@ -39,7 +40,7 @@ final class Cluster implements AutoCloseable {
     final PacketFilter network = new PacketFilter();
     final List<Sidecar> members = new ArrayList<>();
     final List<Sidecar> agents = new ArrayList<>();
-    private final List<Forwarder> forwarders = new ArrayList<>();
+    final List<LinkProxy> proxies = new ArrayList<>();
     private final List<AdminPort> admins = new ArrayList<>();
 
     /** Starts no process yet. All files go to {@code folder}. */
@@ -130,21 +131,17 @@ final class Cluster implements AutoCloseable {
         return admins.getFirst().status().getBaseIndex();
     }
 
-    /** Returns the address of a new forwarder to a port. */
+    /** Returns the address of a new proxy to a port. */
     String forwarded(Sidecar sidecar, Port port) throws IOException {
-        forwarders.add(new Forwarder(sidecar.port(port)));
-        return forwarders.getLast().address();
-    }
-
-    List<Forwarder> forwarders() {
-        return List.copyOf(forwarders);
+        proxies.add(new LinkProxy(sidecar.port(port)));
+        return "127.0.0.1:" + proxies.getLast().port();
     }
 
     @Override
     public void close() throws IOException {
         admins.forEach(AdminPort::close);
-        for (Forwarder forwarder : forwarders) {
-            forwarder.close();
+        for (LinkProxy proxy : proxies) {
+            proxy.close();
         }
         sidecars().forEach(Sidecar::kill);
     }

@@ -1,5 +1,7 @@
 package dev.synod.faults;
 
+import dev.synod.testkit.link.LinkProxy.Ends;
+import dev.synod.testkit.link.LinkProxy;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -123,11 +125,10 @@ final class Injector {
                 drop("between %s and its applications (%s)".formatted(any, matches), matches, from, until);
             }
             case BREAK_CONNECTIONS -> {
-                for (Forwarder forwarder : cluster.forwarders()) {
-                    var closed = Forwarder.Closed.values()[details.nextInt(Forwarder.Closed.values().length)];
-                    steps.add(new Step(from, "close %s at %s".formatted(closed, forwarder),
-                            () -> forwarder.breakAll(closed)));
-                    steps.add(new Step(until, "repair " + forwarder, forwarder::repair));
+                for (LinkProxy proxy : cluster.proxies) {
+                    Ends ends = List.of(Ends.BOTH, Ends.TARGET, Ends.DIALER).get(details.nextInt(3));
+                    steps.add(new Step(from, "close %s at %s".formatted(ends, proxy), () -> proxy.drop(ends)));
+                    steps.add(new Step(until, "repair " + proxy, proxy::heal));
                 }
             }
         }

@@ -2,21 +2,21 @@ package dev.synod.testkit.link;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.HashSet;
+import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A proxy before the port of one member, to which its peers connect. A link that is cut transfers nothing in
- * either direction, but stays open, as in a network that loses packets. After {@link #heal}, the data that
- * waited is transferred.
+ * A proxy before one port of a member, to which peers or clients connect. A link that is cut transfers
+ * nothing in either direction, but stays open, as in a network that loses packets. After {@link #heal}, the
+ * data that waited is transferred. Thread-safe.
  */
 public final class LinkProxy implements AutoCloseable {
     /** Finds the member to which a connection belongs. */
@@ -26,15 +26,39 @@ public final class LinkProxy implements AutoCloseable {
         String of(int dialedFrom, int dialedTo);
     }
 
+    /** The ends of a connection that see it close. */
+    public enum Ends {
+        BOTH, DIALER, TARGET, NONE
+    }
+
+    private record Link(Socket from, Socket to) {
+        void close(Ends ends) {
+            if (ends == Ends.BOTH || ends == Ends.DIALER) {
+                close(from);
+            }
+            if (ends == Ends.BOTH || ends == Ends.TARGET) {
+                close(to);
+            }
+        }
+
+        private static void close(Socket socket) {
+            try {
+                socket.close();
+            } catch (IOException e) {
+                // Nobody uses the socket any more.
+            }
+        }
+    }
+
     private static final int PIECE_BYTES = 64 << 10;
 
     private final ServerSocket listening;
     private final int targetPort;
     private final Dialer dialer;
-    private final Set<Socket> open = ConcurrentHashMap.newKeySet();
-    private final ReentrantLock lock = new ReentrantLock();
-    private final Condition changed = lock.newCondition();
-    private final Set<String> cut = ConcurrentHashMap.newKeySet();
+    private final Set<Link> open = new HashSet<>();
+    private final Set<Link> dropped = new HashSet<>();
+    private final Set<String> cut = new HashSet<>();
+    private boolean refusing;
     private volatile boolean closed;
 
     /**
@@ -52,111 +76,120 @@ public final class LinkProxy implements AutoCloseable {
         Thread.ofVirtual().name("proxy-" + port).start(this::accept);
     }
 
+    /** Listens on any port of loopback. All connections belong to the member with the empty name. */
+    public LinkProxy(int targetPort) throws IOException {
+        this(0, targetPort, (_, _) -> null);
+    }
+
     /** Returns the port to connect to. */
     public int port() {
         return listening.getLocalPort();
     }
 
     /** Cuts the links that {@code member} has opened or will open to this proxy. */
-    public void cut(String member) {
+    public synchronized void cut(String member) {
         cut.add(member);
     }
 
-    /** Restores all links. */
-    public void heal() {
+    /**
+     * Breaks all open connections, and closes new ones until {@link #heal}.
+     *
+     * @param ends the ends that see their connection close; the others receive nothing any more
+     */
+    public synchronized void drop(Ends ends) {
+        refusing = true;
+        dropped.addAll(open);
+        open.forEach(link -> link.close(ends));
+    }
+
+    /** Restores all links that are cut, and closes the remaining ends of those that were dropped. */
+    public synchronized void heal() {
+        refusing = false;
         cut.clear();
-        lock.lock();
-        try {
-            changed.signalAll();
-        } finally {
-            lock.unlock();
-        }
+        dropped.forEach(link -> link.close(Ends.BOTH));
+        dropped.clear();
+        notifyAll();
     }
 
     private void accept() {
         while (!closed) {
             try {
-                Socket from = listening.accept();
-                open.add(from);
-                Thread.ofVirtual().start(() -> link(from));
+                Link link = new Link(listening.accept(), new Socket());
+                if (admit(link)) {
+                    Thread.ofVirtual().start(() -> forward(link));
+                }
             } catch (IOException e) {
                 return; // closed
             }
         }
     }
 
-    private void link(Socket from) {
-        String member = dialer.of(from.getPort(), port());
-        String name = member == null ? "" : member;
-        Socket to = new Socket();
-        open.add(to);
+    private synchronized boolean admit(Link link) {
+        if (refusing || closed) {
+            link.close(Ends.BOTH);
+            return false;
+        }
+        return open.add(link);
+    }
+
+    private void forward(Link link) {
+        String name = Objects.requireNonNullElse(dialer.of(link.from.getPort(), port()), "");
         try {
-            awaitPassage(name);
-            to.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), targetPort), 1_000);
-            from.setTcpNoDelay(true);
-            to.setTcpNoDelay(true);
-            Thread back = Thread.ofVirtual().start(() -> pump(name, to, from));
-            pump(name, from, to);
-            back.join();
+            awaitPassage(name, link);
+            link.to.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), targetPort), 1_000);
+            link.from.setTcpNoDelay(true);
+            link.to.setTcpNoDelay(true);
+            Thread.ofVirtual().start(() -> pump(name, link, link.to, link.from));
+            pump(name, link, link.from, link.to);
         } catch (IOException e) {
-            close(from); // nobody listens there, so the peer sees what it would see without a proxy
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } finally {
-            close(from);
-            close(to);
-            open.remove(from);
-            open.remove(to);
+            end(link); // nobody listens there, so the peer sees what it would see without a proxy
         }
     }
 
-    private void pump(String name, Socket from, Socket to) {
+    private void pump(String name, Link link, Socket from, Socket to) {
         byte[] piece = new byte[PIECE_BYTES];
         try {
             InputStream in = from.getInputStream();
             OutputStream out = to.getOutputStream();
             for (int read = in.read(piece); read >= 0; read = in.read(piece)) {
-                awaitPassage(name);
+                awaitPassage(name, link);
                 out.write(piece, 0, read);
-                out.flush();
             }
-            awaitPassage(name);
+            awaitPassage(name, link);
         } catch (IOException e) {
             // One end has closed; the other one is closed below.
+        }
+        end(link);
+    }
+
+    private synchronized void awaitPassage(String name, Link link) throws InterruptedIOException {
+        try {
+            while (cut.contains(name) || dropped.contains(link)) {
+                wait();
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        }
-        close(from);
-        close(to);
-    }
-
-    private void awaitPassage(String name) throws InterruptedException {
-        if (!cut.contains(name)) {
-            return;
-        }
-        lock.lock();
-        try {
-            while (cut.contains(name) && !closed) {
-                changed.await();
-            }
-        } finally {
-            lock.unlock();
+            throw new InterruptedIOException();
         }
     }
 
-    private static void close(Socket socket) {
-        try {
-            socket.close();
-        } catch (IOException e) {
-            // Nobody uses the socket any more.
+    private synchronized void end(Link link) {
+        open.remove(link);
+        if (!dropped.contains(link)) {
+            link.close(Ends.BOTH);
         }
     }
 
     @Override
-    public void close() throws IOException {
+    public String toString() {
+        return "the proxy to port " + targetPort;
+    }
+
+    @Override
+    public synchronized void close() throws IOException {
         closed = true;
-        listening.close();
+        drop(Ends.BOTH);
         heal();
-        open.forEach(LinkProxy::close);
+        listening.close();
     }
 }

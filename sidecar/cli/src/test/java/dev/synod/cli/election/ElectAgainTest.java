@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.synod.cli.Run;
-import dev.synod.cli.values.Relay;
 import dev.synod.testkit.SynodExtension;
+import dev.synod.testkit.link.LinkProxy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -98,19 +98,19 @@ final class ElectAgainTest {
     @Test
     void theCommandIsNotRestartedWhileTheSidecarIsDown() throws Exception {
         String endpoint = endpoint();
-        Relay relay = new Relay(Integer.parseInt(endpoint.substring(endpoint.lastIndexOf(':') + 1)));
+        LinkProxy proxy = new LinkProxy(Integer.parseInt(endpoint.substring(endpoint.lastIndexOf(':') + 1)));
         Path processes = folder.resolve("processes");
         CompletableFuture<Run> run = started(() -> Run.of("elect", "gone", "--id", "a", "--again", "--ttl",
-                "6s", "--timeout", "20s", "--endpoint", relay.endpoint(), "--", "sh", "-c",
+                "6s", "--timeout", "20s", "--endpoint", "127.0.0.1:" + proxy.port(), "--", "sh", "-c",
                 "echo $$ >> " + processes + "; exec sleep 600"));
         await().atMost(Duration.ofSeconds(60)).until(() -> !numbersIn(processes).isEmpty());
-        relay.close();
-        relay.silenceWhatIsOpen();
+        proxy.drop(LinkProxy.Ends.NONE);
         await().atMost(Duration.ofSeconds(60)).until(
                 () -> numbersIn(processes).stream().allMatch(each -> ProcessHandle.of(each).isEmpty()));
         int starts = numbersIn(processes).size();
         await().during(Duration.ofSeconds(1))
                 .until(() -> numbersIn(processes).size() == starts && !run.isDone());
+        proxy.close();
     }
 
     @Test

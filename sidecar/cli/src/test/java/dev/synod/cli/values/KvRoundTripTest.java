@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.synod.admin.output.Output;
 import dev.synod.cli.Run;
 import dev.synod.testkit.SynodExtension;
+import dev.synod.testkit.link.LinkProxy;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
@@ -73,16 +74,16 @@ final class KvRoundTripTest {
     void watchesOfValuesAndElectionsEndWhenTheSidecarIsSilent() throws Exception {
         CompletableFuture<Run> watch = new CompletableFuture<>();
         CompletableFuture<Run> observed = new CompletableFuture<>();
-        try (Relay relay = new Relay(port())) {
+        try (LinkProxy proxy = new LinkProxy(port())) {
+            String proxied = "127.0.0.1:" + proxy.port();
             ByteArrayOutputStream values = new ByteArrayOutputStream();
             ByteArrayOutputStream leaders = new ByteArrayOutputStream();
-            started(watch, values, "kv", "watch", "w/", "--prefix", "--from", "1", "--endpoint",
-                    relay.endpoint());
-            started(observed, leaders, "elect", "observe", "e", "--endpoint", relay.endpoint());
+            started(watch, values, "kv", "watch", "w/", "--prefix", "--from", "1", "--endpoint", proxied);
+            started(observed, leaders, "elect", "observe", "e", "--endpoint", proxied);
             assertThat(Run.of("kv", "put", "w/a", "1", "--endpoint", endpoint()).status()).isZero();
             await().until(() -> values.toString(StandardCharsets.UTF_8).contains("w/a = 1"));
             await().until(() -> leaders.toString(StandardCharsets.UTF_8).contains("no leader"));
-            relay.silenceWhatIsOpen();
+            proxy.drop(LinkProxy.Ends.NONE);
             Run ended = watch.get(60, TimeUnit.SECONDS);
             assertThat(ended.status()).isEqualTo(69);
             assertThat(ended.err()).contains("has sent nothing for 15 s", "--from ").hasLineCount(1);
