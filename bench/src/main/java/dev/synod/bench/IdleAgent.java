@@ -2,7 +2,7 @@ package dev.synod.bench;
 
 import dev.synod.bench.cluster.Client;
 import dev.synod.bench.cluster.SynodCluster;
-import dev.synod.launcher.MemberProcess;
+import dev.synod.launcher.SidecarProcess;
 import java.time.Duration;
 
 /** Measures an agent whose application has made a few calls, and then only keeps its session. */
@@ -15,7 +15,7 @@ final class IdleAgent {
 
     /** Adds the private and the resident memory of a new agent. */
     static void measure(SynodCluster cluster, Figures figures) throws Exception {
-        try (MemberProcess agent = cluster.startAgent(); Client client = cluster.connect(agent)) {
+        try (SidecarProcess agent = cluster.startAgent(); Client client = cluster.connect(agent)) {
             for (int i = 0; i < CALLS; i++) {
                 client.write("agent", LoadRun.VALUE).join();
                 client.read("agent").join();

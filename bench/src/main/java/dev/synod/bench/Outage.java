@@ -2,7 +2,7 @@ package dev.synod.bench;
 
 import dev.synod.bench.cluster.Client;
 import dev.synod.bench.cluster.Cluster;
-import dev.synod.launcher.Patience;
+import dev.synod.launcher.Await;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -142,7 +142,7 @@ final class Outage {
 
     static int awaitLeader(Cluster cluster) {
         int[] leader = {-1};
-        Patience.await("a leader of " + cluster.name(), () -> {
+        Await.until("a leader of " + cluster.name(), () -> {
             leader[0] = IntStream.range(0, cluster.members()).filter(cluster::leads).findFirst().orElse(-1);
             return leader[0] >= 0;
         });
@@ -153,7 +153,7 @@ final class Outage {
     static void awaitServing(Cluster cluster) {
         for (int i = 0; i < cluster.members(); i++) {
             int member = i;
-            Patience.await("member " + member + " of " + cluster.name() + " to serve", PROBE_PAUSE,
+            Await.until("member " + member + " of " + cluster.name() + " to serve", PROBE_PAUSE,
                     () -> cluster.serves(member));
         }
     }

@@ -10,7 +10,8 @@ import dev.synod.client.ValueChange;
 import dev.synod.client.ValueListener;
 import dev.synod.launcher.Credentials;
 import dev.synod.launcher.Distribution;
-import dev.synod.launcher.MemberProcess;
+import dev.synod.launcher.SidecarProcess;
+import dev.synod.launcher.SidecarProcess.Port;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -54,8 +55,8 @@ public final class SynodCluster implements Cluster {
 
     private final String name;
     private final String version;
-    private final List<MemberProcess> members = new ArrayList<>();
-    private final MemberProcess agent;
+    private final List<SidecarProcess> members = new ArrayList<>();
+    private final SidecarProcess agent;
     private final Optional<Path> token;
     private final int zooKeeperPort;
 
@@ -91,11 +92,11 @@ public final class SynodCluster implements Cluster {
             }
             Path started = work.resolve("started-" + i);
             OwnUser.writeProgram(started.resolve("bin/synod"), command);
-            members.add(new MemberProcess(Distribution.in(started.toString()), work.resolve("member-" + i),
+            members.add(new SidecarProcess(Distribution.in(started.toString()), work.resolve("member-" + i),
                     settings.credentials(), own));
         }
-        agent = new MemberProcess(distribution, work.resolve("agent"), settings.credentials(),
-                MemberProcess.agentFlags(members));
+        agent = new SidecarProcess(distribution, work.resolve("agent"), settings.credentials(),
+                SidecarProcess.agentFlags(members));
     }
 
     private static boolean hasFlag(Path home, String flag) throws IOException {
@@ -133,8 +134,8 @@ public final class SynodCluster implements Cluster {
         for (int i = 0; i < members.size(); i++) {
             start(i);
         }
-        members.forEach(MemberProcess::awaitStarted);
-        MemberProcess.formCluster(members);
+        members.forEach(SidecarProcess::awaitStarted);
+        SidecarProcess.formCluster(members);
     }
 
     @Override
@@ -149,7 +150,8 @@ public final class SynodCluster implements Cluster {
 
     @Override
     public boolean serves(int member) {
-        return Question.http(members.get(member).probesPort(), "/healthz/ready").answer().contains(" 200 ");
+        return Question.http(members.get(member).port(Port.PROBES), "/healthz/ready").answer()
+                .contains(" 200 ");
     }
 
     @Override
@@ -159,13 +161,13 @@ public final class SynodCluster implements Cluster {
 
     @Override
     public long syncs(int member) throws IOException {
-        return (long) Question.http(members.get(member).probesPort(), "/metrics")
+        return (long) Question.http(members.get(member).port(Port.PROBES), "/metrics")
                 .number("synod_wal_sync_seconds_count");
     }
 
     @Override
     public Map<Counter, Double> counters(int member) throws IOException {
-        String metrics = Question.http(members.get(member).probesPort(), "/metrics").answer();
+        String metrics = Question.http(members.get(member).port(Port.PROBES), "/metrics").answer();
         Map<Counter, Double> counters = new EnumMap<>(Counter.class);
         counters.put(Counter.SYNCS, (double) syncs(member));
         counters.put(Counter.PROMOTED_BYTES,
@@ -179,7 +181,7 @@ public final class SynodCluster implements Cluster {
     }
 
     /** Starts an agent of the members, and waits until it is ready. The caller closes it. */
-    public MemberProcess startAgent() throws IOException {
+    public SidecarProcess startAgent() throws IOException {
         agent.start(new Distribution.Start.Shipped());
         agent.awaitReady();
         return agent;
@@ -201,7 +203,7 @@ public final class SynodCluster implements Cluster {
     }
 
     /** Connects a client to a member or an agent. */
-    public Client connect(MemberProcess sidecar) {
+    public Client connect(SidecarProcess sidecar) {
         Coordination.Builder builder = Coordination.builder().endpoint(sidecar.endpoint())
                 .connectTimeout(PATIENCE).callTimeout(PATIENCE);
         token.ifPresent(builder::tokenFile);
@@ -238,7 +240,7 @@ public final class SynodCluster implements Cluster {
 
     @Override
     public void close() {
-        members.forEach(MemberProcess::close);
+        members.forEach(SidecarProcess::close);
         agent.close();
     }
 

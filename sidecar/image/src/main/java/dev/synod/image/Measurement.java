@@ -1,10 +1,10 @@
 package dev.synod.image;
 
+import dev.synod.launcher.Await;
 import dev.synod.launcher.Certificate;
-import dev.synod.launcher.Distribution.Start;
 import dev.synod.launcher.Distribution;
-import dev.synod.launcher.MemberProcess;
-import dev.synod.launcher.Patience;
+import dev.synod.launcher.Distribution.Start;
+import dev.synod.launcher.SidecarProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,11 +59,11 @@ public final class Measurement {
     private void run(Path work) throws IOException, InterruptedException, GeneralSecurityException {
         Seen with = new Seen(new Start.Shipped());
         Seen without = new Seen(new Start.Uncached());
-        try (MemberProcess member =
-                new MemberProcess(distribution, work.resolve("alone"), Certificate.make(work), List.of())) {
+        try (SidecarProcess member =
+                new SidecarProcess(distribution, work.resolve("alone"), Certificate.make(work), List.of())) {
             member.start(with.start());
             member.awaitStarted();
-            MemberProcess.formCluster(List.of(member));
+            SidecarProcess.formCluster(List.of(member));
             try (Application application = new Application(member.endpoint())) {
                 application.write(WRITES_BEFORE);
             }
@@ -78,7 +78,7 @@ public final class Measurement {
         print(with, without);
     }
 
-    private void observe(MemberProcess member, Seen seen) throws IOException, InterruptedException {
+    private void observe(SidecarProcess member, Seen seen) throws IOException, InterruptedException {
         member.start(seen.start());
         seen.seconds().add(member.awaitReady() / 1e9);
         seen.readyMib().add(member.residentMib());
@@ -96,7 +96,7 @@ public final class Measurement {
         long began = System.nanoTime();
         Process running = distribution.synodctl(start, List.of("--version"))
                 .redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
-        if (!running.waitFor(Patience.LONG.toSeconds(), TimeUnit.SECONDS) || running.exitValue() != 0) {
+        if (!running.waitFor(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS) || running.exitValue() != 0) {
             throw new IllegalStateException("synodctl --version failed");
         }
         return System.nanoTime() - began;

@@ -1,11 +1,11 @@
 package dev.synod.image;
 
+import dev.synod.launcher.Await;
 import dev.synod.launcher.Certificate;
 import dev.synod.launcher.Credentials;
-import dev.synod.launcher.Distribution.Start;
 import dev.synod.launcher.Distribution;
-import dev.synod.launcher.MemberProcess;
-import dev.synod.launcher.Patience;
+import dev.synod.launcher.Distribution.Start;
+import dev.synod.launcher.SidecarProcess;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -57,19 +57,20 @@ public final class Training {
     private void run(Path sidecarCache, Path agentCache, Path synodctlCache)
             throws IOException, InterruptedException, GeneralSecurityException {
         Credentials credentials = Certificate.make(Files.createDirectories(work));
-        try (MemberProcess first = new MemberProcess(distribution, work.resolve("first"), credentials, FLAGS);
-                MemberProcess second =
-                        new MemberProcess(distribution, work.resolve("second"), credentials, FLAGS);
-                MemberProcess third =
-                        new MemberProcess(distribution, work.resolve("third"), credentials, FLAGS);
-                MemberProcess agent = new MemberProcess(distribution, work.resolve("agent"), credentials,
-                        MemberProcess.agentFlags(List.of(first, second, third)))) {
-            List<MemberProcess> members = List.of(first, second, third);
-            for (MemberProcess member : members) {
+        try (SidecarProcess first =
+                new SidecarProcess(distribution, work.resolve("first"), credentials, FLAGS);
+                SidecarProcess second =
+                        new SidecarProcess(distribution, work.resolve("second"), credentials, FLAGS);
+                SidecarProcess third =
+                        new SidecarProcess(distribution, work.resolve("third"), credentials, FLAGS);
+                SidecarProcess agent = new SidecarProcess(distribution, work.resolve("agent"), credentials,
+                        SidecarProcess.agentFlags(List.of(first, second, third)))) {
+            List<SidecarProcess> members = List.of(first, second, third);
+            for (SidecarProcess member : members) {
                 member.start(new Start.Uncached());
             }
-            members.forEach(MemberProcess::awaitStarted);
-            MemberProcess.formCluster(members);
+            members.forEach(SidecarProcess::awaitStarted);
+            SidecarProcess.formCluster(members);
             try (Application application = new Application(first.endpoint())) {
                 application.write(WRITES);
             }
@@ -78,16 +79,16 @@ public final class Training {
             say("the sidecar: it follows, leads, serves, and ends");
             first.start(new Start.Training(sidecarCache));
             first.awaitReady();
-            MemberProcess.makeLeader(first, members);
+            SidecarProcess.makeLeader(first, members);
             try (Application application = new Application(first.endpoint())) {
                 application.useEverything();
                 application.write(WRITES);
-                MemberProcess.makeLeader(second, members);
+                SidecarProcess.makeLeader(second, members);
                 application.useEverything();
                 application.write(WRITES / 4);
             }
             second.handle().destroyForcibly(); // or the first failure of a leader would load classes
-            Patience.await("another leader; see the logs in " + work, () -> first.leads() || third.leads());
+            Await.until("another leader; see the logs in " + work, () -> first.leads() || third.leads());
             first.awaitReady();
             if (!first.scrape()) {
                 throw new IllegalStateException("the member returned no metrics");
@@ -98,7 +99,7 @@ public final class Training {
             trainSynodctl(first, synodctlCache);
             say("writing the cache of the sidecar");
             first.end();
-            Patience.await("the agent to end; see " + agent.log(), () -> agent.exitStatus() != null);
+            Await.until("the agent to end; see " + agent.log(), () -> agent.exitStatus() != null);
             agent.end(); // checks its status
             for (Path cache : List.of(sidecarCache, agentCache, synodctlCache)) {
                 if (!Files.isRegularFile(cache)) {
@@ -110,7 +111,8 @@ public final class Training {
     }
 
     /** The agent writes its cache while the training continues. */
-    private static void trainAgent(MemberProcess agent, Path cache) throws IOException, InterruptedException {
+    private static void trainAgent(SidecarProcess agent, Path cache)
+            throws IOException, InterruptedException {
         agent.start(new Start.Training(cache));
         agent.awaitReady();
         try (Application application = new Application(agent.endpoint())) {
@@ -120,13 +122,13 @@ public final class Training {
         agent.handle().destroy();
     }
 
-    private void trainSynodctl(MemberProcess through, Path cache) throws IOException, InterruptedException {
+    private void trainSynodctl(SidecarProcess through, Path cache) throws IOException, InterruptedException {
         File log = work.resolve("synodctl.log").toFile();
         ProcessBuilder synodctl = distribution.synodctl(new Start.Training(cache),
                 List.of("lock", "training/synodctl", "--", "true"));
         synodctl.environment().put("SYNOD_ENDPOINT", through.endpoint());
         Process running = synodctl.redirectErrorStream(true).redirectOutput(log).start();
-        if (!running.waitFor(Patience.LONG.toSeconds(), TimeUnit.SECONDS) || running.exitValue() != 0) {
+        if (!running.waitFor(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS) || running.exitValue() != 0) {
             running.destroyForcibly();
             throw new IllegalStateException("synodctl failed; see " + log);
         }

@@ -5,13 +5,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.synod.client.Coordination;
 import dev.synod.client.CoordinationException;
 import dev.synod.client.KeyRange;
-import dev.synod.faults.Sidecar.Port;
 import dev.synod.e2e.judge.Moment;
 import dev.synod.e2e.judge.Shown;
 import dev.synod.e2e.judge.Stored;
 import dev.synod.e2e.workload.Application;
 import dev.synod.e2e.workload.ZooKeeperApi;
-import dev.synod.launcher.Patience;
+import dev.synod.launcher.Await;
+import dev.synod.launcher.SidecarProcess;
+import dev.synod.launcher.SidecarProcess.Port;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -51,8 +52,8 @@ final class Applications {
 
     Applications(Cluster cluster) throws IOException {
         this.cluster = cluster;
-        List<Sidecar> members = cluster.members;
-        List<Sidecar> agents = cluster.agents;
+        List<SidecarProcess> members = cluster.members;
+        List<SidecarProcess> agents = cluster.agents;
         java("grpc-member-0", 10, at(Port.NATIVE, members.get(0)));
         java("grpc-member-1", 4, at(Port.NATIVE, members.get(1)));
         java("grpc-forwarded-member-2", 10, cluster.forwarded(members.get(2), Port.NATIVE));
@@ -68,12 +69,12 @@ final class Applications {
         zookeeper("zookeeper-forwarded-agent-1", cluster.forwarded(agents.get(1), Port.ZOOKEEPER));
     }
 
-    private static String at(Port port, Sidecar... sidecars) {
+    private static String at(Port port, SidecarProcess... sidecars) {
         return String.join(",", List.of(sidecars).stream().map(each -> each.address(port)).toList());
     }
 
     private String ofMembers(Port port) {
-        return at(port, cluster.members.toArray(Sidecar[]::new));
+        return at(port, cluster.members.toArray(SidecarProcess[]::new));
     }
 
     private void java(String name, int ttlSeconds, String endpoint) {
@@ -124,7 +125,7 @@ final class Applications {
         for (List<Application> group : List.of(running, observers)) {
             group.forEach(Application::stop);
             for (Application application : group) {
-                application.awaitEnd(Patience.LONG);
+                application.awaitEnd(Await.TIMEOUT);
             }
             group.clear();
         }

@@ -1,7 +1,9 @@
 package dev.synod.faults;
 
-import dev.synod.testkit.link.LinkProxy.Ends;
+import dev.synod.launcher.Distribution;
+import dev.synod.launcher.SidecarProcess;
 import dev.synod.testkit.link.LinkProxy;
+import dev.synod.testkit.link.LinkProxy.Ends;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,7 +39,7 @@ final class Injector {
     private final Map<Fault, Integer> injected = new EnumMap<>(Fault.class);
     private final List<Step> steps = new ArrayList<>();
     /** The sidecars whose processes no fault of the current pair signals. */
-    private final List<Sidecar> free = new ArrayList<>();
+    private final List<SidecarProcess> free = new ArrayList<>();
 
     Injector(Cluster cluster, long seed, Consumer<String> log) {
         this.cluster = cluster;
@@ -55,7 +57,7 @@ final class Injector {
         steps.clear();
         free.clear();
         free.addAll(cluster.sidecars());
-        Sidecar leader = cluster.leader().orElse(cluster.members.getFirst());
+        SidecarProcess leader = cluster.leader().orElse(cluster.members.getFirst());
         Fault first = draw();
         plan(first, 0, leader);
         if (first != Fault.KILL_ALL_MEMBERS && !deck.isEmpty() && deck.getLast() != Fault.KILL_ALL_MEMBERS) {
@@ -70,7 +72,7 @@ final class Injector {
             step.action().run();
         }
         // Otherwise a slow machine kills processes faster than they start, and nothing else is tested.
-        cluster.awaitListening();
+        cluster.awaitStarted();
         Thread.sleep(Duration.ofMillis(random.nextInt(CALM_MILLIS_MAX)));
     }
 
@@ -82,22 +84,22 @@ final class Injector {
         return deck.removeLast();
     }
 
-    private void plan(Fault fault, long from, Sidecar leader) {
+    private void plan(Fault fault, long from, SidecarProcess leader) {
         injected.merge(fault, 1, Integer::sum);
         boolean isLong = random.nextInt(4) == 0;
         long until = from + random.nextInt(isLong ? SHORT_MILLIS_MAX : MILLIS_MIN,
                 isLong ? LONG_MILLIS_MAX : SHORT_MILLIS_MAX);
         Random details = new Random(random.nextLong()); // so that the leader changes no later fault
-        Sidecar member =
+        SidecarProcess member =
                 details.nextInt(4) == 0 && free.contains(leader) ? leader : pick(details, cluster.members);
-        Sidecar agent = pick(details, cluster.agents);
-        Sidecar any = details.nextBoolean() ? member : agent;
+        SidecarProcess agent = pick(details, cluster.agents);
+        SidecarProcess any = details.nextBoolean() ? member : agent;
         switch (fault) {
             case KILL_MEMBER -> kill(member, from, until);
             case KILL_ALL_MEMBERS -> cluster.members.forEach(each -> kill(each, from, until));
             case KILL_AGENT -> kill(agent, from, until);
             case STOP_SIDECAR -> {
-                steps.add(new Step(from, "stop " + any, any::terminate));
+                steps.add(new Step(from, "stop " + any, () -> signal(any, "TERM")));
                 startAgain(any, until);
             }
             case PAUSE_MEMBER -> pause(member, from, until);
@@ -110,7 +112,7 @@ final class Injector {
             case ISOLATE_MEMBER -> isolate(member, from, until);
             case ISOLATE_AGENT -> isolate(agent, from, until);
             case CUT_TWO_WAYS -> {
-                Sidecar other = others(member).get(details.nextInt(others(member).size()));
+                SidecarProcess other = others(member).get(details.nextInt(others(member).size()));
                 cut(List.of(member), List.of(other), from, until);
                 cut(List.of(other), List.of(member), from, until);
             }
@@ -127,47 +129,54 @@ final class Injector {
             case BREAK_CONNECTIONS -> {
                 for (LinkProxy proxy : cluster.proxies) {
                     Ends ends = List.of(Ends.BOTH, Ends.TARGET, Ends.DIALER).get(details.nextInt(3));
-                    steps.add(new Step(from, "close %s at %s".formatted(ends, proxy), () -> proxy.drop(ends)));
+                    steps.add(new Step(from, "close %s at %s".formatted(ends, proxy),
+                            () -> proxy.drop(ends)));
                     steps.add(new Step(until, "repair " + proxy, proxy::heal));
                 }
             }
         }
     }
 
-    private Sidecar pick(Random details, List<Sidecar> among) {
-        List<Sidecar> possible = among.stream().filter(free::contains).toList();
+    private SidecarProcess pick(Random details, List<SidecarProcess> among) {
+        List<SidecarProcess> possible = among.stream().filter(free::contains).toList();
         return possible.get(details.nextInt(possible.size()));
     }
 
-    private List<Sidecar> others(Sidecar sidecar) {
+    private List<SidecarProcess> others(SidecarProcess sidecar) {
         return cluster.sidecars().stream().filter(each -> !each.equals(sidecar)).toList();
     }
 
-    private void kill(Sidecar sidecar, long from, long until) {
-        steps.add(new Step(from, "kill " + sidecar, () -> sidecar.running().destroyForcibly()));
+    private void kill(SidecarProcess sidecar, long from, long until) {
+        steps.add(new Step(from, "kill " + sidecar, () -> signal(sidecar, "KILL")));
         startAgain(sidecar, until);
     }
 
-    private void startAgain(Sidecar sidecar, long at) {
+    private void startAgain(SidecarProcess sidecar, long at) {
         free.remove(sidecar);
         steps.add(new Step(at, "start " + sidecar, () -> {
             sidecar.kill();
-            sidecar.start();
+            sidecar.start(new Distribution.Start.Shipped());
         }));
     }
 
-    private void pause(Sidecar sidecar, long from, long until) {
+    private void pause(SidecarProcess sidecar, long from, long until) {
         free.remove(sidecar);
-        steps.add(new Step(from, "pause " + sidecar, () -> sidecar.signal("STOP")));
-        steps.add(new Step(until, "continue " + sidecar, () -> sidecar.signal("CONT")));
+        steps.add(new Step(from, "pause " + sidecar, () -> signal(sidecar, "STOP")));
+        steps.add(new Step(until, "continue " + sidecar, () -> signal(sidecar, "CONT")));
     }
 
-    private void isolate(Sidecar sidecar, long from, long until) {
+    private static void signal(SidecarProcess sidecar, String signal)
+            throws IOException, InterruptedException {
+        sidecar.checkAlive(); // only a fault may end a process
+        Programs.run("", "sh", "-c", "kill -s %s %s".formatted(signal, sidecar.handle().pid()));
+    }
+
+    private void isolate(SidecarProcess sidecar, long from, long until) {
         cut(List.of(sidecar), others(sidecar), from, until);
         cut(others(sidecar), List.of(sidecar), from, until);
     }
 
-    private void cut(List<Sidecar> senders, List<Sidecar> receivers, long from, long until) {
+    private void cut(List<SidecarProcess> senders, List<SidecarProcess> receivers, long from, long until) {
         List<String> matches = new ArrayList<>();
         senders.forEach(sender -> receivers.forEach(to -> matches.addAll(PacketFilter.between(sender, to))));
         drop("from %s to %s".formatted(senders, receivers), matches, from, until);

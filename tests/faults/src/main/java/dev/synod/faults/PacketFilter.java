@@ -1,6 +1,7 @@
 package dev.synod.faults;
 
-import dev.synod.faults.Sidecar.Port;
+import dev.synod.launcher.SidecarProcess;
+import dev.synod.launcher.SidecarProcess.Port;
 import java.io.IOException;
 import java.net.NetworkInterface;
 import java.util.ArrayList;
@@ -33,13 +34,13 @@ final class PacketFilter {
     }
 
     /** Matches the packets from one sidecar to another, on the connections of both. */
-    static List<String> between(Sidecar from, Sidecar to) {
+    static List<String> between(SidecarProcess from, SidecarProcess to) {
         return List.of("ip daddr %s tcp dport %s".formatted(from.dialled(), to.port(Port.PEERS)),
                 "ip saddr %s tcp sport %s".formatted(to.dialled(), from.port(Port.PEERS)));
     }
 
     /** Matches the packets from applications to a sidecar ({@code dport}), or back ({@code sport}). */
-    static String ofApplications(Sidecar sidecar, String direction) {
+    static String ofApplications(SidecarProcess sidecar, String direction) {
         return "tcp %s { %s, %s, %s }".formatted(direction, sidecar.port(Port.NATIVE),
                 sidecar.port(Port.HTTP), sidecar.port(Port.ZOOKEEPER));
     }

@@ -7,7 +7,7 @@ import dev.synod.coordination.v1.KeyRange;
 import dev.synod.coordination.v1.PutValueRequest;
 import dev.synod.coordination.v1.PutValueResponse;
 import dev.synod.coordination.v1.ValueServiceGrpc;
-import dev.synod.launcher.MemberProcess;
+import dev.synod.launcher.SidecarProcess;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
@@ -37,12 +37,12 @@ final class Calls implements AutoCloseable {
     private final List<ManagedChannel> channels = new ArrayList<>();
 
     /** Opens {@code count} connections to a member. */
-    Calls(MemberProcess member, int connections) {
+    Calls(SidecarProcess member, int connections) {
         this(member, connections, WINDOW_BYTES);
     }
 
     /** Opens connections of clients that buffer at most {@code windowBytes} of an unread answer. */
-    Calls(MemberProcess member, int connections, int windowBytes) {
+    Calls(SidecarProcess member, int connections, int windowBytes) {
         for (int i = 0; i < connections; i++) {
             channels.add(NettyChannelBuilder
                     .forTarget(member.endpoint(), InsecureChannelCredentials.create())

@@ -1,6 +1,7 @@
 package dev.synod.floods;
 
-import dev.synod.launcher.MemberProcess;
+import dev.synod.launcher.SidecarProcess;
+import dev.synod.launcher.SidecarProcess.Port;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -52,11 +53,11 @@ final class ConnectionFloods {
     }
 
     private static void httpReads(Members members, Tally tally) throws IOException, InterruptedException {
-        MemberProcess target = members.target();
+        SidecarProcess target = members.target();
         try (Calls calls = new Calls(target, 1)) {
             calls.write("flood/http", Calls.random(700_000));
         }
-        try (Socket socket = connect(target.httpPort())) {
+        try (Socket socket = connect(target.port(Port.HTTP))) {
             socket.setSoTimeout((int) TimeUnit.SECONDS.toMillis(20));
             for (int i = 0; i < HTTP_READS; i++) {
                 socket.getOutputStream().write(get("/v1/values/flood/http"));
@@ -157,17 +158,17 @@ final class ConnectionFloods {
     private static void probes(Members members, Tally tally) throws IOException, InterruptedException {
         List<Socket> sockets = new ArrayList<>();
         try {
-            for (MemberProcess member : members.flooded()) {
+            for (SidecarProcess member : members.flooded()) {
                 for (int i = 0; i < 8; i++) {
-                    Socket socket = connect(member.probesPort());
+                    Socket socket = connect(member.port(Port.PROBES));
                     sockets.add(socket);
                     Thread.ofVirtual().start(() -> askForever(socket));
                 }
             }
             for (int second = 0; second < 6; second++) {
-                for (MemberProcess member : members.flooded()) {
+                for (SidecarProcess member : members.flooded()) {
                     for (int i = 0; i < 64; i++) {
-                        Socket socket = connect(member.probesPort());
+                        Socket socket = connect(member.port(Port.PROBES));
                         sockets.add(socket);
                         socket.getOutputStream().write('G');
                         tally.took();

@@ -1,8 +1,8 @@
 package dev.synod.floods;
 
 import com.google.protobuf.ByteString;
-import dev.synod.launcher.MemberProcess;
-import dev.synod.launcher.Patience;
+import dev.synod.launcher.Await;
+import dev.synod.launcher.SidecarProcess;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.time.Duration;
@@ -61,7 +61,7 @@ final class FullState {
         began = System.nanoTime();
         members.killAndStart();
         try (Calls calls = new Calls(members.leader(), 1)) {
-            Patience.await("a read after the restart",
+            Await.until("a read after the restart",
                     () -> isThere(calls, acknowledged.iterator().next()));
             report(began, "after a kill, all members answer again (processor time: %.1f s)".formatted(
                     members.flooded().stream().flatMap(it -> it.handle().info().totalCpuDuration().stream())
@@ -71,7 +71,7 @@ final class FullState {
             inParallel(() -> {
                 Integer key = unread.poll();
                 if (key != null) {
-                    Patience.await("a read", LOOK, () -> isThere(calls, key));
+                    Await.until("a read", LOOK, () -> isThere(calls, key));
                 }
                 return key != null;
             });
@@ -99,7 +99,7 @@ final class FullState {
         try (Calls calls = new Calls(members.leader(), 1)) {
             inParallel(() -> {
                 int number = next.getAndIncrement();
-                Patience.await("a write", LOOK, () -> {
+                Await.until("a write", LOOK, () -> {
                     try {
                         calls.write(key(number), value(number));
                         tally.took();
@@ -132,11 +132,11 @@ final class FullState {
     }
 
     private void catchUp() throws IOException, InterruptedException {
-        MemberProcess leader = members.leader();
+        SidecarProcess leader = members.leader();
         int away = members.flooded().getFirst() == leader ? 1 : 0;
         AtomicInteger writes = new AtomicInteger();
         AtomicBoolean enough = new AtomicBoolean();
-        try (Calls calls = new Calls(leader, 1); MemberProcess newcomer = members.newcomer()) {
+        try (Calls calls = new Calls(leader, 1); SidecarProcess newcomer = members.newcomer()) {
             calls.deletePrefix("state/7/"); // an eighth, as space for the writes
             members.flooded().get(away).kill();
             CompletableFuture<Void> writer = repeat(() -> {
@@ -149,7 +149,7 @@ final class FullState {
                 return !enough.get();
             });
             try {
-                Patience.await("writes", LOOK, () -> writes.get() >= MISSED_BYTES / WRITE_BYTES);
+                Await.until("writes", LOOK, () -> writes.get() >= MISSED_BYTES / WRITE_BYTES);
                 long began = System.nanoTime();
                 members.start(away);
                 awaitCaughtUp("a voter that had missed 12 MiB", members.flooded().get(away), began, writes);
@@ -160,16 +160,16 @@ final class FullState {
                 enough.set(true);
                 writer.join();
             }
-            List<MemberProcess> all = new ArrayList<>(members.members());
+            List<SidecarProcess> all = new ArrayList<>(members.members());
             all.add(newcomer);
-            Patience.await("all members to have the same state", LOOK, () -> all.stream()
-                    .map(MemberProcess::status).map(it -> List.of(it.getAppliedIndex(), it.getDigest()))
+            Await.until("all members to have the same state", LOOK, () -> all.stream()
+                    .map(SidecarProcess::status).map(it -> List.of(it.getAppliedIndex(), it.getDigest()))
                     .distinct().count() == 1);
             checkMemory(all);
         }
     }
 
-    private void awaitCaughtUp(String who, MemberProcess member, long began, AtomicInteger writes) {
+    private void awaitCaughtUp(String who, SidecarProcess member, long began, AtomicInteger writes) {
         int before = writes.get();
         member.awaitStarted();
         // This takes longer with a larger state, so only the time limit of the whole run applies.
@@ -182,9 +182,9 @@ final class FullState {
         }
     }
 
-    private void checkMemory(List<MemberProcess> processes) throws IOException {
+    private void checkMemory(List<SidecarProcess> processes) throws IOException {
         double most = 0;
-        for (MemberProcess process : processes) {
+        for (SidecarProcess process : processes) {
             most = Math.max(most, process.peakMib());
         }
         System.err.printf(Locale.ROOT, "           the highest resident memory was %.0f of %d MiB%n", most,

@@ -1,6 +1,7 @@
 package dev.synod.floods;
 
-import dev.synod.launcher.MemberProcess;
+import dev.synod.launcher.SidecarProcess;
+import dev.synod.launcher.SidecarProcess.Port;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -36,8 +37,8 @@ final class Liveness implements AutoCloseable {
     private final List<Probe> probes = new ArrayList<>();
     private volatile boolean closed;
 
-    Liveness(MemberProcess member) {
-        port = member.probesPort();
+    Liveness(SidecarProcess member) {
+        port = member.port(Port.PROBES);
         Thread.ofPlatform().name("liveness-" + port).daemon().start(this::run);
     }
 

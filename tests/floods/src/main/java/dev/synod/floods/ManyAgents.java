@@ -1,8 +1,8 @@
 package dev.synod.floods;
 
+import dev.synod.launcher.Await;
 import dev.synod.launcher.Certificate;
-import dev.synod.launcher.MemberProcess;
-import dev.synod.launcher.Patience;
+import dev.synod.launcher.SidecarProcess;
 import dev.synod.node.agent.AgentSettings;
 import dev.synod.node.core.HostPort;
 import dev.synod.node.core.StartException;
@@ -53,7 +53,7 @@ final class ManyAgents {
                 seconds(System.nanoTime() - began));
         print(count + " agents", members.flooded());
 
-        MemberProcess leader = members.leader();
+        SidecarProcess leader = members.leader();
         long killed = System.nanoTime();
         leader.kill();
         await("all sessions to be renewed", 0, agent -> agent.isRenewedAfter(killed));
@@ -84,12 +84,12 @@ final class ManyAgents {
 
     /** Waits until all agents but {@code missingMax} have reached a state or have lost their session. */
     private void await(String what, int missingMax, Predicate<IdleAgent> reached) {
-        Patience.await(what, LOOK, () -> agents.stream()
+        Await.until(what, LOOK, () -> agents.stream()
                 .filter(agent -> agent.loss() == null && !reached.test(agent)).count() <= missingMax);
     }
 
     /** Measures the members for some seconds. */
-    private void print(String phase, List<MemberProcess> running) throws IOException, InterruptedException {
+    private void print(String phase, List<SidecarProcess> running) throws IOException, InterruptedException {
         var processors = new Processors(running);
         List<Duration> before = running.stream().map(ManyAgents::processorTime).toList();
         long began = System.nanoTime();
@@ -97,7 +97,7 @@ final class ManyAgents {
         long took = System.nanoTime() - began;
         List<String> figures = new ArrayList<>();
         for (int i = 0; i < running.size(); i++) {
-            MemberProcess member = running.get(i);
+            SidecarProcess member = running.get(i);
             figures.add(String.format(Locale.ROOT, "%.0f MiB (peak %.0f) and %.2f cores%s",
                     member.residentMib(), member.peakMib(),
                     (double) processorTime(member).minus(before.get(i)).toNanos() / took,
@@ -107,7 +107,7 @@ final class ManyAgents {
                 String.join(", ", figures), processors.percentOfOthers());
     }
 
-    private static Duration processorTime(MemberProcess member) {
+    private static Duration processorTime(SidecarProcess member) {
         return member.handle().info().totalCpuDuration().orElse(Duration.ZERO);
     }
 

@@ -1,16 +1,15 @@
 package dev.synod.floods;
 
+import dev.synod.launcher.Await;
 import dev.synod.launcher.Credentials;
 import dev.synod.launcher.Distribution;
-import dev.synod.launcher.MemberProcess;
-import dev.synod.launcher.Patience;
+import dev.synod.launcher.SidecarProcess;
 import dev.synod.spec.SidecarMemory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /**
  * The flooded cluster of three members, with or without an agent. Not thread-safe, except for methods that
@@ -25,7 +24,7 @@ final class Members implements AutoCloseable {
     private final String cgroups;
     private final boolean hasAgent;
     private final int stateMib;
-    private volatile List<MemberProcess> flooded = List.of();
+    private volatile List<SidecarProcess> flooded = List.of();
     private int clusters;
 
     /**
@@ -45,11 +44,11 @@ final class Members implements AutoCloseable {
     }
 
     /** All three members, and then the agent. */
-    List<MemberProcess> flooded() {
+    List<SidecarProcess> flooded() {
         return flooded;
     }
 
-    List<MemberProcess> members() {
+    List<SidecarProcess> members() {
         return flooded.subList(0, MEMBERS);
     }
 
@@ -59,7 +58,7 @@ final class Members implements AutoCloseable {
     }
 
     /** The process that gets the requests of a flood: the agent, or else the leader. */
-    MemberProcess target() {
+    SidecarProcess target() {
         return hasAgent ? flooded.getLast() : leader();
     }
 
@@ -79,19 +78,19 @@ final class Members implements AutoCloseable {
     }
 
     /** A further member, which does not run yet. The caller closes it. */
-    MemberProcess newcomer() throws IOException {
-        return new MemberProcess(
+    SidecarProcess newcomer() throws IOException {
+        return new SidecarProcess(
                 distribution, work.resolve("cluster-" + clusters).resolve("newcomer"), credentials,
                 List.of());
     }
 
     /** Starts the {@link #newcomer}, and adds it to the cluster. */
-    void join(MemberProcess newcomer) throws IOException {
+    void join(SidecarProcess newcomer) throws IOException {
         start(newcomer, MEMBERS + 1);
         newcomer.join(leader());
     }
 
-    private void start(MemberProcess member, int index) throws IOException {
+    private void start(SidecarProcess member, int index) throws IOException {
         member.start(new Distribution.Start.Sized(stateMib));
         for (String cgroup : capped() ? cgroups.split(" ", -1) : new String[0]) {
             Files.writeString(Path.of(cgroup + index, "cgroup.procs"), String.valueOf(member.handle().pid()));
@@ -109,30 +108,29 @@ final class Members implements AutoCloseable {
         if (flooded.isEmpty() || flooded.stream().anyMatch(member -> member.exitStatus() != null)) {
             renew();
         } else {
-            flooded.forEach(MemberProcess::awaitReady);
+            flooded.forEach(SidecarProcess::awaitReady);
         }
     }
 
     private void renew() throws IOException, InterruptedException {
-        for (MemberProcess member : flooded) {
+        for (SidecarProcess member : flooded) {
             member.kill();
             member.close();
         }
         clusters++;
         Path folder = work.resolve("cluster-" + clusters);
-        List<MemberProcess> all = new ArrayList<>();
+        List<SidecarProcess> all = new ArrayList<>();
         for (int i = 0; i < MEMBERS; i++) {
-            all.add(new MemberProcess(distribution, folder.resolve("member-" + i), credentials, List.of()));
+            all.add(new SidecarProcess(distribution, folder.resolve("member-" + i), credentials, List.of()));
         }
         if (hasAgent) {
-            String addresses = all.stream().map(MemberProcess::peerAddress).collect(Collectors.joining(","));
-            all.add(new MemberProcess(distribution, folder.resolve("agent"), credentials,
-                    List.of("--form", "agent", "--members", addresses)));
+            all.add(new SidecarProcess(distribution, folder.resolve("agent"), credentials,
+                    SidecarProcess.agentFlags(all)));
         }
         flooded = List.copyOf(all);
         startMembers();
-        members().forEach(MemberProcess::awaitStarted);
-        MemberProcess.formCluster(members());
+        members().forEach(SidecarProcess::awaitStarted);
+        SidecarProcess.formCluster(members());
         leader();
         if (hasAgent) {
             start(MEMBERS);
@@ -141,10 +139,10 @@ final class Members implements AutoCloseable {
     }
 
     /** Waits for a leader, and returns it. */
-    MemberProcess leader() {
-        List<MemberProcess> found = new ArrayList<>();
-        Patience.await("a leader", () -> {
-            for (MemberProcess member : members()) {
+    SidecarProcess leader() {
+        List<SidecarProcess> found = new ArrayList<>();
+        Await.until("a leader", () -> {
+            for (SidecarProcess member : members()) {
                 if (member.leads()) {
                     found.add(member);
                     return true;
@@ -157,16 +155,16 @@ final class Members implements AutoCloseable {
 
     /** Kills all three members at once, and starts them again on their volumes. */
     void killAndStart() throws IOException, InterruptedException {
-        for (MemberProcess member : members()) {
+        for (SidecarProcess member : members()) {
             member.kill();
         }
         startMembers();
-        flooded.forEach(MemberProcess::awaitReady);
+        flooded.forEach(SidecarProcess::awaitReady);
         leader();
     }
 
     @Override
     public void close() {
-        flooded.forEach(MemberProcess::close);
+        flooded.forEach(SidecarProcess::close);
     }
 }

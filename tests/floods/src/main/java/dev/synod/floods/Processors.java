@@ -1,6 +1,6 @@
 package dev.synod.floods;
 
-import dev.synod.launcher.MemberProcess;
+import dev.synod.launcher.SidecarProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,13 +21,13 @@ final class Processors {
      */
     private static final List<Integer> OWN = List.of(11, 12, 13, 14);
 
-    private final List<MemberProcess> members;
+    private final List<SidecarProcess> members;
     private final long beganNanos = System.nanoTime();
     private final long busyMillis = busyMillis();
     private final long ownMillis;
 
     /** Starts to measure. These members and this process do not count as others. */
-    Processors(List<MemberProcess> members) throws IOException {
+    Processors(List<SidecarProcess> members) throws IOException {
         this.members = members;
         ownMillis = ownMillis();
     }
@@ -42,7 +42,7 @@ final class Processors {
         String line = Files.readString(Path.of("/proc/self/stat"));
         String[] fields = line.substring(line.lastIndexOf(')') + 2).split(" ", -1);
         long own = OWN.stream().mapToLong(field -> Long.parseLong(fields[field])).sum() * MILLIS_PER_TICK;
-        for (MemberProcess member : members) {
+        for (SidecarProcess member : members) {
             own += member.handle().info().totalCpuDuration().orElse(Duration.ZERO).toMillis();
         }
         return own;

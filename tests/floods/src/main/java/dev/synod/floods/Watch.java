@@ -1,6 +1,6 @@
 package dev.synod.floods;
 
-import dev.synod.launcher.MemberProcess;
+import dev.synod.launcher.SidecarProcess;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,7 +19,7 @@ final class Watch implements AutoCloseable {
     private static final int KILLED = 137;
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    private final List<MemberProcess> flooded;
+    private final List<SidecarProcess> flooded;
     private final boolean capped;
     private final long memoryMib;
     private final boolean endsMembers;
@@ -61,7 +61,7 @@ final class Watch implements AutoCloseable {
     }
 
     private void lookAt(int index) {
-        MemberProcess member = flooded.get(index);
+        SidecarProcess member = flooded.get(index);
         Integer status = member.exitStatus();
         if (status != null) {
             if (!endsMembers) {

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,12 +26,16 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member on loopback: a process of the distribution with its own volume, which can be started several
- * times. Not thread-safe, except for the methods that only read the state of the process.
+ * A member or an agent on loopback: a process of the distribution with its own volume, which can be started
+ * several times. Not thread-safe, except for the methods that only read the state of the process.
  */
-public final class MemberProcess implements AutoCloseable {
+public final class SidecarProcess implements AutoCloseable {
+    /** The ports of a sidecar. */
+    public enum Port {
+        NATIVE, PEERS, ADMIN, PROBES, HTTP, ZOOKEEPER
+    }
+
     private static final long PROBE_SECONDS = 60;
-    private static final int PORTS = 5;
     private static final int PORT_LEAST = 20_000;
     private static final int PORT_MOST = 32_000;
     /** The ports of all members. Those of a member that does not run are not in use, but not free either. */
@@ -42,10 +47,12 @@ public final class MemberProcess implements AutoCloseable {
     private final List<String> flags;
     private final List<Integer> ports;
     private final AdminPort admin;
-    final UUID id = UUID.randomUUID();
+    private final UUID id = UUID.randomUUID();
 
     private volatile @Nullable Process process;
     private long startedNanos;
+    private boolean servesZooKeeper;
+    private @Nullable String dialled;
 
     /**
      * Does not start the process yet.
@@ -53,14 +60,14 @@ public final class MemberProcess implements AutoCloseable {
      * @param folder the folder for the files of this member
      * @param flags more settings
      */
-    public MemberProcess(Distribution distribution, Path folder, Credentials credentials, List<String> flags)
+    public SidecarProcess(Distribution distribution, Path folder, Credentials credentials, List<String> flags)
             throws IOException {
         this.distribution = distribution;
         this.folder = Files.createDirectories(folder);
         this.credentials = credentials;
         this.flags = flags;
         ports = freePorts();
-        admin = credentials.adminPort("127.0.0.1:" + ports.get(2));
+        admin = credentials.adminPort(address(Port.ADMIN));
     }
 
     /**
@@ -70,7 +77,7 @@ public final class MemberProcess implements AutoCloseable {
     private static List<Integer> freePorts() throws IOException {
         List<ServerSocket> sockets = new ArrayList<>();
         try {
-            while (sockets.size() < PORTS) {
+            while (sockets.size() < Port.values().length) {
                 int port = ThreadLocalRandom.current().nextInt(PORT_LEAST, PORT_MOST);
                 if (!CHOSEN.add(port)) {
                     continue;
@@ -90,47 +97,75 @@ public final class MemberProcess implements AutoCloseable {
     }
 
     /** The settings that make a process an agent of these members. */
-    public static List<String> agentFlags(List<MemberProcess> members) {
+    public static List<String> agentFlags(List<SidecarProcess> members) {
         return List.of("--form", "agent", "--members",
-                String.join(",", members.stream().map(MemberProcess::peerAddress).toList()));
+                String.join(",", members.stream().map(SidecarProcess::peerAddress).toList()));
+    }
+
+    /** Opens the port for ZooKeeper's clients at each start from now on. */
+    public void serveZooKeeper() {
+        servesZooKeeper = true;
+    }
+
+    /**
+     * Lets it reach its peers at another IP address of loopback, so that a packet filter can tell its
+     * connections from those of other sidecars. Call this for all sidecars of a cluster before they start,
+     * and only in a separate network namespace, because the port for peers then listens on all addresses.
+     */
+    public void dialPeersAt(String address) throws IOException {
+        Files.writeString(folder.resolve("hosts"),
+                "127.0.0.1 localhost\n%s %s\n".formatted(address, Certificate.HOST));
+        dialled = address;
+    }
+
+    /** The IP address at which it reaches its peers. */
+    public String dialled() {
+        return dialled == null ? "127.0.0.1" : dialled;
+    }
+
+    /** The number of one of its ports. */
+    public int port(Port port) {
+        return ports.get(port.ordinal());
+    }
+
+    /** The address of one of its ports. */
+    public String address(Port port) {
+        return "127.0.0.1:" + port(port);
     }
 
     /** The address for applications. */
     public String endpoint() {
-        return "127.0.0.1:" + ports.get(0);
-    }
-
-    /** The address for probes and metrics. */
-    public int probesPort() {
-        return ports.get(3);
-    }
-
-    /** The address of the HTTP API. */
-    public int httpPort() {
-        return ports.get(4);
+        return address(Port.NATIVE);
     }
 
     /** The address for other members and for agents. */
     public String peerAddress() {
-        return "127.0.0.1:" + ports.get(1);
+        return dialled == null ? address(Port.PEERS) : Certificate.HOST + ":" + port(Port.PEERS);
     }
 
     // ---- the process --------------------------------------------------------------------------------------
 
     /** Starts its process on its volume. */
     public void start(Distribution.Start how) throws IOException {
-        List<String> arguments = new ArrayList<>(List.of(
-                "--volume", folder.resolve("volume").toString(), "--member-name",
-                folder.getFileName().toString(),
-                "--listen-native", endpoint(), "--listen-peers", peerAddress(),
-                "--listen-admin", "127.0.0.1:" + ports.get(2),
-                "--listen-probes", "127.0.0.1:" + ports.get(3),
-                "--listen-http", "127.0.0.1:" + ports.get(4)));
+        List<String> arguments = new ArrayList<>(
+                List.of("--volume", folder.resolve("volume").toString(), "--member-name", toString()));
+        for (Port port : Port.values()) {
+            if (port != Port.ZOOKEEPER || servesZooKeeper) {
+                arguments.add("--listen-" + port.name().toLowerCase(Locale.ROOT));
+                boolean everywhere = port == Port.PEERS && dialled != null;
+                arguments.add(everywhere ? "0.0.0.0:" + port(port) : address(port));
+            }
+        }
         arguments.addAll(credentials.flags());
         arguments.addAll(flags);
         ProcessBuilder builder = distribution.sidecar(how, arguments)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
+        if (dialled != null) {
+            // A relative path, because the options are split at spaces.
+            builder.directory(folder.toFile()).environment()
+                    .put("SYNOD_JAVA_OPTIONS", "-Djdk.net.hosts.file=hosts");
+        }
         startedNanos = System.nanoTime();
         process = builder.start();
     }
@@ -164,22 +199,33 @@ public final class MemberProcess implements AutoCloseable {
         return current;
     }
 
-    private void checkAlive() {
+    /** Throws if its process has ended. */
+    public void checkAlive() {
         if (!running().isAlive()) {
             throw new IllegalStateException(
-                    "the member exited with status " + running().exitValue() + "; see " + log());
+                    "%s exited with status %s; see %s".formatted(this, running().exitValue(), log()));
         }
     }
 
     /** Waits until the startup probe succeeds: the member has read its volume, or waits to be formatted. */
     public void awaitStarted() {
-        Patience.await("the member to start; see " + log(), () -> probe("/healthz/started"));
+        Await.until(this + " to start; see " + log(), this::hasStarted);
     }
 
     /** Waits until the readiness probe succeeds, and returns the nanoseconds since the start. */
     public long awaitReady() {
-        Patience.await("the member to be ready; see " + log(), () -> probe("/healthz/ready"));
+        Await.until(this + " to be ready; see " + log(), this::isReady);
         return System.nanoTime() - startedNanos;
+    }
+
+    /** Whether the startup probe succeeds. */
+    public boolean hasStarted() {
+        return probe("/healthz/started");
+    }
+
+    /** Whether the readiness probe succeeds. */
+    public boolean isReady() {
+        return probe("/healthz/ready");
     }
 
     /** Reads the metrics once, as Prometheus does. */
@@ -189,7 +235,7 @@ public final class MemberProcess implements AutoCloseable {
 
     private boolean probe(String path) {
         checkAlive();
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), ports.get(3))) {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port(Port.PROBES))) {
             socket.setSoTimeout((int) TimeUnit.SECONDS.toMillis(PROBE_SECONDS));
             OutputStream out = socket.getOutputStream();
             out.write(("GET " + path + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n")
@@ -228,7 +274,7 @@ public final class MemberProcess implements AutoCloseable {
     /** Sends TERM, and waits until the process has ended. */
     public void end() throws InterruptedException {
         running().destroy();
-        if (!running().waitFor(Patience.LONG.toSeconds(), TimeUnit.SECONDS) || running().exitValue() != 0) {
+        if (!running().waitFor(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS) || running().exitValue() != 0) {
             throw new IllegalStateException(
                     "the member did not shut down cleanly after SIGTERM (%s); see %s"
                             .formatted(
@@ -243,7 +289,7 @@ public final class MemberProcess implements AutoCloseable {
      * Makes a call that may be repeated. Returns false if the member does not answer yet, or is not ready for
      * it.
      */
-    private boolean isDone(Consumer<AdminPort> call) {
+    public boolean isDone(Consumer<AdminPort> call) {
         checkAlive();
         try {
             call.accept(admin);
@@ -257,36 +303,36 @@ public final class MemberProcess implements AutoCloseable {
     }
 
     /** Creates one cluster of members that wait with empty volumes. */
-    public static void formCluster(List<MemberProcess> members) {
+    public static void formCluster(List<SidecarProcess> members) {
         UUID cluster = UUID.randomUUID();
         List<InitialMember> voters = members.stream()
                 .map(member -> InitialMember.newBuilder()
                         .setMemberId(member.id.toString()).setAddress(member.peerAddress()).build())
                 .toList();
-        for (MemberProcess member : members) {
-            Patience.await("a volume to be formatted; see " + member.log(),
+        for (SidecarProcess member : members) {
+            Await.until("a volume to be formatted; see " + member.log(),
                     () -> member.isDone(admin -> admin.format(cluster, member.id, voters)));
         }
-        for (MemberProcess member : members) {
-            Patience.await("a member to be activated; see " + member.log(),
+        for (SidecarProcess member : members) {
+            Await.until("a member to be activated; see " + member.log(),
                     () -> member.isDone(admin -> admin.activate(cluster)));
         }
-        members.forEach(MemberProcess::awaitReady);
+        members.forEach(SidecarProcess::awaitReady);
     }
 
     /** Adds this member, which waits with an empty volume, to the cluster of the leader as an observer. */
-    public void join(MemberProcess leader) {
+    public void join(SidecarProcess leader) {
         UUID cluster = UUID.fromString(leader.status().getClusterId());
-        Patience.await("a volume to be formatted; see " + log(),
+        Await.until("a volume to be formatted; see " + log(),
                 () -> isDone(port -> port.format(cluster, id, List.of())));
-        Patience.await("an observer to be added; see " + leader.log(),
+        Await.until("an observer to be added; see " + leader.log(),
                 () -> leader.isDone(port -> port.addObserver(id, peerAddress())));
     }
 
     /** Waits until it reports its status. */
     public MemberStatus status() {
         List<MemberStatus> reported = new ArrayList<>();
-        Patience.await("a status; see " + log(), () -> isDone(port -> reported.add(port.status())));
+        Await.until("a status; see " + log(), () -> isDone(port -> reported.add(port.status())));
         return reported.getFirst();
     }
 
@@ -298,15 +344,20 @@ public final class MemberProcess implements AutoCloseable {
     }
 
     /** Transfers the leadership to a member, and waits until this member reports that it leads. */
-    public static void makeLeader(MemberProcess wanted, List<MemberProcess> members) {
-        Patience.await("a member to lead; see " + wanted.log(), () -> {
-            for (MemberProcess other : members) {
+    public static void makeLeader(SidecarProcess wanted, List<SidecarProcess> members) {
+        Await.until("a member to lead; see " + wanted.log(), () -> {
+            for (SidecarProcess other : members) {
                 if (other != wanted && other.leads()) {
                     other.isDone(admin -> admin.transferLeadership(wanted.id.toString()));
                 }
             }
             return wanted.leads();
         });
+    }
+
+    @Override
+    public String toString() {
+        return String.valueOf(folder.getFileName());
     }
 
     /** Kills the process if it still runs. */
