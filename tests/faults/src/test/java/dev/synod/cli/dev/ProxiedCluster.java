@@ -1,7 +1,6 @@
 package dev.synod.cli.dev;
 
 import dev.synod.cli.dev.LocalCluster.LocalMember;
-import dev.synod.client.Coordination;
 import dev.synod.testkit.link.LinkProxy;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -101,10 +100,6 @@ final class ProxiedCluster implements AutoCloseable {
 
     String agentEndpoint() {
         return Ports.loopback(agentPorts.api());
-    }
-
-    Coordination connect() {
-        return Coordination.builder().endpoint(agentEndpoint()).connect();
     }
 
     /** Cuts a member off from all others, in both directions. */

@@ -8,6 +8,11 @@ import dev.synod.client.Coordination;
 import dev.synod.client.LockHandle;
 import dev.synod.client.SessionState;
 import dev.synod.client.Value;
+import dev.synod.e2e.judge.History;
+import dev.synod.e2e.judge.Judge;
+import dev.synod.e2e.judge.Moment;
+import dev.synod.e2e.judge.Shown;
+import dev.synod.e2e.workload.Application;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,15 +28,16 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Three members and an agent run as separate processes with real disks and sockets, under load from the Java
- * client. They are killed, paused, disconnected and restarted. The checkers of the simulation then verify the
+ * client. They are killed, paused, disconnected and restarted. The checks of the harness then verify the
  * answers that the applications received. In CI, {@code tests/faults/run} covers the faults of the long
- * tests.
+ * tests. This class is in the package of the local mode, because it controls the processes of that mode.
  */
 @Tag("whole")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class RealProcessesTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int SOME = 150;
+    private static final int RATE = 25;
 
     @TempDir static Path folder;
 
@@ -51,30 +57,34 @@ final class RealProcessesTest {
         cluster.local().await(what, PATIENCE, condition);
     }
 
-    /** Runs a load through a fault: something before it, something after it, and all of it checked. */
-    private void through(String name, Fault fault) throws InterruptedException {
-        AppLoad load = new AppLoad(name, cluster.endpoints());
+    /** Runs applications beside all sidecars before, during and after a fault, and checks their history. */
+    private void through(String name, Step fault, Step repair) throws IOException, InterruptedException {
+        History history = new History();
+        Moment since = Moment.now();
+        List<Application> applications = new ArrayList<>();
         try {
-            await("operations before", () -> load.acknowledged() >= SOME);
-            fault.strike();
-            int before = load.acknowledged();
-            await("operations after", () -> load.acknowledged() >= before + SOME);
-            fault.repair();
-            int repaired = load.acknowledged();
-            await("operations in the end",
-                    () -> load.acknowledged() >= repaired + SOME && load.granted() > 0);
+            for (String endpoint : cluster.endpoints()) {
+                applications.add(new Application(name + "-" + applications.size(), RATE, history::add));
+                applications.getLast().useJavaClient(() -> Coordination.builder().endpoint(endpoint)
+                        .namespace(name).ttl(Duration.ofSeconds(3)));
+            }
+            for (Step step : List.<Step>of(() -> {}, fault, repair)) {
+                step.run();
+                long before = history.acknowledged();
+                await("operations", () -> history.acknowledged() >= before + SOME);
+            }
         } finally {
-            fault.repair();
-            load.end();
-        }
-        check(load);
-    }
-
-    private void check(AppLoad load) throws InterruptedException {
-        try (Coordination coordination = cluster.connect()) {
-            load.check(coordination);
+            repair.run();
+            applications.forEach(Application::stop);
+            for (Application application : applications) {
+                application.awaitEnd(PATIENCE);
+            }
         }
         awaitSameState();
+        try (Coordination client = Coordination.builder().endpoint(cluster.agentEndpoint()).namespace(name)
+                .callTimeout(PATIENCE).withoutSession().connect()) {
+            assertThat(Judge.judge(history, since, Shown.by(client), 0).grants()).isPositive();
+        }
     }
 
     private void awaitSameState() throws InterruptedException {
@@ -92,80 +102,40 @@ final class RealProcessesTest {
         });
     }
 
-    /** A fault that is repaired later. */
-    private interface Fault {
-        void strike() throws InterruptedException;
-
-        void repair() throws InterruptedException;
+    private interface Step {
+        void run() throws InterruptedException;
     }
 
     @Test
     @Tag("long")
-    void theLeaderIsKilledUnderLoadAndStartedAgain() throws InterruptedException {
+    void theLeaderIsKilledUnderLoadAndStartedAgain() throws Exception {
         LocalMember leader = cluster.leader();
-        through("kill", new Fault() {
-            @Override
-            public void strike() {
-                leader.process().kill();
-            }
-
-            @Override
-            public void repair() {
-                leader.process().startAgain();
-            }
-        });
+        through("kill", () -> leader.process().kill(), () -> leader.process().startAgain());
     }
 
     @Test
     @Tag("long")
-    void theLeaderIsPausedUnderLoad() throws InterruptedException {
+    void theLeaderIsPausedUnderLoad() throws Exception {
         LocalMember leader = cluster.leader();
-        through("pause", new Fault() {
-            @Override
-            public void strike() throws InterruptedException {
-                cluster.signal(leader, "STOP");
-            }
-
-            @Override
-            public void repair() throws InterruptedException {
-                cluster.signal(leader, "CONT");
-            }
-        });
+        through("pause", () -> cluster.signal(leader, "STOP"), () -> cluster.signal(leader, "CONT"));
     }
 
     @Test
     @Tag("long")
-    void theLeaderIsCutOffFromItsPeersUnderLoad() throws InterruptedException {
+    void theLeaderIsCutOffFromItsPeersUnderLoad() throws Exception {
         LocalMember leader = cluster.leader();
-        through("cut", new Fault() {
-            @Override
-            public void strike() {
-                cluster.cut(leader);
-            }
-
-            @Override
-            public void repair() {
-                cluster.heal();
-            }
-        });
+        through("cut", () -> cluster.cut(leader), cluster::heal);
     }
 
     @Test
     @Tag("long")
-    void allMembersAreKilledAtOnceAndNothingAcknowledgedIsMissing() throws InterruptedException {
-        AppLoad load = new AppLoad("all", cluster.endpoints());
-        try {
-            await("operations before", () -> load.acknowledged() >= SOME);
-            cluster.local().members().forEach(member -> member.process().kill());
-            await("all to be gone", () -> cluster.local().members().stream()
-                    .noneMatch(member -> member.process().isAlive()));
-            cluster.local().members().forEach(member -> member.process().startAgain());
-            int before = load.acknowledged();
-            await("operations after", () -> load.acknowledged() >= before + SOME);
-        } finally {
-            load.end();
-        }
-        check(load);
+    void allMembersAreKilledAtOnceAndNothingAcknowledgedIsMissing() throws Exception {
+        List<LocalMember> members = cluster.local().members();
+        through("all", () -> {
+            members.forEach(member -> member.process().kill());
+            await("all to be gone", () -> members.stream().noneMatch(member -> member.process().isAlive()));
+            members.forEach(member -> member.process().startAgain());
+        }, () -> {});
     }
 
     @Test
