@@ -208,7 +208,7 @@ metadata:
 rules:
   - apiGroups: [admissionregistration.k8s.io]
     resources: [mutatingwebhookconfigurations]
-    resourceNames: [synod-inject-synod-system]
+    resourceNames: [synod-inject-synod-system, 0-synod-inject-synod-system]
     verbs: [get, update]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -502,6 +502,7 @@ webhooks:
   # Adds the agent. A pod with the label must not start without it, and no other pod depends on the operator.
   - name: inject.synod.dev
     failurePolicy: Fail
+    reinvocationPolicy: IfNeeded
     timeoutSeconds: 10
     rules:
       - {operations: [CREATE], apiGroups: [""], apiVersions: [v1], resources: [pods], scope: Namespaced}
@@ -536,6 +537,41 @@ webhooks:
         expression: >-
           [object, object.kind == 'CronJob' ? object.spec.jobTemplate.spec.template : object.spec.template].exists(it,
           has(it.metadata) && has(it.metadata.labels) && 'synod.dev/inject' in it.metadata.labels)
+    namespaceSelector:
+      matchExpressions:
+        - key: kubernetes.io/metadata.name
+          operator: NotIn
+          values: [kube-system]
+    clientConfig:
+      service:
+        namespace: synod-system
+        name: synod-operator-webhook
+    admissionReviewVersions: [v1]
+    sideEffects: None
+---
+# Configurations are called in the order of their names, and Istio redirects only the probes that exist when it is
+# called. So this one adds the agent early. The one above completes it, and decides whether the pod may start.
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingWebhookConfiguration
+metadata:
+  name: 0-synod-inject-synod-system
+  labels:
+    app.kubernetes.io/name: synod
+    app.kubernetes.io/instance: synod
+    app.kubernetes.io/component: operator
+    app.kubernetes.io/version: "0.4.0-SNAPSHOT"
+    app.kubernetes.io/part-of: synod
+    app.kubernetes.io/managed-by: kubectl
+webhooks:
+  - name: early.inject.synod.dev
+    failurePolicy: Ignore
+    timeoutSeconds: 5
+    rules:
+      - {operations: [CREATE], apiGroups: [""], apiVersions: [v1], resources: [pods], scope: Namespaced}
+    objectSelector:
+      matchExpressions:
+        - {key: synod.dev/inject, operator: Exists}
+        - {key: synod.dev/set, operator: DoesNotExist} # the pods of members
     namespaceSelector:
       matchExpressions:
         - key: kubernetes.io/metadata.name

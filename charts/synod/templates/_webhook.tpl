@@ -12,6 +12,16 @@ namespaces. "helm upgrade --reuse-values" keeps the values of a release that did
 {{- include "synod.fullname" . }}-inject-{{ .Release.Namespace }}
 {{- end }}
 
+{{- define "synod.webhook.pods" -}}
+rules:
+  - {operations: [CREATE], apiGroups: [""], apiVersions: [v1], resources: [pods], scope: Namespaced}
+objectSelector:
+  matchExpressions:
+    - {key: synod.dev/inject, operator: Exists}
+    - {key: synod.dev/set, operator: DoesNotExist} # the pods of members
+{{ include "synod.webhook.common" . }}
+{{- end }}
+
 {{- define "synod.webhook.common" -}}
 namespaceSelector:
   matchExpressions:

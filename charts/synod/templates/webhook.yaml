@@ -32,14 +32,9 @@ webhooks:
   # Adds the agent. A pod with the label must not start without it, and no other pod depends on the operator.
   - name: inject.synod.dev
     failurePolicy: Fail
+    reinvocationPolicy: IfNeeded
     timeoutSeconds: 10
-    rules:
-      - {operations: [CREATE], apiGroups: [""], apiVersions: [v1], resources: [pods], scope: Namespaced}
-    objectSelector:
-      matchExpressions:
-        - {key: synod.dev/inject, operator: Exists}
-        - {key: synod.dev/set, operator: DoesNotExist} # the pods of members
-    {{- include "synod.webhook.common" . | nindent 4 }}
+    {{- include "synod.webhook.pods" . | nindent 4 }}
   # Only warns if the pods of a workload would be refused.
   - name: workloads.inject.synod.dev
     failurePolicy: Ignore
@@ -57,6 +52,20 @@ webhooks:
           [object, object.kind == 'CronJob' ? object.spec.jobTemplate.spec.template : object.spec.template].exists(it,
           has(it.metadata) && has(it.metadata.labels) && 'synod.dev/inject' in it.metadata.labels)
     {{- include "synod.webhook.common" . | nindent 4 }}
+---
+# Configurations are called in the order of their names, and Istio redirects only the probes that exist when it is
+# called. So this one adds the agent early. The one above completes it, and decides whether the pod may start.
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingWebhookConfiguration
+metadata:
+  name: 0-{{ $name }}
+  labels:
+    {{- include "synod.labels" . | nindent 4 }}
+webhooks:
+  - name: early.inject.synod.dev
+    failurePolicy: Ignore
+    timeoutSeconds: 5
+    {{- include "synod.webhook.pods" . | nindent 4 }}
 {{- if .Values.rbac.create }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -68,7 +77,7 @@ metadata:
 rules:
   - apiGroups: [admissionregistration.k8s.io]
     resources: [mutatingwebhookconfigurations]
-    resourceNames: [{{ $name }}]
+    resourceNames: [{{ $name }}, 0-{{ $name }}]
     verbs: [get, update]
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -15,9 +15,10 @@ final class WebhookTest {
     @Test
     void theApiServerReachesTheOperatorThatTheConfigurationIsFor() {
         Rendered rendered = Chart.rendered("--set-json", "networkPolicy.from=[{\"podSelector\":{}}]");
-        var configuration = rendered.the(MutatingWebhookConfiguration.class);
-        assertThat(rendered.setting("SYNOD_WEBHOOK_CONFIGURATION"))
-                .isEqualTo(configuration.getMetadata().getName());
+        String name = rendered.setting("SYNOD_WEBHOOK_CONFIGURATION");
+        assertThat(rendered.all(MutatingWebhookConfiguration.class)).map(it -> it.getMetadata().getName())
+                .containsExactlyInAnyOrder(name, "0-" + name);
+        var configuration = rendered.all(MutatingWebhookConfiguration.class).getFirst();
         String called = configuration.getWebhooks().getFirst().getClientConfig().getService().getName();
         var port =
                 rendered.all(Service.class).stream().filter(it -> it.getMetadata().getName().equals(called))
@@ -50,7 +51,8 @@ final class WebhookTest {
     @Test
     void itSelectsOnlyTheWatchedNamespaces() {
         assertThat(Chart.rendered("--set", "webhook.enabled=true,watch.namespaces={shop,stock}")
-                .the(MutatingWebhookConfiguration.class).getWebhooks()).isNotEmpty()
+                .all(MutatingWebhookConfiguration.class).stream().flatMap(it -> it.getWebhooks().stream()))
+                .hasSize(3)
                 .allSatisfy(webhook -> assertThat(webhook.getNamespaceSelector().getMatchExpressions())
                         .singleElement().asString().contains("operator=In", "values=[shop, stock]"));
     }

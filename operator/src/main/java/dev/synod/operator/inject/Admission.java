@@ -79,7 +79,7 @@ final class Admission {
             }
             return;
         }
-        pod.inject(agents.find(request.path("namespace").asText(), name.get()))
+        pod.admit(agents.find(request.path("namespace").asText(), name.get()))
                 .ifPresent(warning -> response.putArray("warnings").add(warning));
         if (isPod) {
             ArrayNode patch = JSON.createArrayNode();

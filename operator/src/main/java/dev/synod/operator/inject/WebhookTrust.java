@@ -14,7 +14,9 @@ import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.InstantSource;
 import java.util.Base64;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +27,8 @@ import org.slf4j.LoggerFactory;
 final class WebhookTrust extends X509ExtendedKeyManager {
     private static final Logger LOG = LoggerFactory.getLogger(WebhookTrust.class);
     private static final String ALIAS = "webhook";
+    /** The prefix of a second configuration that sorts before those of meshes. Others work without it. */
+    private static final String EARLY = "0-";
 
     private final KubernetesClient client;
     private final String name;
@@ -32,7 +36,7 @@ final class WebhookTrust extends X509ExtendedKeyManager {
     private final InstantSource clock;
     /** The name of the Service; empty until the API server trusts this process. */
     private volatile String host = "";
-    private volatile String problem = "";
+    private final Map<String, String> problems = new ConcurrentHashMap<>();
 
     WebhookTrust(KubernetesClient client, String name, WebhookCertificate certificate, InstantSource clock) {
         this.client = client;
@@ -43,32 +47,40 @@ final class WebhookTrust extends X509ExtendedKeyManager {
 
     /** Why the API server has never trusted this process; empty once it has. */
     String problem() {
-        return host.isEmpty() ? "the API server does not trust the webhook yet. " + problem : "";
+        return host.isEmpty()
+                ? "the API server does not trust the webhook yet. " + problems.getOrDefault(name, "")
+                : "";
     }
 
-    /** Adds the authority to the configuration if it is missing, as after a start or a replacement. */
+    /** Adds the authority to the configurations if it is missing, as after a start or a replacement. */
     void publish() {
+        publish(EARLY + name);
+        publish(name);
+    }
+
+    private void publish(String configuration) {
         String found = "";
         try {
-            found = update();
+            found = update(configuration);
         } catch (RuntimeException e) { // also when the client was closed meanwhile
             if (e instanceof KubernetesClientException answer
                     && answer.getCode() == HttpURLConnection.HTTP_CONFLICT) {
                 return; // another pod wrote first, and the next round reads its change
             }
-            found = "MutatingWebhookConfiguration %s cannot be updated: %s".formatted(name, e.getMessage());
+            found = "MutatingWebhookConfiguration %s cannot be updated: %s".formatted(configuration,
+                    e.getMessage());
         }
-        if (!found.isEmpty() && problem.isEmpty()) {
+        if (!found.isEmpty() && problems.getOrDefault(configuration, "").isEmpty()) {
             LOG.warn("{}", found);
         }
-        problem = found;
+        problems.put(configuration, found);
     }
 
-    private String update() {
+    private String update(String which) {
         var configurations = client.admissionRegistration().v1().mutatingWebhookConfigurations();
-        var configuration = configurations.withName(name).get();
+        var configuration = configurations.withName(which).get();
         if (configuration == null) {
-            return "MutatingWebhookConfiguration %s does not exist; the chart creates it".formatted(name);
+            return "MutatingWebhookConfiguration %s does not exist; the chart creates it".formatted(which);
         }
         boolean changed = false;
         String called = "";
@@ -84,13 +96,15 @@ final class WebhookTrust extends X509ExtendedKeyManager {
             }
         }
         if (called.isEmpty()) {
-            return "MutatingWebhookConfiguration %s names no Service".formatted(name);
+            return "MutatingWebhookConfiguration %s names no Service".formatted(which);
         }
         if (changed) {
             configurations.resource(configuration).update(); // only if its version is still the same
-            LOG.info("the API server trusts this pod for the webhook {}", name);
+            LOG.info("the API server trusts this pod for the webhook {}", which);
         }
-        host = called;
+        if (which.equals(name)) {
+            host = called;
+        }
         return "";
     }
 

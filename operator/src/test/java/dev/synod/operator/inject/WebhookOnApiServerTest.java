@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.synod.crd.ApiServer;
+import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
@@ -70,7 +71,7 @@ final class WebhookOnApiServerTest {
                 "crd/coordinationbindings.synod.dev");
         api.kubectlSucceeds("", "create", "namespace", NAMESPACE);
         installed = Stream.of(Files.readString(TREE.resolve("deploy/synod.yaml")).split("(?m)^---$", -1))
-                .filter(object -> object.contains("\n  name: synod-inject-synod-system\n")
+                .filter(object -> object.matches("(?s).*\n  name: (0-)?synod-inject-synod-system\n.*")
                         || object.matches("(?s).*\nkind: ClusterRole(Binding)?\n[^-]*synod-operator\n.*"))
                 .collect(Collectors.joining("---"))
                 .replace("synod-system", NAMESPACE)
@@ -139,6 +140,8 @@ final class WebhookOnApiServerTest {
                 {"op": "add", "path": "/webhooks/%d/clientConfig/service/port", "value": %d}""";
         kubectl("", "patch", "mutatingwebhookconfiguration", NAME, "--type=json", "-p",
                 "[" + port.formatted(0, process.port()) + "," + port.formatted(1, process.port()) + "]");
+        kubectl("", "patch", "mutatingwebhookconfiguration", "0-" + NAME, "--type=json", "-p",
+                "[" + port.formatted(0, process.port()) + "]");
     }
 
     private static void awaitAnswers() {
@@ -200,6 +203,35 @@ final class WebhookOnApiServerTest {
         Map<String, String> label = Map.of("synod.dev/inject", "minimal");
         assertThat(admitted(plain, label)).isEqualTo(admitted(piped, Map.of()))
                 .as("a copy of the pod gets no second agent").isEqualTo(admitted(piped, label));
+    }
+
+    /** The names sort as those of real webhooks: Istio's before that of Synod, and the other one after it. */
+    @Test
+    void aMeshSeesTheAgentAndTheChangesOfALaterWebhookAreCompleted() throws Exception {
+        try (OtherWebhook _ = new OtherWebhook(api, "istio-" + NAMESPACE,
+                """
+                        [{"op": "replace", "path": "/spec/initContainers/0/livenessProbe/httpGet/port", "value": 15020},
+                         {"op": "add", "path": "/spec/initContainers/0",
+                          "value": {"name": "istio-proxy", "image": "proxy", "restartPolicy": "Always"}}]""");
+                OtherWebhook _ = new OtherWebhook(api, "vault-" + NAMESPACE, """
+                        [{"op": "remove", "path": "/spec/initContainers/1/restartPolicy"},
+                         {"op": "replace", "path": "/spec/initContainers/1/image", "value": "mirror"},
+                         {"op": "add", "path": "/spec/containers/-",
+                          "value": {"name": "added", "image": "added"}}]""")) {
+            PodSpec plain = new PodSpec().edit().addNewContainer().withName("app").withImage("app")
+                    .endContainer().build();
+            await().atMost(SOON).untilAsserted(() -> {
+                PodSpec pod = admitted(plain, Map.of("synod.dev/inject", "team", OtherWebhook.LABEL, "true"));
+                assertThat(pod.getInitContainers()).map(Container::getName)
+                        .containsExactly("istio-proxy", "synod");
+                Container agent = pod.getInitContainers().getLast();
+                assertThat(agent.getLivenessProbe().getHttpGet().getPort().getIntVal()).isEqualTo(15_020);
+                assertThat(agent.getRestartPolicy()).isEqualTo("Always");
+                assertThat(agent.getImage()).isEqualTo("mirror");
+                assertThat(pod.getContainers().getLast()).asString().contains("added", "SYNOD_ENDPOINT",
+                        "team-binding");
+            });
+        }
     }
 
     @Test

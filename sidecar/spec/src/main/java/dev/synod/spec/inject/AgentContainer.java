@@ -43,11 +43,7 @@ final class AgentContainer {
                 "valueFrom", Fields.of("fieldRef", Fields.of("fieldPath", "metadata.name"))));
         Fields.put(Fields.createdList(container, "ports"),
                 Fields.of("name", "synod-probes", "containerPort", probes));
-        // There is no readiness probe: a lost quorum must not remove applications from their Services.
-        container.put("startupProbe", Fields.of(
-                "httpGet", Fields.of("path", annotations.waitsForMember() ? REACHED : LIVE, "port", probes),
-                "periodSeconds", 1, "failureThreshold", 3_600));
-        container.put("livenessProbe", Fields.of("httpGet", Fields.of("path", LIVE, "port", probes)));
+        writeProbes(container, probes, annotations);
         container.putIfAbsent("resources", Fields.of("requests", Fields.of("cpu", "100m", "memory", "64Mi"),
                 "limits", Fields.of("memory", "256Mi")));
         annotations.resize(Fields.createdObject(container, "resources"), agent.resources());
@@ -61,6 +57,28 @@ final class AgentContainer {
         }
         Fields.put(Fields.createdList(container, "volumeMounts"),
                 Fields.of("name", VOLUME, "mountPath", TLS_FOLDER, "readOnly", true));
+    }
+
+    /**
+     * Corrects only what would keep the pod from starting, after other webhooks have changed the agent.
+     *
+     * @param behindProxy whether a proxy runs when the agent starts, so that probes may be redirected to it
+     */
+    static void repair(Map<String, Object> container, Agent agent, PodAnnotations annotations,
+            boolean behindProxy) throws InjectionException {
+        container.put("restartPolicy", "Always"); // webhooks with old libraries drop this field
+        if (!behindProxy) {
+            writeProbes(container, agent.ports().probes(), annotations);
+        }
+    }
+
+    /** There is no readiness probe: a lost quorum must not remove applications from their Services. */
+    private static void writeProbes(Map<String, Object> container, int port, PodAnnotations annotations)
+            throws InjectionException {
+        container.put("startupProbe", Fields.of(
+                "httpGet", Fields.of("path", annotations.waitsForMember() ? REACHED : LIVE, "port", port),
+                "periodSeconds", 1, "failureThreshold", 3_600));
+        container.put("livenessProbe", Fields.of("httpGet", Fields.of("path", LIVE, "port", port)));
     }
 
     /** Every release knows these flags, except that release 0.1.0 does not serve ZooKeeper's protocol. */

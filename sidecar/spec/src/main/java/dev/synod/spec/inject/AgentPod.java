@@ -1,10 +1,13 @@
 package dev.synod.spec.inject;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 /** A pod, or the template of the pods of a workload, that can get an agent. */
@@ -14,6 +17,8 @@ public final class AgentPod {
     /** The label of every pod with an agent: the name of its binding or cluster. */
     public static final String AGENT_OF = "synod.dev/agent-of";
 
+    /** An annotation from the webhook: a digest of the agent as it was written. */
+    private static final String INJECTED = "synod.dev/injected";
     private static final String NAMESPACE = "SYNOD_NAMESPACE";
     private static final String NO_NAMESPACE = """
             the pod has an agent, but does not set SYNOD_NAMESPACE. It keeps its names, which may be in \
@@ -54,6 +59,26 @@ public final class AgentPod {
      * @return a warning for the user, if there is one
      */
     public Optional<String> inject(Agent agent) throws InjectionException {
+        return write(agent, false);
+    }
+
+    /**
+     * Like {@link #inject}, for a webhook that is called again after other webhooks. A later call keeps their
+     * changes of the agent, such as the image from a mirror or a probe through a proxy.
+     */
+    public Optional<String> admit(Agent agent) throws InjectionException {
+        Map<String, Object> fresh = Fields.of();
+        AgentContainer.write(fresh, agent, new PodAnnotations(pod), false);
+        String digest = UUID.nameUUIDFromBytes((agent.source() + " " + fresh).getBytes(UTF_8)).toString();
+        Optional<String> warning = write(agent, hasAgent()
+                && digest.equals(Fields.text(Fields.object(pod, "metadata", "annotations"), INJECTED)));
+        if (warning.isEmpty()) { // otherwise the next call would move containers to another Synod namespace
+            Fields.createdObject(Fields.createdObject(pod, "metadata"), "annotations").put(INJECTED, digest);
+        }
+        return warning;
+    }
+
+    private Optional<String> write(Agent agent, boolean isRepeated) throws InjectionException {
         Map<String, Object> spec = Fields.object(pod, "spec");
         check(spec);
         boolean isNew = !hasAgent();
@@ -74,12 +99,18 @@ public final class AgentPod {
                 .toList();
         // A workload that runs without the ConfigMap does not get it. During the rollout, an old and a new
         // pod would use different Synod namespaces, and both would lead.
-        boolean follows = agent.synodNamespace().isEmpty() && (isNew || applications.stream()
+        boolean follows = agent.synodNamespace().isEmpty() && (isNew || isRepeated || applications.stream()
                 .flatMap(it -> Fields.list(it, "envFrom").stream())
                 .anyMatch(it -> previousSources.contains(configMap(it))));
 
-        AgentContainer.write(sidecar, agent, new PodAnnotations(pod),
-                Fields.text(spec.get("securityContext"), "runAsUser").equals("0"));
+        PodAnnotations annotations = new PodAnnotations(pod);
+        boolean behindProxy = StartOrder.place(first, sidecar, annotations.startAfter());
+        if (isRepeated) {
+            AgentContainer.repair(sidecar, agent, annotations, behindProxy);
+        } else {
+            AgentContainer.write(sidecar, agent, annotations,
+                    Fields.text(spec.get("securityContext"), "runAsUser").equals("0"));
+        }
         Map<String, String> variables = variables(agent.ports(), agent.synodNamespace());
         boolean withoutNamespace = false;
         for (Map<String, Object> container : applications) {
@@ -93,9 +124,6 @@ public final class AgentPod {
         setVariables(sidecar, previous, variables);
         setSource(sidecar, previousSources, agent, follows || agent.source() instanceof Agent.Binding
                 || (agent.synodNamespace().isEmpty() && !previousSources.isEmpty()));
-        if (isNew) {
-            first.addFirst(sidecar); // before other init containers, which may use the agent
-        }
         Fields.put(Fields.createdList(spec, "volumes"), Fields.of("name", AgentContainer.VOLUME,
                 "secret", Fields.of("secretName", agent.source().secret())));
         Fields.createdObject(Fields.createdObject(pod, "metadata"), "labels")

@@ -4,11 +4,13 @@ import dev.synod.spec.schema.Quantities;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** The annotations with which a pod changes its agent. */
 final class PodAnnotations {
     private static final String WAIT = "synod.dev/wait";
+    private static final String START_AFTER = "synod.dev/start-after";
     private static final String AGENT = "synod.dev/agent-";
     private static final List<String> QUANTITIES = List.of(AGENT + "cpu-request", AGENT + "cpu-limit",
             AGENT + "memory-request", AGENT + "memory-limit");
@@ -34,6 +36,11 @@ final class PodAnnotations {
                     "the annotation %s is '%s'; allowed: member or none".formatted(WAIT, wait));
         }
         return wait.equals("member");
+    }
+
+    /** Names of init containers that start before the agent. A later webhook may still add them. */
+    Set<String> startAfter() {
+        return Set.copyOf(List.of(Fields.text(annotations, START_AFTER).strip().split("[,\\s]+", -1)));
     }
 
     /** Changes the resources of a container to the given ones, and then to those in the annotations. */
