@@ -1710,6 +1710,10 @@ spec:
                     description: "Time at which the newest backup was complete and\
                       \ verified."
                     type: "string"
+                  lastWarning:
+                    description: "What should be corrected, although that backup is\
+                      \ good."
+                    type: "string"
                   request:
                     description: "The backup that the annotation synod.dev/backup-now\
                       \ requests."

@@ -166,6 +166,7 @@
       name: "orders"
       uid: "5e1f1c1e-0000-4000-8000-000000000001"
   spec:
+    activeDeadlineSeconds: 3600
     backoffLimit: 2147483647
     template:
       metadata:

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param lastSuccessTime RFC 3339; null before the first backup
  * @param lastName null before the first backup, and if the pod that took it was deleted unobserved
+ * @param lastWarning null if that backup had none
  * @param request null without the annotation {@link Annotations#BACKUP_NOW}
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -20,6 +21,8 @@ public record BackupStatus(
         @JsonPropertyDescription("""
                 Name of that backup, as spec.bootstrap.restore.backup accepts \
                 it.""") @Nullable String lastName,
+        @JsonPropertyDescription("""
+                What should be corrected, although that backup is good.""") @Nullable String lastWarning,
         @JsonPropertyDescription("""
                 The backup that the annotation synod.dev/backup-now requests.""") @Nullable Request request) {
     /** Whether the request with this value has succeeded or failed. */

@@ -26,11 +26,13 @@ public final class BackupKeeper {
     private final KubernetesClient client;
     private final Applier applier;
     private final Deletions deletions;
+    private final Patches patches;
 
     BackupKeeper(KubernetesClient client) {
         this.client = client;
         this.applier = new Applier(client);
         this.deletions = new Deletions(client);
+        this.patches = new Patches(client);
     }
 
     /**
@@ -59,6 +61,12 @@ public final class BackupKeeper {
         if (created != null && reported != null) {
             BackupJobs wanted = new BackupJobs(desired);
             applier.apply(schedule, wanted.schedule(created, stopped || stopping), false);
+            patches.endFailedAttempts(pods);
+            // Such a Job would block the schedule. Its result is deleted with it, so the status comes first.
+            jobs.stream().filter(job -> lingersWithRecordedResult(JobRun.of(job, pods), reported))
+                    .filter(job -> !isCurrent || reported.hasEnded(request)
+                            || !job.getMetadata().getName().equals(desired.names().backupNow()))
+                    .forEach(deletions::batchObject);
             if (stopped) {
                 // Such a Job started as the members stopped, and can only fail. A request is repeated later.
                 jobs.stream().filter(job -> JobRun.of(job, pods).state() == JobState.RUNNING)
@@ -78,6 +86,11 @@ public final class BackupKeeper {
                         : ObjectReader.time(schedule.getMetadata().getCreationTimestamp()).orElse(null),
                 jobs.stream().map(job -> JobRun.of(job, pods)).toList(), request,
                 now != null && isCurrent ? JobRun.of(now, pods) : null, stopped, "");
+    }
+
+    private static boolean lingersWithRecordedResult(JobRun run, BackupStatus reported) {
+        return run.lingers() && ObjectReader.time(reported.lastSuccessTime())
+                .filter(last -> !last.isBefore(run.ended())).isPresent();
     }
 
     /** Whether a backup runs, or a requested one has not ended. Writes nothing. */

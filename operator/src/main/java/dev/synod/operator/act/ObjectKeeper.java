@@ -94,6 +94,7 @@ public final class ObjectKeeper {
         budget(desired, objects);
         access.keep(desired, objects);
         claims.add(desired, objects);
+        patches.endFailedAttempts(objects.recoveryPods());
         for (PodSet set : PodSet.values()) {
             StatefulSet live = objects.set(set);
             if (live != null && live.getMetadata().getDeletionTimestamp() == null) {

@@ -3,6 +3,7 @@ package dev.synod.operator.act;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.synod.operator.model.AppImages;
 import dev.synod.operator.model.Names;
+import dev.synod.operator.observe.JobContainer;
 import dev.synod.operator.observe.ReplacedContainers;
 import dev.synod.operator.plan.Slot;
 import io.fabric8.kubernetes.api.model.Container;
@@ -44,13 +45,17 @@ final class Patches {
                         meta.getResourceVersion(), "ownerReferences", owners)));
     }
 
-    /** Changes labels and annotations. A pod that no longer exists needs none. */
+    /** Changes labels and annotations. */
     void metadata(Pod pod, ObjectNode changes) {
         ObjectMeta meta = pod.getMetadata();
         changes.put("uid", meta.getUid()).put("resourceVersion", meta.getResourceVersion());
+        mergeUnlessGone(meta, Map.of("metadata", changes));
+    }
+
+    private void mergeUnlessGone(ObjectMeta pod, Map<String, Object> change) {
         try {
-            patch(client.pods().inNamespace(meta.getNamespace()).withName(meta.getName()),
-                    PatchType.JSON_MERGE, Map.of("metadata", changes));
+            patch(client.pods().inNamespace(pod.getNamespace()).withName(pod.getName()), PatchType.JSON_MERGE,
+                    change);
         } catch (KubernetesClientException e) {
             if (e.getCode() != HttpURLConnection.HTTP_NOT_FOUND) {
                 throw e;
@@ -71,6 +76,21 @@ final class Patches {
                                         AppImages.ANNOTATION, AppImages.text(wanted))),
                         "spec", Map.of("containers", changed.stream().map(container -> Map.of(
                                 "name", container.getName(), "image", container.getImage())).toList())));
+    }
+
+    /**
+     * Makes the kubelet stop the pods of Jobs in which only added containers still run after a failure.
+     * Unlike a deletion, this keeps the message and the log of the attempt.
+     */
+    void endFailedAttempts(List<Pod> pods) {
+        for (Pod pod : pods) {
+            ObjectMeta meta = pod.getMetadata();
+            if (JobContainer.blocksRetry(pod) && !pod.isMarkedForDeletion()
+                    && !Long.valueOf(1).equals(pod.getSpec().getActiveDeadlineSeconds())) {
+                mergeUnlessGone(meta, Map.of("metadata", Map.of("uid", meta.getUid()),
+                        "spec", Map.of("activeDeadlineSeconds", 1)));
+            }
+        }
     }
 
     void annotation(Pod pod, String name, String value) {

@@ -36,7 +36,6 @@ public final class BackupJobs {
 
     /** With the pauses of Kubernetes, a backup is tried for a minute or two, as during an election. */
     private static final int RETRIES = 4;
-    private static final long SECONDS_MAX = 3_600;
     private static final String FOLDER = "/backups";
     private static final String KEY_FOLDER = "/etc/synod/backup-key";
     private static final String CA_FOLDER = "/etc/synod/s3-ca";
@@ -111,7 +110,7 @@ public final class BackupJobs {
                 ? null
                 : new AffinityBuilder().withNodeAffinity(affinity.getNodeAffinity()).build());
         pod.getSpec().setTopologySpreadConstraints(List.of());
-        return new JobSpecBuilder().withBackoffLimit(RETRIES).withActiveDeadlineSeconds(SECONDS_MAX)
+        return new JobSpecBuilder().withBackoffLimit(RETRIES).withActiveDeadlineSeconds(JobPod.SECONDS_MAX)
                 .withTemplate(pod).build();
     }
 
@@ -125,8 +124,8 @@ public final class BackupJobs {
     }
 
     /**
-     * Writes the volume of the first voter, in the place of a recovery's Job. The kubelet repeats it until it
-     * succeeds, so a store that comes back or a corrected Secret needs no further step.
+     * Writes the volume of the first voter, in the place of a recovery's Job. The kubelet repeats it until
+     * the deadline, so a store that comes back or a corrected Secret needs no further step.
      */
     public Job restore(Latch latch, long generation, Instant now) {
         Bootstrap.Restore restore = Objects.requireNonNull(desired.spec().bootstrap().restore());
@@ -146,7 +145,8 @@ public final class BackupJobs {
         return new JobBuilder().withNewMetadataLike(desired.meta(names.recovery()))
                 .addToAnnotations(RecoveryPod.CLUSTER, latch.cluster().toString())
                 .addToAnnotations(GENERATION, String.valueOf(generation)).endMetadata()
-                .withNewSpec().withBackoffLimit(Integer.MAX_VALUE).withTemplate(pod).endSpec().build();
+                .withNewSpec().withBackoffLimit(Integer.MAX_VALUE)
+                .withActiveDeadlineSeconds(JobPod.SECONDS_MAX).withTemplate(pod).endSpec().build();
     }
 
     /** Whether this is a Job of {@link #restore} that cannot succeed without a backup. */

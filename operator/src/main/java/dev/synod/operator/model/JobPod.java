@@ -15,9 +15,11 @@ import java.util.TreeMap;
 
 /** Builds the pods of Jobs. They are set up like voters, but have none of the labels that select members. */
 final class JobPod {
-    /** An injected container that never ends would keep the Job from ending. */
-    private static final Map<String, String> NOT_INJECTED =
-            Map.of("sidecar.istio.io/inject", "false", "linkerd.io/inject", "disabled");
+    /** After this time, a Job that has not ended has failed, and the operator reports that. */
+    static final long SECONDS_MAX = 3_600;
+
+    private static final String ISTIO = "sidecar.istio.io/inject";
+    private static final String LINKERD = "linkerd.io/inject";
 
     private JobPod() {}
 
@@ -29,9 +31,14 @@ final class JobPod {
         desired.selector().keySet().forEach(labels::remove);
         labels.put("app.kubernetes.io/component", component);
         labels.putAll(own);
-        labels.put("sidecar.istio.io/inject", "false");
         Map<String, String> annotations = new TreeMap<>(desired.spec().pods().annotations());
-        annotations.putAll(NOT_INJECTED);
+        // Only on request, because a proxy that is an ordinary container may start too late for the Job.
+        if (!labels.containsKey(ISTIO) && !labels.containsKey("istio.io/rev")
+                && !annotations.containsKey(ISTIO)) {
+            labels.put(ISTIO, "false");
+            annotations.put(ISTIO, "false");
+        }
+        annotations.putIfAbsent(LINKERD, "disabled");
         PodTemplate template = desired.spec().template();
         PodSpec asked = template == null ? new PodSpec() : new PodSpecBuilder(template.spec()).build();
         MemberPod.readable(desired, volumes.stream().filter(it -> it.getPersistentVolumeClaim() == null)

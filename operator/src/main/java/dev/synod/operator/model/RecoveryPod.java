@@ -28,8 +28,6 @@ public final class RecoveryPod {
     public static final String LABEL = "synod.dev/recovery";
 
     private static final int RETRIES = 3;
-    /** After this time, a Job that does not end has failed, and the operator reports that. */
-    private static final long SECONDS_MAX = 3_600;
 
     private RecoveryPod() {}
 
@@ -42,7 +40,7 @@ public final class RecoveryPod {
                 .endMetadata()
                 .withNewSpec()
                 .withBackoffLimit(RETRIES)
-                .withActiveDeadlineSeconds(SECONDS_MAX)
+                .withActiveDeadlineSeconds(JobPod.SECONDS_MAX)
                 .withTemplate(JobPod.of(desired, "recovery", Map.of(LABEL, names.cluster()),
                         container(desired, recovery), volumes(desired, recovery.slot())))
                 .endSpec()

@@ -1,6 +1,7 @@
 package dev.synod.operator.observe;
 
 import dev.synod.operator.plan.Observed.JobState;
+import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobCondition;
@@ -20,9 +21,11 @@ import java.util.stream.Stream;
  * @param obstacle why its pod does not start; empty if it does, or if the cause is unknown
  * @param restored whether the volume is known to have the data of a backup
  * @param warning what a person should correct after a success; may be empty
+ * @param lingers whether it has succeeded, but Kubernetes waits for containers that others have added
  */
 public record JobRun(
-        JobState state, Instant ended, String message, String obstacle, boolean restored, String warning) {
+        JobState state, Instant ended, String message, String obstacle, boolean restored, String warning,
+        boolean lingers) {
     /** Reads a Job. Pods of other Jobs are ignored. */
     public static JobRun of(Job job, List<Pod> all) {
         Optional<JobCondition> end = Stream.ofNullable(job.getStatus())
@@ -30,23 +33,29 @@ public record JobRun(
                 .filter(it -> "True".equals(it.getStatus())
                         && List.of("Complete", "Failed").contains(it.getType()))
                 .findAny();
-        JobState state = end.map(it -> it.getType().equals("Failed") ? JobState.FAILED : JobState.SUCCEEDED)
-                .orElse(JobState.RUNNING);
         List<Pod> pods = all.stream()
                 .filter(pod -> pod.hasOwnerReferenceFor(job.getMetadata().getUid()))
                 .filter(pod -> pod.getStatus() != null)
                 .toList();
-        JobReport report = pods.stream().flatMap(pod -> pod.getStatus().getContainerStatuses().stream())
-                .map(PodProblems::end).filter(Objects::nonNull)
-                .filter(it -> Integer.valueOf(0).equals(it.getExitCode()) == (state == JobState.SUCCEEDED))
-                .max(Comparator.comparing(it -> String.valueOf(it.getFinishedAt()))).map(JobReport::of)
+        List<Pod> successful = pods.stream().filter(JobContainer::hasSucceeded).toList();
+        JobState state = successful.isEmpty()
+                ? end.map(it -> it.getType().equals("Failed") ? JobState.FAILED : JobState.SUCCEEDED)
+                        .orElse(JobState.RUNNING)
+                : JobState.SUCCEEDED;
+        Optional<ContainerStateTerminated> last = (state == JobState.SUCCEEDED ? successful : pods).stream()
+                .flatMap(pod -> JobContainer.end(pod).stream())
+                .max(Comparator.comparing(it -> String.valueOf(it.getFinishedAt())));
+        JobReport report = last.map(JobReport::of)
                 .or(() -> end.filter(it -> state == JobState.FAILED).map(JobCondition::getMessage)
                         .map(JobReport::new))
                 .orElseGet(() -> new JobReport(""));
-        return new JobRun(state,
-                end.flatMap(it -> ObjectReader.time(it.getLastTransitionTime())).orElse(Instant.EPOCH),
-                report.message(), pods.stream().flatMap(JobRun::obstacles).findFirst().orElse(""),
-                report.restored(), report.warning());
+        Instant ended = end.map(JobCondition::getLastTransitionTime)
+                .or(() -> last.filter(it -> state == JobState.SUCCEEDED)
+                        .map(ContainerStateTerminated::getFinishedAt))
+                .flatMap(ObjectReader::time).orElse(Instant.EPOCH);
+        return new JobRun(state, ended, report.message(),
+                pods.stream().flatMap(JobRun::obstacles).findFirst().orElse(""), report.restored(),
+                report.warning(), end.isEmpty() && successful.stream().anyMatch(JobContainer::hasCompany));
     }
 
     private static Stream<String> obstacles(Pod pod) {

@@ -91,16 +91,11 @@ final class PodProblems {
         return texts;
     }
 
-    /** Pods of a recovery's Job that have not ended. */
+    /** Pods of a recovery's Job that may still write. */
     List<Observed.Attempt> attempts() {
-        return objects.recoveryPods().stream().filter(pod -> !hasEnded(pod))
+        return objects.recoveryPods().stream().filter(pod -> !JobContainer.hasEnded(pod))
                 .map(pod -> new Observed.Attempt(pod.getMetadata().getName(), of(pod, null, null).orElse("")))
                 .toList();
-    }
-
-    private static boolean hasEnded(Pod pod) {
-        String phase = pod.getStatus() == null ? null : pod.getStatus().getPhase();
-        return "Succeeded".equals(phase) || "Failed".equals(phase);
     }
 
     /**

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *   cluster and of its first voter, and that the cluster is being restored.
  *   <li>The operator creates the claim of that voter.
  *   <li>A Job writes the volume, also if there is no backup and the spec allows an empty cluster. It is
- *   repeated until it succeeds, and recreated if the spec changes. It never overwrites a volume.
+ *   repeated until its deadline, and recreated if the spec changes. It never overwrites a volume.
  *   <li>The record says that the cluster is initialised, so no volume is ever formatted for a first voter.
  *   <li>The Job is deleted.
  * </ol>
@@ -81,8 +81,16 @@ final class Restoring {
         if (job == null) {
             return act(new Action.RunRestore(generation), "a Job restores the backup to the first volume");
         }
-        if (job.generation() != generation || job.state() == JobState.FAILED) {
+        if (job.generation() != generation) {
             return delete(job, "the restore starts again with the current spec");
+        }
+        if (job.state() == JobState.FAILED) {
+            // Kubernetes deletes the pod at the deadline, and the cause with it.
+            return new Decision.Blocked(Reason.RestoreFailed,
+                    """
+                            the cluster is not created, and the restore is no longer tried: %s. Delete the Job \
+                            NAME-recovery, or change the spec. The restore then starts again, and reports what fails"""
+                            .formatted(job.message()));
         }
         return job.message().isEmpty()
                 ? await("a Job restores the backup" + (observed.attempts().isEmpty()

@@ -33,14 +33,16 @@ final class BackupReport {
 
     BackupReport(ObservedBackups observed, @Nullable BackupStatus before) {
         this.observed = observed;
-        this.before = before == null ? new BackupStatus(null, null, null) : before;
+        this.before = before == null ? new BackupStatus(null, null, null, null) : before;
     }
 
     BackupStatus status() {
         return newest(JobState.SUCCEEDED).filter(run -> isAfterSuccess(run, before))
                 .map(run -> new BackupStatus(run.ended().toString(),
-                        run.message().isEmpty() ? null : run.message(), request()))
-                .orElseGet(() -> new BackupStatus(before.lastSuccessTime(), before.lastName(), request()));
+                        run.message().isEmpty() ? null : run.message(),
+                        run.warning().isEmpty() ? null : run.warning(), request()))
+                .orElseGet(() -> new BackupStatus(before.lastSuccessTime(), before.lastName(),
+                        before.lastWarning(), request()));
     }
 
     private Optional<JobRun> newest(JobState state) {
@@ -116,8 +118,7 @@ final class BackupReport {
                     "no backup has succeeded since %s, which is longer than spec.backup.maxAge%s"
                             .formatted(since, running));
         }
-        String warning = newest(JobState.SUCCEEDED).map(JobRun::warning).filter(it -> !it.isEmpty())
-                .map(it -> "; warning: " + it).orElse("");
+        String warning = status.lastWarning() == null ? "" : "; warning: " + status.lastWarning();
         return last.isPresent()
                 ? new Fact(Truth.True, "BackupVerified",
                         "a backup was verified at " + since + running + warning)

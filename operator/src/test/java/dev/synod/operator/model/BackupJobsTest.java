@@ -58,6 +58,22 @@ final class BackupJobsTest {
                 .doesNotContain("--started-empty");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            labels: {team: a}                               | false | false | disabled
+            labels: {sidecar.istio.io/inject: "true"}       | true  |       | disabled
+            labels: {istio.io/rev: stable}                  |       |       | disabled
+            annotations: {sidecar.istio.io/inject: "true"}  |       | true  | disabled
+            annotations: {linkerd.io/inject: enabled}       | false | false | enabled
+            """)
+    void aJobJoinsAMeshOnlyOnRequest(String pods, String label, String annotation, String linkerd) {
+        var pod = restore(BUCKET + "bootstrap: {restore: {}}\npods: {" + pods + "}").getSpec().getTemplate()
+                .getMetadata();
+        assertThat(pod.getLabels().get("sidecar.istio.io/inject")).isEqualTo(label);
+        assertThat(pod.getAnnotations().get("sidecar.istio.io/inject")).isEqualTo(annotation);
+        assertThat(pod.getAnnotations()).containsEntry("linkerd.io/inject", linkerd);
+    }
+
     @Test
     void aBackupRunsWithAnyUserAndBesideVoters() {
         OperatorSettings anyUser = new OperatorSettings("synod/sidecar:1", "synod-system", Map.of(), false);

@@ -12,14 +12,18 @@ import dev.synod.operator.act.BackupKeeper;
 import dev.synod.operator.act.ObjectKeeper;
 import dev.synod.operator.act.ScriptedApi;
 import dev.synod.operator.members.MemberAdmin;
+import dev.synod.operator.model.BackupJobs;
 import dev.synod.operator.model.BootstrapRecord;
 import dev.synod.operator.model.Clusters;
 import dev.synod.operator.model.DesiredObjects;
 import dev.synod.operator.plan.Latch;
+import dev.synod.operator.plan.Slot;
 import dev.synod.operator.status.StatusBuilder;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJobBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
@@ -119,7 +123,27 @@ final class BackupPassTest {
         api.has(POD, new PodBuilder().withNewMetadata().withName("attempt").addNewOwnerReference()
                 .withUid("job-1").endOwnerReference().endMetadata().withNewSpec().endSpec()
                 .withNewStatus().withPhase(status == 0 ? "Succeeded" : "Failed").addNewContainerStatus()
-                .withName("job").withNewState().withNewTerminated().withExitCode(status).withMessage(message)
+                .withName(path.equals(JOB) ? "restore" : "backup")
+                .withNewState().withNewTerminated().withExitCode(status).withMessage(message)
+                .endTerminated().endState().endContainerStatus().endStatus().build());
+        settle();
+    }
+
+    /** Synod's container ends, and one that a webhook has added continues. The Job gets no condition. */
+    private void endsBesideAnother(String path, int status, String message) {
+        Job job = Serialization.unmarshal(stored(path).toString(), Job.class);
+        job.getMetadata().setUid("job-1");
+        api.has(path, job);
+        PodSpec pod = job.getSpec().getTemplate().getSpec();
+        api.has(POD, new PodBuilder().withNewMetadata().withName("attempt").withNamespace("shop")
+                .withUid("pod-1").addNewOwnerReference().withUid("job-1").endOwnerReference().endMetadata()
+                .withSpec(pod.edit().withNodeName("node").addNewContainer().withName("added").endContainer().build())
+                .withNewStatus().withPhase("Running")
+                .addNewContainerStatus().withName("added").withNewState().withNewRunning().endRunning()
+                .endState().withNewLastState().withNewTerminated().withExitCode(0).withMessage("other")
+                .endTerminated().endLastState().endContainerStatus()
+                .addNewContainerStatus().withName(pod.getContainers().getFirst().getName()).withNewState()
+                .withNewTerminated().withExitCode(status).withMessage(message).withFinishedAt(now.toString())
                 .endTerminated().endState().endContainerStatus().endStatus().build());
         settle();
     }
@@ -176,6 +200,78 @@ final class BackupPassTest {
         annotate(Annotations.PAUSED, "false");
         assertThat(stored(JOB).has("status")).isFalse();
         assertThat(api.stored()).doesNotContainKey(SET);
+    }
+
+    @Test
+    void aRestoreEndsWithItsOwnContainer() {
+        apply(RESTORE);
+        endsBesideAnother(JOB, 74, "cannot list");
+        assertThat(condition("Degraded")).startsWith("True RestoreFailed").endsWith("cannot list");
+        assertThat(stored(POD).at("/spec").has("activeDeadlineSeconds")).as("the kubelet retries").isFalse();
+        endsBesideAnother(JOB, 0, "result=restored a\nrestored=true");
+        assertThat(api.stored()).containsKey(SET).doesNotContainKey(JOB);
+    }
+
+    @Test
+    void aRestoreAfterItsDeadlineWaitsUntilItsJobIsDeleted() {
+        apply(RESTORE);
+        ends(JOB, 74, "cannot list", "Failed");
+        assertThat(condition("Stalled")).startsWith("True RestoreFailed").contains("Delete the Job");
+        assertThat(stored(JOB).has("status")).isTrue();
+        api.has(JOB, null);
+        settle();
+        assertThat(condition("Stalled")).startsWith("False");
+        ends(JOB, 0, "result=restored a\nrestored=true", "Complete");
+        assertThat(api.stored()).containsKey(SET);
+    }
+
+    @Test
+    void aFailedAttemptIsStoppedAndASuccessfulJobIsDeletedIfAnotherContainerContinues() {
+        isCreated(STORE);
+        annotate(Annotations.BACKUP_NOW, "one");
+        endsBesideAnother(NOW, 74, "cannot write");
+        assertThat(stored(POD).at("/spec/activeDeadlineSeconds").asInt()).isOne();
+        assertThat(backups().request())
+                .isEqualTo(new BackupStatus.Request("one", State.Running, "it is tried again: cannot write"));
+
+        endsBesideAnother(NOW, 0, "result=orders/a.backup\nwarning=not deleted");
+        assertThat(api.stored()).doesNotContainKey(NOW);
+        assertThat(backups()).isEqualTo(new BackupStatus(now.toString(), "orders/a.backup", "not deleted",
+                new BackupStatus.Request("one", State.Succeeded, "orders/a.backup")));
+        assertThat(condition("BackupFresh")).startsWith("True").endsWith("; warning: not deleted");
+    }
+
+    @Test
+    void aScheduledBackupBesideAnotherContainerCountsAndDoesNotBlockTheNextOne() {
+        isCreated(STORE);
+        String path = "/apis/batch/v1/namespaces/shop/jobs/orders-backup-1";
+        for (String name : List.of("orders/a.backup", "orders/b.backup")) {
+            api.has(path, new JobBuilder().withNewMetadata().withName("orders-backup-1").withNamespace("shop")
+                    .endMetadata()
+                    .withSpec(Serialization.unmarshal(stored(SCHEDULE).toString(), CronJob.class)
+                            .getSpec().getJobTemplate().getSpec())
+                    .build());
+            now = now.plus(Duration.ofHours(1));
+            endsBesideAnother(path, 0, "result=" + name);
+            assertThat(backups().lastName()).isEqualTo(name);
+            assertThat(api.stored()).doesNotContainKey(path);
+        }
+    }
+
+    @Test
+    void aRecoveryEndsWithItsOwnContainer() {
+        DesiredObjects desired = DesiredObjects.of(cluster, Optional.empty(), Passes.SETTINGS);
+        UUID next = new UUID(3, 4);
+        Latch latch = new Latch(new UUID(1, 2), List.of(), true)
+                .noting(new Latch.Recovery(Slot.voter(0), new UUID(5, 6), next, new UUID(7, 8), true));
+        api.has(RECORD, new BootstrapRecord(latch, "synod/sidecar:2", 16 << 20).toConfigMap(desired));
+        api.has(CLAIM, new BackupJobs(desired).firstClaim());
+        apply("voters: {}");
+        endsBesideAnother(JOB, 74, "cannot write");
+        assertThat(stored(POD).at("/spec/activeDeadlineSeconds").asInt()).isOne();
+        endsBesideAnother(JOB, 0, "");
+        assertThat(stored(RECORD).at("/data/clusterId").asText()).isEqualTo(next.toString());
+        assertThat(api.stored()).containsKey(SET).doesNotContainKey(JOB);
     }
 
     @Test
@@ -276,7 +372,7 @@ final class BackupPassTest {
         assertThat(backups().request()).isEqualTo(
                 new BackupStatus.Request("one", State.Running, "the backup is being written"));
         ends(NOW, 0, "orders/a.backup", "Complete");
-        BackupStatus done = new BackupStatus(now.toString(), "orders/a.backup",
+        BackupStatus done = new BackupStatus(now.toString(), "orders/a.backup", null,
                 new BackupStatus.Request("one", State.Succeeded, "orders/a.backup"));
         assertThat(backups()).isEqualTo(done);
         assertThat(condition("BackupFresh")).startsWith("True");
