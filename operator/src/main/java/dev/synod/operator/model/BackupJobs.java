@@ -149,13 +149,6 @@ public final class BackupJobs {
                 .withActiveDeadlineSeconds(JobPod.SECONDS_MAX).withTemplate(pod).endSpec().build();
     }
 
-    /** Whether this is a Job of {@link #restore} that cannot succeed without a backup. */
-    public static boolean needsBackup(Job job) {
-        return job.getSpec().getTemplate().getSpec().getContainers().stream()
-                .anyMatch(container -> container.getArgs().contains("restore")
-                        && !container.getArgs().contains("--or-empty"));
-    }
-
     /** With a number below the clock, two restores of one backup would issue the same fencing tokens. */
     private String firstRevision(Instant now) {
         String asked = desired.spec().bootstrap().firstRevision();

@@ -174,7 +174,7 @@ public final class ObjectReader {
                 cluster == null ? NOBODY : UUID.fromString(cluster), run.state(),
                 job.getMetadata().getDeletionTimestamp() != null,
                 Long.parseLong(annotations.getOrDefault(BackupJobs.GENERATION, "0")), run.message(),
-                run.restored() || run.state() == Observed.JobState.SUCCEEDED && BackupJobs.needsBackup(job));
+                run.restored());
     }
 
     private static long requested(PersistentVolumeClaim claim) {

@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.api.model.LocalObjectReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.util.List;
@@ -44,6 +45,16 @@ final class PodSettingsTest {
             patch.withObjectProperty("annotations").remove(PodMetadata.ANNOTATION);
             return patch.toString().replace("\"", "");
         });
+    }
+
+    @Test
+    void aMemoryLimitThatEqualsTheRequestIsNotRaised() {
+        String resources = "sidecar: {resources: {requests: {memory: %s}, limits: {memory: 256Mi}}}";
+        Map.of("256Mi", "256Mi", "268435456", "256Mi", "255Mi", "288Mi")
+                .forEach((request, limit) -> assertThat(
+                        StateResources.of(Clusters.desired(resources.formatted("'" + request + "'")))
+                                .getLimits())
+                        .as(request).containsEntry("memory", new Quantity(limit)));
     }
 
     @Test

@@ -192,6 +192,14 @@ final class BackupPassTest {
     }
 
     @Test
+    void aVolumeThatWasWrittenEmptyStaysSoIfTheSpecLaterRequiresABackup() {
+        apply(RESTORE);
+        apply(STORE + "bootstrap: {restore: {ifMissing: Fail}}");
+        ends(JOB, 0, "result=an earlier attempt\nrestored=false", "Complete");
+        assertThat(stored(SCHEDULE).toString()).contains("--started-empty");
+    }
+
+    @Test
     void aRestoreWhoseResultWasDeletedRunsAgain() {
         apply(RESTORE);
         annotate(Annotations.PAUSED, "true");
@@ -286,7 +294,10 @@ final class BackupPassTest {
         ends(JOB, 0, "result=done\nrestored=true", "Complete");
         assertThat(api.stored()).containsKey(SET).doesNotContainKey(SCHEDULE);
         apply(STORE + drill);
-        assertThat(stored(SCHEDULE).toString()).contains("--name=orders").doesNotContain("s3://other");
+        assertThat(stored(SCHEDULE).toString()).contains("--name=orders").doesNotContain("s3://other")
+                .as("a copy does not hide the backups of another cluster").contains("--started-empty");
+        apply(STORE);
+        assertThat(stored(SCHEDULE).toString()).doesNotContain("--started-empty");
     }
 
     @Test

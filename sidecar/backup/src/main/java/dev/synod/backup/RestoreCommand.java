@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -56,18 +55,16 @@ final class RestoreCommand implements Callable<Result> {
 
     @Override
     public Result call() throws IOException, NotRecoverableException {
-        // Tells a repeated attempt what the volume contains. It changes before the volume is written, which
-        // syncs their common folder. It is a hidden folder, because members of all releases ignore those.
-        Path emptyMark = target.repeatableId().map(id -> into.resolve(".started-empty-" + id)).orElse(null);
         if (target.isWritten(into)) {
-            return emptyMark == null || Files.notExists(emptyMark)
-                    ? new Result("an earlier attempt has written the volume", true)
-                    : startsEmpty("an earlier attempt has found no backup");
+            // In doubt, the cluster is empty, so that its backups cannot hide earlier ones.
+            return mark().filter(Files::exists).isPresent()
+                    ? new Result("an earlier attempt has restored a backup", true)
+                    : startsEmpty("an earlier attempt has recorded no backup, so it is assumed that");
         }
         target.runsUnattended();
         try (Backups backups = store.open()) {
             if (!backup.equals(LATEST)) {
-                return restore(backups, backup, "", emptyMark);
+                return restore(backups, backup, "");
             }
             List<String> names = backups.names();
             if (!names.isEmpty()) {
@@ -76,35 +73,38 @@ final class RestoreCommand implements Callable<Result> {
                     throw new CommandException(ExitStatus.DATA, conflict.get());
                 }
                 return restore(backups, names.getLast(),
-                        names.size() == 1 ? "" : "; the backup before it is " + names.get(names.size() - 2),
-                        emptyMark);
+                        names.size() == 1 ? "" : "; the backup before it is " + names.get(names.size() - 2));
             }
             if (!orEmpty) {
                 throw new CommandException(ExitStatus.NO,
                         "there is no backup in %s; check the store and its prefix".formatted(backups));
             }
-            if (emptyMark != null) {
-                target.refuseOccupied(into);
-                FileDiskRights.createFolders(emptyMark);
-            }
             target.begin(LostCluster.ofBackup(emptyBackup(InitialState.LOCAL)), into);
-            return startsEmpty("there is no backup in " + backups);
+            return startsEmpty("there is no backup in " + backups + ", so");
         }
+    }
+
+    /**
+     * Tells a repeated attempt that the volume has the data of a backup. It is created after the volume, so
+     * it is never wrong. It is a hidden folder, because members of all releases ignore those.
+     */
+    private Optional<Path> mark() {
+        return target.repeatableId().map(id -> into.resolve(".restored-" + id));
     }
 
     /** The operator of release 0.3.0 recognises the end of this sentence. */
     private static Result startsEmpty(String reason) {
-        return new Result(reason + ", so the cluster starts empty", false);
+        return new Result(reason + " the cluster starts empty", false);
     }
 
     /** An older backup is only mentioned, because it lacks writes, and a person must accept that. */
-    private Result restore(Backups backups, String name, String alternative, @Nullable Path emptyMark) {
+    private Result restore(Backups backups, String name, String alternative) {
         try {
-            if (emptyMark != null && Files.exists(emptyMark)) {
-                target.refuseOccupied(into);
-                Files.delete(emptyMark);
-            }
             backups.read(name, in -> target.begin(LostCluster.ofBackup(in), into));
+            Optional<Path> mark = mark();
+            if (mark.isPresent()) {
+                FileDiskRights.createFolders(mark.get());
+            }
             return new Result("restored " + name, true);
         } catch (IOException | NotRecoverableException e) {
             throw new CommandException(e instanceof IOException ? ExitStatus.IO : ExitStatus.DATA,

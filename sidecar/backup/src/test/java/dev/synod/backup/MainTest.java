@@ -275,13 +275,15 @@ final class MainTest {
         assertThat(site.restore("Latest").report()).startsWith("there is no backup in");
         assertThat(site.volume).doesNotExist();
         String name = create(site, 1);
-        // An attempt that found no backup was killed before it wrote the volume.
-        Files.createDirectories(site.volume.resolve(".started-empty-" + site.id));
         assertThat(site.restore(name)).isEqualTo(new Ended(0, "restored " + name));
         long first = site.state().revision();
 
         assertThat(site.restore("Latest"))
-                .isEqualTo(new Ended(0, "an earlier attempt has written the volume"));
+                .isEqualTo(new Ended(0, "an earlier attempt has restored a backup"));
+        Files.delete(site.volume.resolve(".restored-" + site.id));
+        site.variables.put("SYNOD_REPORT_FORMAT", "fields");
+        assertThat(site.restore("Latest").report()).as("release 0.3.0 leaves no mark on an empty volume")
+                .contains("\nrestored=false\n");
         Site other = new Site(folder, "");
         other.options.putAll(site.options);
         assertThat(other.restore("Latest").report()).contains("already contains a volume");
