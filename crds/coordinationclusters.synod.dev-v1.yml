@@ -1862,6 +1862,10 @@ spec:
               observerSelector:
                 description: "Label selector of the observers' pods, for autoscalers."
                 type: "string"
+              restoreResult:
+                description: "The backup from which spec.bootstrap.restore has created\
+                  \ this cluster, or why it started empty."
+                type: "string"
               state:
                 description: "Size of the replicated state."
                 properties:

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param agentNamespace the Synod namespace behind agents; null before it is known
  * @param checkedAt when the operator last confirmed this status, RFC 3339; null before the first pass
  * @param backup null without backups in the spec
+ * @param restoreResult null unless a restore has created this cluster
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record CoordinationClusterStatus(
@@ -62,13 +63,17 @@ public record CoordinationClusterStatus(
         @JsonPropertyDescription("""
                 Time at which the operator last wrote this status. It does so at least every ten minutes, so \
                 a much older status is no longer maintained.""") @Nullable String checkedAt,
-        @JsonPropertyDescription("The backups, if spec.backup is set.") @Nullable BackupStatus backup) {
+        @JsonPropertyDescription("The backups, if spec.backup is set.") @Nullable BackupStatus backup,
+        @JsonPropertyDescription("""
+                The backup from which spec.bootstrap.restore has created this cluster, or why it started \
+                empty.""") @Nullable String restoreResult) {
     public CoordinationClusterStatus(@Nullable Long observedGeneration, @Nullable String clusterId,
             @Nullable String image, @Nullable String voters, @Nullable String leader, @Nullable Integer epoch,
             @Nullable Integer observerReplicas, @Nullable String observerSelector, @Nullable State state,
             @Nullable Upgrade upgrade,
             @Nullable List<Condition> conditions, @Nullable List<Member> members,
-            @Nullable String agentNamespace, @Nullable String checkedAt, @Nullable BackupStatus backup) {
+            @Nullable String agentNamespace, @Nullable String checkedAt, @Nullable BackupStatus backup,
+            @Nullable String restoreResult) {
         this.observedGeneration = observedGeneration;
         this.clusterId = clusterId;
         this.image = image;
@@ -84,13 +89,14 @@ public record CoordinationClusterStatus(
         this.agentNamespace = agentNamespace;
         this.checkedAt = checkedAt;
         this.backup = backup;
+        this.restoreResult = restoreResult;
     }
 
     /** Returns the same with another time of the check. */
     public CoordinationClusterStatus withCheckedAt(String time) {
         return new CoordinationClusterStatus(observedGeneration, clusterId, image, voters, leader, epoch,
                 observerReplicas, observerSelector, state, upgrade, conditions, members, agentNamespace,
-                time, backup);
+                time, backup, restoreResult);
     }
 
     /**

@@ -19,6 +19,7 @@ import dev.synod.operator.model.Names;
 import dev.synod.operator.model.OperatorSettings;
 import dev.synod.operator.model.PodNames;
 import dev.synod.operator.observe.DesiredReader;
+import dev.synod.operator.observe.ObjectReader;
 import dev.synod.operator.observe.ObservedBackups;
 import dev.synod.operator.observe.ObservedObjects;
 import dev.synod.operator.plan.Action;
@@ -34,6 +35,7 @@ import dev.synod.operator.status.HibernationReport;
 import dev.synod.operator.status.PassResult;
 import dev.synod.operator.tls.Authorities;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -58,6 +60,8 @@ final class Pass {
      */
     static final Duration OBSERVATION_AGE_MAX = Duration.ofSeconds(8);
 
+    /** The admission plugins of the API server read the list of kinds every 30 s. */
+    private static final Duration NEW_KIND_MAX = Duration.ofSeconds(35);
     private static final String NOT_YET = " (delayed, because an object has changed meanwhile)";
     private static final Logger LOG = LoggerFactory.getLogger(Pass.class);
 
@@ -218,7 +222,7 @@ final class Pass {
                 Stream.of(seen.failure(), read.failure(), kept.failure()).filter(Objects::nonNull)
                         .findFirst();
         if (failure.isPresent()) {
-            return failed(failure.get());
+            return failed(failure.get(), read);
         }
         Goal goal = Objects.requireNonNull(read.goal());
         Decision decision =
@@ -227,12 +231,25 @@ final class Pass {
     }
 
     /** The result for an expected failure. Any other one is a bug, and is thrown. */
-    private PassResult failed(RuntimeException failure) {
+    private PassResult failed(RuntimeException failure, Reading read) {
+        if (failure instanceof KubernetesClientException refusal && mayBeTooEarly(refusal, read)) {
+            return new PassResult.Decided(new Decision.Await(Reason.Bootstrapping,
+                    "the API server does not accept the objects yet: " + ExpectedFailures.message(refusal)));
+        }
         return failure instanceof NotYet
                 ? new PassResult.Decided(
                         new Decision.Await(Reason.Bootstrapping, String.valueOf(failure.getMessage())))
                 : RefusedFields.of(failure, cluster.getSpec()).or(() -> ExpectedFailures.of(failure))
                         .orElseThrow(() -> failure);
+    }
+
+    /** An API server that checks owners refuses the objects of a cluster until it has found a new CRD. */
+    private boolean mayBeTooEarly(KubernetesClientException refusal, Reading read) {
+        ObservedObjects objects = read.objects();
+        return refusal.getCode() == HttpURLConnection.HTTP_FORBIDDEN && objects != null
+                && objects.bootstrap() == null && !ExpectedFailures.isMissingRight(refusal)
+                && ObjectReader.time(cluster.getMetadata().getCreationTimestamp())
+                        .filter(created -> objects.at().isBefore(created.plus(NEW_KIND_MAX))).isPresent();
     }
 
     /** Takes the step, if one was decided. */
@@ -249,7 +266,7 @@ final class Pass {
             return new PassResult.Decided(
                     takeUnlessRefused(act, Objects.requireNonNull(read.goal()), asked.input(), begun));
         } catch (RuntimeException e) {
-            return failed(e);
+            return failed(e, read);
         }
     }
 

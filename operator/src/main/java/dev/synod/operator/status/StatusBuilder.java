@@ -179,7 +179,17 @@ public final class StatusBuilder {
                         ? before.map(CoordinationClusterStatus::agentNamespace).orElse(null)
                         : agentNamespace,
                 before.map(CoordinationClusterStatus::checkedAt).orElse(null),
-                backups == null ? null : backups.status());
+                backups == null ? null : backups.status(),
+                restoreResult(latch, observed.map(Observed::recoveryJob).orElse(null)));
+    }
+
+    /** The result outlasts its Job, but not the cluster that a recovery replaces. */
+    private @Nullable String restoreResult(@Nullable Latch latch, Observed.@Nullable RecoveryJob job) {
+        if (latch != null && latch.restore() == Latch.Restore.RUNNING) {
+            return job != null && job.state() == Observed.JobState.SUCCEEDED ? job.message() : null;
+        }
+        return before.filter(it -> latch == null || latch.cluster().toString().equals(it.clusterId()))
+                .map(CoordinationClusterStatus::restoreResult).orElse(null);
     }
 
     /** Without a quorum, the voters are assumed to be those of the spec. */

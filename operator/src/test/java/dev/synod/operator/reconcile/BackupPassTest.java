@@ -137,7 +137,8 @@ final class BackupPassTest {
         PodSpec pod = job.getSpec().getTemplate().getSpec();
         api.has(POD, new PodBuilder().withNewMetadata().withName("attempt").withNamespace("shop")
                 .withUid("pod-1").addNewOwnerReference().withUid("job-1").endOwnerReference().endMetadata()
-                .withSpec(pod.edit().withNodeName("node").addNewContainer().withName("added").endContainer().build())
+                .withSpec(pod.edit().withNodeName("node").addNewContainer().withName("added").endContainer()
+                        .build())
                 .withNewStatus().withPhase("Running")
                 .addNewContainerStatus().withName("added").withNewState().withNewRunning().endRunning()
                 .endState().withNewLastState().withNewTerminated().withExitCode(0).withMessage("other")
@@ -172,6 +173,10 @@ final class BackupPassTest {
         assertThat(stored(SET).at("/spec/replicas").asInt()).as("others copy the state").isOne();
         assertThat(api.stored()).containsKey(SCHEDULE).doesNotContainKey(JOB);
         assertThat(stored(SCHEDULE).toString()).doesNotContain("--started-empty");
+        assertThat(cluster.getStatus().restoreResult()).isEqualTo("restored a.backup");
+
+        isCreated(RESTORE);
+        assertThat(cluster.getStatus().restoreResult()).as("with another cluster id").isNull();
     }
 
     @Test

@@ -146,7 +146,7 @@ final class CoordinationClusterReconcilerTest {
         cluster.setStatus(new CoordinationClusterStatus(1L, null, "synod/sidecar:1", null, null, null, 0,
                 null,
                 new State("64Mi", "40Mi", "64Mi"), new Upgrade(1, 1, null, "every release"), List.of(),
-                List.of(), null, null, null));
+                List.of(), null, null, null, null));
         api.has(PATH, cluster);
         assertThat(sent(cluster).state()).isNotNull();
         assertThat(told(new KubernetesClientException("""

@@ -155,7 +155,7 @@ final class PassTest {
                         .endResources().endSpec().build());
         cluster.setStatus(new CoordinationClusterStatus(1L, new UUID(1, 2).toString(), "synod/sidecar:1",
                 null, null, null, 0, null, new State("64Mi", "40Mi", "64Mi"), null, null, null, null, null,
-                null));
+                null, null));
         assertThat(decision(cluster).reason()).isEqualTo(Reason.LatchLost);
         Container sidecar = api.client.apps().statefulSets().inNamespace("shop").withName("orders").get()
                 .getSpec().getTemplate().getSpec().getContainers().getFirst();
@@ -333,7 +333,7 @@ final class PassTest {
         hasClaim();
         api.has(SETS + "orders", desired(cluster).keeping("wrong/sidecar:1").set(PodSet.VOTERS, 1, "1Gi"));
         cluster.setStatus(new CoordinationClusterStatus(1L, null, "wrong/sidecar:1", null, null, null, 0,
-                null, null, null, null, null, null, null, null));
+                null, null, null, null, null, null, null, null, null));
         decision(cluster);
         assertThat(String.valueOf(api.stored().get(SETS + "orders"))).contains("synod/sidecar:2")
                 .doesNotContain("wrong/sidecar:1");

@@ -21,7 +21,7 @@ final class WakingChangeTest {
         now.getMetadata().setResourceVersion("2");
         now.setStatus(
                 new CoordinationClusterStatus(1L, "id", null, "3/3", null, 0, 0, null, null, null, null,
-                        null, null, null, null));
+                        null, null, null, null, null));
         assertThat(wakes()).isFalse();
     }
 
