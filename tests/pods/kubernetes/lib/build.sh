@@ -213,7 +213,7 @@ build_program() {
     ) >"$log" 2>&1 9>&- &
     child=$!
     while [[ -t 2 ]] && kill -0 "$child" 2>/dev/null; do
-        printf '\r\033[Ke2e/cluster: %s … %d s, %s' "$text" $((SECONDS - started)) \
+        printf '\r\033[Ktests/pods/cluster: %s … %d s, %s' "$text" $((SECONDS - started)) \
             "$(tail -n 1 "$log" | cut -c1-60)" >&2
         sleep 0.5
     done
