@@ -12,10 +12,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The alert rules fire when they should, and say what to do. */
+@Tag("slow")
 final class AlertsTest {
     private static final String RULES = "charts/synod/files/alerts.yaml";
     private static final JsonNode CASES = yaml("charts/src/test/resources/alert-cases.yaml");

@@ -21,10 +21,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs each rule of the CRD as the API server does: per object, on creation and on change. */
+@Tag("slow")
 final class CrdRulesTest {
     private static final JSONSchemaProps SCHEMA = GeneratedCrd.schema(GeneratedCrd.crd());
 

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -71,6 +72,7 @@ class CoordinationTest {
     }
 
     @Test
+    @Tag("slow")
     void aWaitThatEndsWithoutALeaderSaysSoAndLeavesTheQueue() {
         for (int i = 0; i < 100; i++) {
             sidecar.acquire.nextFailure(ScriptedSidecar.error(Status.Code.UNAVAILABLE, "NO_LEADER", true, 0));

@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.context.LifecycleAutoConfiguration;
@@ -32,6 +33,7 @@ import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 @SynodTest
+@Tag("slow")
 final class StartTest {
     private final Applications applications = new Applications();
     private final String endpoint;

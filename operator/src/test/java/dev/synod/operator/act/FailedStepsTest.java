@@ -30,6 +30,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Each step that writes to the API server gets an error. The stored objects then show whether the step was
  * carried out. If it was not, repeating it must lead to the same state as without the error.
  */
+@Tag("slow")
 final class FailedStepsTest {
     private static final String CORE = "/api/v1/namespaces/shop/";
     private static final String RECORD = CORE + "configmaps/orders-bootstrap";

@@ -30,11 +30,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Certificates that an issuer of cert-manager signs. */
+@Tag("slow")
 final class RequestedSecretsTest {
     private static final String REQUESTS = "/apis/cert-manager.io/v1/namespaces/shop/certificaterequests";
     private static final List<String> SECRETS =

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
  * changes, pods crash, and volumes are lost and damaged. {@link World} checks that no step is forbidden. When
  * no more changes happen, the cluster must reach the desired state.
  */
+@Tag("slow")
 final class PlannerWalkTest {
     private static final int SEEDS = 1_000;
     private static final int EVENTS_MAX = 12;

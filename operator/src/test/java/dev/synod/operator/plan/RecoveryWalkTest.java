@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
  * fail after they have written; other requests change meanwhile. {@link World} fails if a member of the old
  * cluster runs after the new one was written.
  */
+@Tag("slow")
 final class RecoveryWalkTest {
     private static final int SEEDS = 400;
 

@@ -39,12 +39,14 @@ import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Backups and restores in whole passes with a mock of the API server. The test plays the Jobs. */
+@Tag("slow")
 final class BackupPassTest {
     private static final String STORE = "backup: {s3: {bucket: backups}, maxAge: 2h}\n";
     private static final String RESTORE = STORE + "bootstrap: {restore: {ifMissing: Empty}}";

@@ -34,11 +34,13 @@ import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a binding in the namespace billing gets from the cluster shop/orders. */
+@Tag("slow")
 final class BindingPassTest {
     private static final OperatorSettings SETTINGS = Clusters.desired("voters: {}").settings();
     private static final String OF_BINDING = "/api/v1/namespaces/billing/secrets/locks-binding";

@@ -16,6 +16,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 final class CertificatesTest {
     private static final Instant BEGIN = Instant.parse("2027-01-01T00:00:00Z");
 

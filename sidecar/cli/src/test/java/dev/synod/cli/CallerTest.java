@@ -8,11 +8,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code lib/caller.sh} of the folder distribution, which prepares the environment for Java. */
+@Tag("slow")
 final class CallerTest {
     private static final Path CALLER = Path.of(Objects.requireNonNull(System.getProperty("synod.tree")),
             "sidecar/image/folder/lib/caller.sh");

@@ -16,9 +16,11 @@ import dev.synod.state.StateMachine;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks which commands a leader accepts when the state is nearly full. */
+@Tag("slow")
 final class AdmissionTest {
     private static final int SMALL = 10;
     private static final int LARGE = 1_000_000;

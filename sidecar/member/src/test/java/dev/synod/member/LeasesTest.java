@@ -2,10 +2,12 @@ package dev.synod.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A leader whose process is short of CPU runs for a few milliseconds at a time. */
+@Tag("slow")
 final class LeasesTest {
     private static final int TTL_MILLIS = 2_000;
     private static final int SLICE_MILLIS = 3;

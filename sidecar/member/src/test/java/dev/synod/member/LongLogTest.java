@@ -10,9 +10,11 @@ import dev.synod.state.Operation;
 import dev.synod.state.Reply;
 import dev.synod.state.Request;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The log between two snapshots grows with the state, and a member that lacks much of it catches up. */
+@Tag("slow")
 final class LongLogTest {
     private static final int VALUE_BYTES = 256 << 10;
     /** A state of 24 MiB. */

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
  * ({@code -Dsynod.fuzz.frames}). Whatever comes in, decode never throws, costs at most ten times the bytes
  * handed in, and takes no second form of what it takes.
  */
+@Tag("slow")
 final class CodecFuzzTest {
     private static final long SEED = Long.getLong("synod.seed", 1);
     private static final int FRAMES = Integer.getInteger("synod.fuzz.frames", 100_000);

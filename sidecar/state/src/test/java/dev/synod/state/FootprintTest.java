@@ -16,11 +16,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntConsumer;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Compares the estimated memory with the heap of a real JVM that has the options of the sidecar's image. */
+@Tag("slow")
 class FootprintTest {
     private static final int COUNT = 4_000;
     /**

@@ -11,10 +11,12 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Gives random commands to the values in pages and to {@link ModelValues}, and compares all results. */
+@Tag("slow")
 final class ModelValuesTest {
     private static final int COMMANDS = Integer.getInteger("synod.commands", 2_000);
     private static final Reply DONE = new Reply.Done(true);

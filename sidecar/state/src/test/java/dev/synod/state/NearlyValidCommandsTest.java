@@ -9,12 +9,14 @@ import dev.synod.paxos.Payload;
 import dev.synod.paxos.SeededRandom;
 import dev.synod.state.registry.StoreRegistry;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * An exception while a command is applied would end all members, and again after each start. So no bytes may
  * cause one; {@code -Dsynod.seed} and {@code -Dsynod.runs} set the seeds.
  */
+@Tag("slow")
 final class NearlyValidCommandsTest {
     private static final long SEED = Long.getLong("synod.seed", 1);
     private static final int RUNS = Integer.getInteger("synod.runs", 20);

@@ -15,9 +15,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 final class FileDiskRenewalTest {
     private static final UUID NEW_CLUSTER = new UUID(9, 1);
     private static final UUID NEW_MEMBER = new UUID(9, 2);

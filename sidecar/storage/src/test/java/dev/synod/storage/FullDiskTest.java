@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** No space: by a count in the channels, by a limit of the shell, and on a real file system that is full. */
 @Timeout(60)
+@Tag("slow")
 final class FullDiskTest {
     @TempDir Path folder;
 

@@ -6,10 +6,12 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Seeds that once found a fault of the product, or of its model. */
+@Tag("slow")
 final class PinnedSeedsTest {
     @ParameterizedTest(name = "{0}: {3}")
     @CsvSource(

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import picocli.CommandLine;
 
 /** Text from a server or another client cannot control the terminal, in names, values or messages. */
 @Timeout(60)
+@Tag("slow")
 final class HostileTextTest {
     /**
      * Clears the screen with 7-bit and 8-bit sequences, overwrites the line, changes the text direction, and

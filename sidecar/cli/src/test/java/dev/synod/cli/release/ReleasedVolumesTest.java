@@ -33,6 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /** This build opens the volumes and backups of each release. */
+@Tag("slow")
 final class ReleasedVolumesTest {
     static final List<String> SAMPLES = List.of("a1d1031/volumes", "54ddacb3/volumes",
             "54ddacb3/volumes-level-3", "ac45f682/volumes", "ac45f682/volumes-encrypted");

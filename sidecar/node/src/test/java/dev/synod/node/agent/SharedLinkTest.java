@@ -25,11 +25,13 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Applications behind one agent share its connection to a member, and do not notice each other. */
 @Timeout(120)
+@Tag("slow")
 final class SharedLinkTest {
     private static final ByteString VALUE = ByteString.copyFrom(new byte[50_000]);
 

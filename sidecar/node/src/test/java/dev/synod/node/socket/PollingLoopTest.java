@@ -13,6 +13,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.condition.OS;
 /** Polling in a real event loop. */
 @Timeout(60)
 @EnabledOnOs(OS.LINUX)
+@Tag("slow")
 final class PollingLoopTest {
     private static final class Echo extends ChannelInboundHandlerAdapter {
         @Override

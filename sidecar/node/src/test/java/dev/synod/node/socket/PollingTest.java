@@ -8,11 +8,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.SelectStrategy;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An event loop in virtual time, in which only polls and sleep take time. */
+@Tag("slow")
 final class PollingTest {
     private static final long MICROSECOND = TimeUnit.MICROSECONDS.toNanos(1);
     private static final long SOON = 50 * MICROSECOND;

@@ -11,9 +11,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Makes the same random changes in tiny pages and in {@link ObjectNodes}. */
+@Tag("slow")
 final class NodesTest {
     /**
      * They sort before and after a slash, begin with each other, and have one to three bytes for a letter.

@@ -14,10 +14,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The webhook and synodctl inject give a pod the same agent. */
+@Tag("slow")
 final class SameAgentTest {
     private static final String POD = """
             kind: Pod

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 final class CrashPointsTest {
     static final int SEGMENT_BYTES = 4 << 10;
     static final int ENTRY_BYTES_MAX = 700;

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 final class DamageTest {
     private static final int SEGMENT_BYTES = 4 << 10;
     private static final VolumeLimits LIMITS = VolumeLimits.withSegments(SEGMENT_BYTES);

@@ -7,8 +7,10 @@ import dev.synod.storage.DiskFailedException;
 import dev.synod.storage.DiskFullException;
 import java.util.EnumMap;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 final class VolumeChaosTest {
     private static final long SPACE_BYTES = 64 << 20;
 

@@ -39,11 +39,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Random transactions by seed ({@code -Dsynod.seed}) for the state machine, beside {@link PlainTree}. */
+@Tag("slow")
 final class TreeComparisonTest {
     private static final long SEED = Long.getLong("synod.seed", 1);
     private static final int RUNS = Integer.getInteger("synod.runs", 12);

@@ -9,8 +9,10 @@ import dev.synod.simulation.port.ProgramView;
 import dev.synod.simulation.port.RunResult;
 import dev.synod.simulation.port.WorldFacts;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 final class AtlasTest {
     /** Counts damaged initial voters after every step. */
     private static final class Count implements Oracle {

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 final class SimulationRunTest {
     private static RunResult run(long seed, @Nullable Knobs knobs, @Nullable List<Fault> faults,
             Oracle... oracles) {
