@@ -2,13 +2,14 @@
 # Builds modules for the scripts that run their classes. Source this file in a bash script that sets "tree", the
 # repository, and that calls find_jdk before it builds.
 #
-# After its own build, ./test sets SYNOD_BUILT to the repository. The scripts then use those classes and build nothing.
+# After its own build, ./test sets SYNOD_BUILT to the repository, and SYNOD_BUILT_IN to the folder that it has used
+# in each module. The scripts then use those classes and build nothing.
 
 # shellcheck disable=SC2154 # tree and SYNOD_JDK come from the caller
 
 # The folder in each module that has its classes.
 output=target/fast
-[[ ! ${SYNOD_BUILT:-} -ef $tree ]] || output=target
+[[ ! ${SYNOD_BUILT:-} -ef $tree ]] || output=${SYNOD_BUILT_IN:-target}
 
 maven() {
     command -v mvn >/dev/null || { echo "Maven is not on the PATH; install Maven 3.8.7 or later" >&2 && return 1; }
@@ -56,7 +57,7 @@ sources_of() (
 # Whether no source of module $1 was added, deleted or changed since its last build.
 is_built() {
     local stamp=$tree/$1/$output/sources
-    [[ $output == target ]] ||
+    [[ ${SYNOD_BUILT:-} -ef $tree ]] ||
         { [[ -f $stamp ]] && sources_of "$1" | cmp -s - "$stamp" && [[ -z $(sources_of "$1" -newer "$stamp") ]]; }
 }
 
