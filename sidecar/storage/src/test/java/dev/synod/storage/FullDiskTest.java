@@ -238,6 +238,22 @@ final class FullDiskTest {
     }
 
     @Test
+    void aStartWaitsUntilTheLockFileCanBeCreated() throws Exception {
+        assumeMounts(folder);
+        List<String> told = VolumeProcess.run(VolumeProcess.commandOnTmpfs("nr_inodes=2", "crowded", folder));
+        assertThat(told).hasSize(2).endsWith("opened");
+        assertThat(told.getFirst()).startsWith("waits: ")
+                .contains("no space to lock " + folder.resolve("lock"));
+    }
+
+    @Test
+    void aStartNeedsNoSpaceForTheProcessIdInTheLockFile() throws Exception {
+        assumeMounts(folder);
+        assertThat(VolumeProcess.run(VolumeProcess.commandOnTmpfs("size=1", "crowded", folder)))
+                .containsExactly("opened");
+    }
+
+    @Test
     void aLimitOnTheSizeOfFilesRefusesOnlyLargerWrites() throws Exception {
         List<String> told = VolumeProcess.run(
                 VolumeProcess.commandIn("ulimit -f 256; exec \"$@\"", "large", folder));

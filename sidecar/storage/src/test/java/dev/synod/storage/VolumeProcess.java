@@ -64,11 +64,11 @@ final class VolumeProcess {
 
     public static void main(String[] args) throws Exception {
         Path folder = Path.of(args[1]);
-        try (FileDisk disk = FileDisk.open(folder)) {
+        try (FileDisk disk = args[0].equals("crowded") ? openBesideBallast(folder) : FileDisk.open(folder)) {
             switch (args[0]) {
                 case "append" -> append(disk);
                 case "hold" -> hold(disk);
-                case "open" -> say("opened");
+                case "open", "crowded" -> say("opened");
                 case "large" -> large(disk);
                 case "full" -> full(disk, folder.resolve(BALLAST));
                 default -> throw new IllegalArgumentException(args[0]);
@@ -76,6 +76,15 @@ final class VolumeProcess {
         } catch (FolderRefusedException e) {
             say("refused: " + e.getMessage());
         }
+    }
+
+    /** Uses one file and one page, and frees them only if the opening waits for space. */
+    private static FileDisk openBesideBallast(Path folder) throws IOException {
+        Path ballast = Files.write(folder.resolve(BALLAST), new byte[1]);
+        return FileDisk.openWaiting(folder, what -> {
+            say("waits: " + what);
+            return ballast.toFile().delete();
+        });
     }
 
     private static void say(String line) {
