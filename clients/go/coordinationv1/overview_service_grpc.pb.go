@@ -31,7 +31,7 @@ const (
 type OverviewServiceClient interface {
 	// Returns the members, and the locks, elections and recent handovers of all namespaces that the client may read.
 	// Names contain their namespace, as in "default/orders/42". The response has no session keys and no values, and of
-	// the labels of a claimant only "pod".
+	// the labels of a claimant only "pod" and "synod.dev/namespace".
 	GetOverview(ctx context.Context, in *GetOverviewRequest, opts ...grpc.CallOption) (*GetOverviewResponse, error)
 }
 
@@ -62,7 +62,7 @@ func (c *overviewServiceClient) GetOverview(ctx context.Context, in *GetOverview
 type OverviewServiceServer interface {
 	// Returns the members, and the locks, elections and recent handovers of all namespaces that the client may read.
 	// Names contain their namespace, as in "default/orders/42". The response has no session keys and no values, and of
-	// the labels of a claimant only "pod".
+	// the labels of a claimant only "pod" and "synod.dev/namespace".
 	GetOverview(context.Context, *GetOverviewRequest) (*GetOverviewResponse, error)
 	mustEmbedUnimplementedOverviewServiceServer()
 }

@@ -38,15 +38,18 @@ public final class Handovers implements Part {
      * A session as people see it.
      *
      * @param pod its label {@code pod}; empty if it has none
+     * @param namespace its label {@link Label#KUBERNETES_NAMESPACE}; empty if it has none
      */
-    public record Client(long session, String identity, String pod) {
+    public record Client(long session, String identity, String pod, String namespace) {
         /** The client of a session. */
         public static Client of(Session session) {
             String pod = "";
+            String namespace = "";
             for (Label label : session.labels()) {
                 pod = label.key().equals("pod") ? label.value() : pod;
+                namespace = label.key().equals(Label.KUBERNETES_NAMESPACE) ? label.value() : namespace;
             }
-            return new Client(session.id(), session.identity(), pod);
+            return new Client(session.id(), session.identity(), pod, namespace);
         }
     }
 

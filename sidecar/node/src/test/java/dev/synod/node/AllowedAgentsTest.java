@@ -1,5 +1,6 @@
 package dev.synod.node;
 
+import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 import static org.awaitility.Awaitility.await;
@@ -11,7 +12,12 @@ import dev.synod.coordination.v1.AttachSessionResponse;
 import dev.synod.coordination.v1.CreateSessionRequest;
 import dev.synod.coordination.v1.CreateSessionResponse;
 import dev.synod.coordination.v1.GetLockRequest;
+import dev.synod.coordination.v1.GetOverviewRequest;
+import dev.synod.coordination.v1.GetOverviewResponse;
+import dev.synod.coordination.v1.GetSessionRequest;
 import dev.synod.coordination.v1.LockServiceGrpc;
+import dev.synod.coordination.v1.OverviewServiceGrpc;
+import dev.synod.coordination.v1.Session;
 import dev.synod.coordination.v1.SessionServiceGrpc;
 import dev.synod.node.front.grpc.AttachedSession;
 import dev.synod.node.front.grpc.Received;
@@ -32,7 +38,10 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,6 +55,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Timeout(180)
 @Execution(ExecutionMode.CONCURRENT)
 final class AllowedAgentsTest {
+    private static final String NAMESPACE = "synod.dev/namespace";
     private static final String READY = "^200";
     private static final String REFUSED = "^503 .*does not list the namespace billing with the name bills";
 
@@ -127,6 +137,50 @@ final class AllowedAgentsTest {
         allow("billing bills\n");
 
         awaitReadiness(agent, READY);
+    }
+
+    @Test
+    void sessionsHaveTheNamespaceOfTheCertificateWhateverTheirClientsSay() throws Exception {
+        var authority = new Certificates(folder);
+        allow("billing bills\n");
+        Node member = member(authority);
+        AgentNode bound = agent(member, authority.issueToNamespace("billing", "bills"));
+        AgentNode local = agent(member, authority.issueToAgent("reports"));
+        awaitReadiness(bound, READY);
+        awaitReadiness(local, READY);
+        ManagedChannel team = channel(bound);
+        Map<String, String> sixteen = IntStream.range(0, 16).boxed().collect(toMap(i -> "k" + i, i -> "v"));
+
+        assertThat(labelsOfSession(team, Map.of(NAMESPACE, "shipping", "pod", "web", "zone", "a")))
+                .isEqualTo(Map.of(NAMESPACE, "billing", "pod", "web", "zone", "a"));
+        assertThat(labelsOfSession(channel(local), Map.of(NAMESPACE, "shipping"))).isEmpty();
+        assertThat(labelsOfSession(team, sixteen)).isEqualTo(sixteen);
+
+        assertThat(acquires(team, WholeMember.session(team))).isTrue();
+        int port = bound.ports().port(Setting.LISTEN_ZOOKEEPER);
+        started.add(new ZooKeeper("127.0.0.1:" + port, 30_000, event -> {}));
+        await().atMost(Cluster.PATIENCE).untilAsserted(() -> assertThat(overview(team).getSessionsList())
+                .filteredOn(session -> session.getIdentity().equals("zookeeper"))
+                .extracting(Session::getLabelsMap).contains(Map.of(NAMESPACE, "billing")));
+        GetOverviewResponse overview = overview(team);
+        assertThat(overview.getLocks(0).getHolders(0).getClaimant().getLabelsMap())
+                .isEqualTo(overview.getHandovers(0).getNext().getLabelsMap())
+                .isEqualTo(Map.of(NAMESPACE, "billing"));
+    }
+
+    private static GetOverviewResponse overview(ManagedChannel channel) {
+        return OverviewServiceGrpc.newBlockingStub(channel)
+                .getOverview(GetOverviewRequest.getDefaultInstance());
+    }
+
+    private static Map<String, String> labelsOfSession(ManagedChannel channel, Map<String, String> asked) {
+        var sessions = SessionServiceGrpc.newBlockingStub(channel);
+        long id = sessions.createSession(
+                CreateSessionRequest.newBuilder().setTtl(Durations.fromMinutes(5)).putAllLabels(asked)
+                        .build())
+                .getSessionId();
+        return sessions.getSession(GetSessionRequest.newBuilder().setSessionId(id).build()).getSession()
+                .getLabelsMap();
     }
 
     @Test

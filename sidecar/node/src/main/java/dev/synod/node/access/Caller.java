@@ -1,8 +1,13 @@
 package dev.synod.node.access;
 
 import dev.synod.node.tls.CertificateNames;
+import dev.synod.node.tls.PeerRole;
+import dev.synod.state.Label;
+import dev.synod.state.Limits;
 import java.nio.file.attribute.UserPrincipal;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -12,9 +17,10 @@ import java.util.List;
  * @param proof the proof of the name
  * @param key the key for its rules: the name, or the user of a Unix socket, because rules may contain the
  *     name or the number of a user
+ * @param namespace the Kubernetes namespace in its certificate; empty unless it is the agent of a binding
  */
 @SuppressWarnings("ImmutableRecord") // principals are values
-public record Caller(String name, Proof proof, Object key) {
+public record Caller(String name, Proof proof, Object key, String namespace) {
     /** The name of the client with the one token that all containers share. */
     public static final String APPLICATION_NAME = "application";
 
@@ -37,6 +43,10 @@ public record Caller(String name, Proof proof, Object key) {
     /** Prefix of the URI that contains the name in the certificate of an agent. */
     private static final String CLIENT_URI = "urn:synod:client:";
 
+    private Caller(String name, Proof proof, Object key) {
+        this(name, proof, key, "");
+    }
+
     public static Caller container(String name) {
         String whole = "container:" + name;
         return new Caller(whole, Proof.TOKEN, whole);
@@ -54,7 +64,22 @@ public record Caller(String name, Proof proof, Object key) {
             return AGENT;
         }
         String whole = "agent:" + names.getFirst();
-        return new Caller(whole, Proof.CERTIFICATE, whole);
+        return new Caller(whole, Proof.CERTIFICATE, whole,
+                String.join(",", CertificateNames.after(PeerRole.AGENT_OF_NAMESPACE, certificate)));
+    }
+
+    /**
+     * The sorted labels of a new session of this client: those that it asks for, and its namespace, which it
+     * cannot choose. If the client needs all labels for itself, the namespace is left out.
+     */
+    public List<Label> sessionLabels(List<Label> asked) {
+        List<Label> labels = new ArrayList<>(asked);
+        labels.removeIf(label -> label.key().equals(Label.KUBERNETES_NAMESPACE));
+        if (!namespace.isEmpty() && labels.size() < Limits.LABELS_MAX) {
+            labels.add(new Label(Label.KUBERNETES_NAMESPACE, namespace));
+        }
+        labels.sort(Comparator.comparing(Label::key));
+        return List.copyOf(labels);
     }
 
     /** Whether the client has proved a name. */

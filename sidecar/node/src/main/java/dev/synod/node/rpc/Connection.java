@@ -126,7 +126,7 @@ public final class Connection {
     }
 
     /** The client, as far as the connection itself proves it. */
-    Caller peer() {
+    public Caller peer() {
         return peer;
     }
 

@@ -24,7 +24,7 @@ public enum PeerRole {
      * Prefix of the role of agents in another Kubernetes namespace. Members of releases without
      * {@link AllowedAgents} do not know this role, so they never accept a namespace that was removed.
      */
-    static final String AGENT_OF_NAMESPACE = PREFIX + "agent:";
+    public static final String AGENT_OF_NAMESPACE = PREFIX + "agent:";
 
     /** The URI in a certificate. */
     public String uri() {

@@ -17,6 +17,7 @@ import dev.synod.state.Claim;
 import dev.synod.state.Domain;
 import dev.synod.state.ElectionView;
 import dev.synod.state.KeyRange;
+import dev.synod.state.Label;
 import dev.synod.state.Leader;
 import dev.synod.state.LockView;
 import dev.synod.state.StateMachine;
@@ -153,6 +154,9 @@ final class Overview {
 
     private static Claimant.Builder client(Handovers.Client client) {
         var view = Claimant.newBuilder().setSessionId(client.session()).setIdentity(client.identity());
+        if (!client.namespace().isEmpty()) {
+            view.putLabels(Label.KUBERNETES_NAMESPACE, client.namespace());
+        }
         return client.pod().isEmpty() ? view : view.putLabels("pod", client.pod());
     }
 

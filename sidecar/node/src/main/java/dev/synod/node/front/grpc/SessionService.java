@@ -59,7 +59,8 @@ final class SessionService extends SessionServiceGrpc.SessionServiceImplBase {
             fields.namespace(request.getNamespace());
             int ttlMillis = request.hasTtl() ? fields.ttlMillis(request.getTtl()) : TTL_MILLIS_DEFAULT;
             String identity = fields.text("identity", request.getIdentity());
-            List<Label> labels = fields.labels(request.getLabelsMap());
+            List<Label> labels =
+                    fields.viewer().connection().peer().sessionLabels(fields.labels(request.getLabelsMap()));
             Duration grace = grace(
                     fields, request.hasOnDisconnectGrace(), request.getOnDisconnectGrace());
             if (request.hasOnDisconnectGrace() && grace.toMillis() > ttlMillis) {

@@ -53,6 +53,10 @@ final class PathCheck {
         this.caller = caller;
     }
 
+    Caller caller() {
+        return caller;
+    }
+
     /**
      * Gives a client on loopback the name of its token. A client behind an agent keeps the name of the agent,
      * whose tokens this member does not know.

@@ -260,7 +260,8 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> imp
         Bytes password = first.session() == 0 ? newPassword() : first.password();
         Bytes hash = Secrets.hash(password.array());
         Command command = first.session() == 0
-                ? new Command.OpenSession(ttlMillis, "zookeeper", List.of(), hash)
+                ? new Command.OpenSession(ttlMillis, "zookeeper", check.caller().sessionLabels(List.of()),
+                        hash)
                 : new Command.AttachSession(first.session(), hash);
         Uncaught.then(zooKeeper.coordinator.attach(command, patience, notice -> {}), answer -> {
             switch (answer) {
