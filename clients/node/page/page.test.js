@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { startSidecar } from "../src/testing.js";
-import { startBrowser, startPage } from "./stage.js";
+import { addNamespaces, startBrowser, startPage } from "./stage.js";
 
 const MARKUP = `<img src=x onerror="document.title='broken'"><b>bold</b>`;
 
@@ -52,6 +52,18 @@ test("markup in the name of a client stays text", async () => {
   for (const id of ["locks", "sessions", "handovers"]) await shows(`#${id}`, `${MARKUP}\ufffd`);
   assert.equal(await page.locator("main img, main b").count(), 0);
   assert.match(await page.title(), /Synod$/);
+});
+
+test("the Kubernetes namespace of clients is shown, and the filter finds it", async () => {
+  await addNamespaces(page, (identity) => (identity === "web-1" ? "sales" : ""));
+  await page.fill("#filter", "sales/");
+
+  for (const id of ["locks", "sessions", "handovers"]) {
+    await shows(`#${id} .rows`, "sales/web-1");
+    assert.equal(await rows(id).count(), 1);
+  }
+  await page.fill("#filter", "");
+  await page.unrouteAll({ behavior: "wait" });
 });
 
 test("1,000 locks are counted, filtered and shown, and a refresh keeps selected text", async () => {

@@ -2,7 +2,7 @@
 import { writeFile } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Client } from "../src/index.js";
-import { startBrowser, startPage } from "./stage.js";
+import { addNamespaces, startBrowser, startPage } from "./stage.js";
 
 /** Runs in the browser, and returns its boxes and texts as SVG. */
 function draw() {
@@ -55,14 +55,14 @@ function draw() {
 }
 
 const clients = [];
-const client = (namespace, identity) => clients[clients.push(new Client({ namespace, identity })) - 1];
+const client = (identity) => clients[clients.push(new Client({ identity })) - 1];
 const queue = (waiting) => (waiting.catch(() => {}), sleep(300)); // it fails when its client closes
 
 const [file, screenshot] = process.argv.slice(2);
 const [served, browser] = await Promise.all([startPage([]), startBrowser()]);
 try {
-  const shop = [0, 1, 2].map((index) => client("shop", `checkout-${index}`));
-  const billing = [0, 1].map((index) => client("billing", `invoicer-${index}`));
+  const shop = [0, 1, 2].map((index) => client(`checkout-${index}`));
+  const billing = [0, 1].map((index) => client(`invoicer-${index}`));
   const order = await shop[2].lock("orders/1042");
   const leader = await billing[1].lead("scheduler");
   await queue(billing[0].lead("scheduler"));
@@ -80,11 +80,13 @@ try {
   await sleep(1000);
 
   const page = await browser.newPage({ viewport: { width: 1200, height: 700 } });
+  await addNamespaces(page, (identity) => (identity.startsWith("checkout") ? "shop" : "billing"));
   await page.goto(served.url);
   await page.locator("#handovers li").first().waitFor();
   await page.evaluate("document.body.style.fontFamily = 'Arial'");
   await writeFile(file, await page.evaluate(draw));
   if (screenshot) await page.screenshot({ path: screenshot, fullPage: true });
+  await page.unrouteAll({ behavior: "wait" });
 } finally {
   await Promise.all([browser.close(), served.stop(), ...clients.map((each) => each.close())]);
 }

@@ -26,3 +26,16 @@ export async function startPage(args, env = process.env) {
   for await (const url of createInterface(child.stdout)) return { url, stop };
   throw new Error(`synodctl ui exited with status ${(await closed)[0]}.`);
 }
+
+/** Gives clients the Kubernetes namespaces that members take from the certificates of bindings. */
+export function addNamespaces(page, namespaceOf) {
+  const revive = (_, value) => {
+    const namespace = value?.identity && namespaceOf(value.identity);
+    if (!namespace) return value;
+    return value.labels
+      ? { ...value, labels: { ...value.labels, "synod.dev/namespace": namespace } }
+      : { ...value, kubernetesNamespace: namespace };
+  };
+  return page.route("**/overview.json", async (route) =>
+    route.fulfill({ json: JSON.parse(await (await route.fetch()).text(), revive) }));
+}

@@ -12,7 +12,15 @@ import picocli.CommandLine.Spec;
 
 /** The top-level command of the plugin for kubectl. */
 @Command(name = "kubectl synod",
-        description = "See and operate Synod clusters on Kubernetes, with the permissions of kubectl.",
+        description = {"See and operate Synod clusters on Kubernetes, with the permissions of kubectl.",
+            "",
+            """
+                    Each command passes these options on to kubectl: --context, --kubeconfig, --as, \
+                    --as-group, --as-uid, --user, --token, --server, --certificate-authority, \
+                    --client-certificate, --client-key, --tls-server-name, --insecure-skip-tls-verify, \
+                    --request-timeout and --cache-dir. But --cluster names a CoordinationCluster, and not an \
+                    entry of the kubeconfig.""",
+            ""},
         subcommands = {ClusterStatusCommand.class, OverviewCommand.Locks.class,
             OverviewCommand.Elections.class, OverviewCommand.Ui.class, RequestCommand.Backup.class,
             RequestCommand.Restart.class, RequestCommand.Replace.class, ReportCommand.class},

@@ -4,13 +4,24 @@ import static java.util.stream.Collectors.joining;
 
 import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
+import java.io.Console;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** The options that select a cluster. */
 final class ClusterOptions {
     private static final int NAMED_MAX = 10;
+    /** Options of kubectl with a value. The help of the plugin lists them once, and not for each command. */
+    private static final List<String> PASSED_ON = List.of("--as", "--as-group", "--as-uid", "--user",
+            "--token", "--server", "--certificate-authority", "--client-certificate", "--client-key",
+            "--tls-server-name", "--request-timeout", "--cache-dir");
 
     // spotless:off
     @Option(names = "--cluster", paramLabel = "NAME",
@@ -29,23 +40,81 @@ final class ClusterOptions {
     @Option(names = "--kubeconfig", paramLabel = "FILE", description = "The configuration file of kubectl.")
     private @Nullable String kubeconfig;
 
+    @Option(names = "--insecure-skip-tls-verify", hidden = true)
+    private @Nullable Boolean insecure;
+
     @Option(names = "--kubectl", hidden = true)
     private String program = "kubectl";
     // spotless:on
 
-    /** Runs kubectl without a namespace. */
-    Kubectl kubectl() {
-        Kubectl kubectl = new Kubectl(List.of(program));
-        kubectl = kubeconfig == null ? kubectl : kubectl.with("--kubeconfig=" + kubeconfig);
-        return context == null ? kubectl : kubectl.with("--context=" + context);
+    private final List<OptionSpec> passedOn = PASSED_ON.stream().map(option -> OptionSpec.builder(option)
+            .type(String[].class).arity("1").paramLabel("VALUE").hidden(true).build()).toList();
+
+    @Spec
+    void declare(CommandSpec spec) {
+        passedOn.forEach(spec::addOption);
     }
 
-    /** Reads the only cluster that the options allow. */
-    Cluster find() {
-        List<Cluster> found = namespace == null ? list() : list("--namespace=" + namespace);
-        if (found.isEmpty() && namespace == null) {
-            found = inAllNamespaces();
+    /** Runs kubectl without a namespace. */
+    Kubectl kubectl() {
+        List<String> start = new ArrayList<>(List.of(program));
+        if (kubeconfig != null) {
+            start.add("--kubeconfig=" + kubeconfig);
         }
+        if (context != null) {
+            start.add("--context=" + context);
+        }
+        if (insecure != null) {
+            start.add("--insecure-skip-tls-verify=" + insecure);
+        }
+        for (OptionSpec option : passedOn) {
+            option.stringValues().forEach(value -> start.add(option.longestName() + "=" + value));
+        }
+        return new Kubectl(start);
+    }
+
+    /** Reads the only cluster that the options allow: in the namespace, of a binding there, or anywhere. */
+    Cluster find() {
+        List<Cluster> found = clusters(name, selected());
+        if (found.isEmpty()) {
+            found = bindings().stream().map(this::follow).toList();
+        }
+        return only(found.isEmpty() ? anywhere() : found);
+    }
+
+    /**
+     * The same for a command that changes the cluster. It does not follow a binding, because that cluster
+     * serves other teams too. At a terminal, it asks before it leaves the namespace of the context.
+     */
+    Cluster findToChange(String command) {
+        List<Cluster> found = clusters(name, selected());
+        if (!found.isEmpty()) {
+            return only(found);
+        }
+        found = anywhere();
+        List<Binding> bindings = found.isEmpty() ? bindings() : List.of();
+        if (!bindings.isEmpty()) {
+            Binding binding = bindings.getFirst();
+            throw new CommandException(ExitStatus.NO,
+                    "%s; to change that cluster for all its teams, give --namespace %s --cluster %s"
+                            .formatted(binding, binding.clusterNamespace(), binding.cluster()));
+        }
+        Cluster cluster = only(found);
+        Console terminal = Kubectl.terminal();
+        if (terminal == null) {
+            return cluster;
+        }
+        String answer = terminal.readLine(
+                "The cluster %s is not in the namespace of your context. Run %s for it? [y/N] ", cluster,
+                command);
+        if (answer == null || !answer.strip().matches("(?i)y(es)?")) {
+            throw new CommandException(ExitStatus.NO,
+                    "nothing was changed; select a cluster with --namespace, which also avoids the question");
+        }
+        return cluster.current();
+    }
+
+    private Cluster only(List<Cluster> found) {
         if (found.isEmpty()) {
             throw new CommandException(ExitStatus.NO, """
                     no CoordinationCluster%s was found%s; check --cluster, --namespace and --context"""
@@ -61,9 +130,13 @@ final class ClusterOptions {
         return found.getFirst();
     }
 
-    private List<Cluster> inAllNamespaces() {
+    private String[] selected() {
+        return namespace == null ? new String[0] : new String[] {"--namespace=" + namespace};
+    }
+
+    private List<Cluster> anywhere() {
         try {
-            return list("--all-namespaces");
+            return namespace == null ? clusters(name, "--all-namespaces") : List.of();
         } catch (CommandException e) {
             if (e.status() == ExitStatus.DENIED) {
                 return List.of(); // most users may read only some namespaces
@@ -72,11 +145,60 @@ final class ClusterOptions {
         }
     }
 
-    private List<Cluster> list(String... scope) {
+    /** One binding for each cluster that the namespace uses. --cluster may name either of the two. */
+    private List<Binding> bindings() {
+        List<Json> objects;
+        try {
+            objects = kubectl().list(Binding.KIND, selected());
+        } catch (CommandException e) {
+            return List.of(); // the user may not read bindings, or the operator is too old to have them
+        }
+        Set<Json> seen = new HashSet<>();
+        return objects.stream().map(Binding::new)
+                .filter(it -> name == null || name.equals(it.object().name()) || name.equals(it.cluster()))
+                .filter(it -> seen.add(it.object().at("spec", "cluster"))).toList();
+    }
+
+    private Cluster follow(Binding binding) {
+        List<Cluster> found;
+        try {
+            found = clusters(binding.cluster(), "--namespace=" + binding.clusterNamespace());
+        } catch (CommandException e) {
+            throw e.status() != ExitStatus.DENIED ? e : new CommandException(ExitStatus.DENIED, """
+                    %s, which you may not read; ask its owners, or run synodctl in one of your pods, as in: \
+                    kubectl exec POD -c synod -- synodctl lock list PREFIX""".formatted(binding), e);
+        }
+        if (found.isEmpty()) {
+            throw new CommandException(ExitStatus.NO,
+                    "%s, which does not exist; correct its spec.cluster".formatted(binding));
+        }
+        return found.getFirst();
+    }
+
+    private List<Cluster> clusters(@Nullable String named, String... scope) {
         return kubectl().list(Cluster.KIND, scope).stream()
-                .filter(object -> name == null || object.name().equals(name))
+                .filter(object -> named == null || object.name().equals(named))
                 .map(object -> new Cluster(
                         kubectl().with("--namespace=" + object.text("metadata", "namespace")), object))
                 .toList();
+    }
+
+    /** A CoordinationBinding. */
+    private record Binding(Json object) {
+        static final String KIND = "coordinationbindings.synod.dev";
+
+        String cluster() {
+            return object.text("spec", "cluster", "name");
+        }
+
+        String clusterNamespace() {
+            return object.text("spec", "cluster", "namespace");
+        }
+
+        @Override
+        public String toString() {
+            return "the binding %s/%s uses the cluster %s/%s".formatted(
+                    object.text("metadata", "namespace"), object.name(), clusterNamespace(), cluster());
+        }
     }
 }

@@ -43,7 +43,9 @@ public final class ClusterStatusCommand implements Callable<Integer> {
     public Integer call() {
         Cluster cluster = options.find();
         summary(cluster);
-        members(cluster);
+        if (!cluster.is("Hibernated")) {
+            members(cluster);
+        }
         attention(cluster);
         Output.text(spec, text.toString());
         return (cluster.isReady() && !isOutdated(cluster) ? ExitStatus.OK : ExitStatus.NO).status();
@@ -52,25 +54,36 @@ public final class ClusterStatusCommand implements Callable<Integer> {
     private void summary(Cluster cluster) {
         Json status = cluster.status();
         line("cluster", cluster.toString());
-        line("state", (cluster.isReady() ? "ready" : "not ready") + ", "
-                + switch (cluster.condition("Available").text("status")) {
-                    case "True" -> "a quorum responds";
-                    case "False" -> "no quorum";
-                    default -> "the quorum is unknown";
-                });
+        line("state", state(cluster));
         line("voters", status.text("voters"));
         line("leader", status.text("leader"));
         line("image", status.text("image"));
         String used = status.text("state", "used");
         line("data", used.isEmpty() ? "" : "about " + used + " of " + status.text("state", "size"));
         String backup = status.text("backup", "lastSuccessTime");
-        if (cluster.hasBackups()) {
-            line("backup", backup.isEmpty()
-                    ? "none yet"
-                    : age(backup) + " ago, " + status.text("backup", "lastName"));
-        } else {
+        if (!cluster.hasBackups()) {
             line("backup", "spec.backup is not set");
+        } else if (!backup.isEmpty()) {
+            line("backup", age(backup) + " ago, " + status.text("backup", "lastName"));
+        } else if (cluster.object().at("spec", "bootstrap", "restore").equals(Json.NONE)) {
+            line("backup", "none yet");
+        } else {
+            line("backup", "none since the cluster was created or restored; the store may have earlier ones");
         }
+    }
+
+    private static String state(Cluster cluster) {
+        return switch (cluster.condition("Hibernated").text("reason")) {
+            case "Hibernated" -> "hibernated; set spec.hibernate to false to wake it";
+            case "Hibernating" -> "stopping for a hibernation";
+            case "Waking" -> "waking from a hibernation";
+            default -> (cluster.isReady() ? "ready" : "not ready") + ", "
+                    + switch (cluster.condition("Available").text("status")) {
+                        case "True" -> "a quorum responds";
+                        case "False" -> "no quorum";
+                        default -> "the quorum is unknown";
+                    };
+        };
     }
 
     private void members(Cluster cluster) {

@@ -12,13 +12,14 @@ import java.util.Objects;
 /** An object of Kubernetes, or a part of one. Missing fields are empty, because most fields are optional. */
 record Json(JsonElement element) {
     static final Json NONE = new Json(JsonNull.INSTANCE);
+    static final String NOT_JSON =
+            "the output of kubectl is not JSON; check that kubectl get pods -o json works";
 
     static Json parse(String text) {
         try {
             return new Json(JsonParser.parseString(text));
         } catch (JsonParseException e) {
-            throw new CommandException(ExitStatus.UNAVAILABLE,
-                    "the output of kubectl is not JSON; check that kubectl get pods -o json works", e);
+            throw new CommandException(ExitStatus.UNAVAILABLE, NOT_JSON, e);
         }
     }
 

@@ -5,25 +5,44 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
 import java.io.BufferedReader;
+import java.io.ByteArrayOutputStream;
+import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
+import java.io.PushbackInputStream;
+import java.lang.ProcessBuilder.Redirect;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs kubectl. Its methods throw {@link CommandException} with the message of kubectl if that fails.
+ *
+ * <p>Any run may start a login: a credential plugin then prompts on the standard error of kubectl, and reads
+ * its standard input if that is a terminal.
  *
  * @param start the program, and the options for all its runs
  */
 record Kubectl(List<String> start) {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
+    /** For a run in which a person may be logging in. The device codes of most providers last that long. */
+    private static final Duration LOGIN_PATIENCE = Duration.ofMinutes(15);
+    /** An error ends kubectl at once. If it still runs this long after a text, the text is a prompt. */
+    private static final Duration PROMPT_DELAY = Duration.ofSeconds(1);
     private static final int OUTPUT_BYTES_MAX = 16 << 20;
     private static final int ERROR_BYTES_MAX = 16 << 10;
+
+    /** The terminal at which a person can answer; null in a script or a pipeline. */
+    @SuppressWarnings("SystemConsoleNull") // it is null if there is no terminal
+    static @Nullable Console terminal() {
+        Console console = System.console();
+        return console != null && console.isTerminal() ? console : null;
+    }
 
     /** The same with a further option. */
     Kubectl with(String option) {
@@ -34,7 +53,7 @@ record Kubectl(List<String> start) {
 
     /** The output of a run. */
     String text(String... arguments) {
-        try (Run run = run(arguments)) {
+        try (Run run = run(Redirect.INHERIT, arguments)) {
             return run.output();
         }
     }
@@ -46,12 +65,16 @@ record Kubectl(List<String> start) {
         return Json.parse(text(arguments.toArray(String[]::new))).list("items");
     }
 
-    /** Starts a run. */
+    /** Starts a run for {@link Run#nextLine}. */
     Run run(String... arguments) {
+        return run(Redirect.PIPE, arguments);
+    }
+
+    private Run run(Redirect input, String... arguments) {
         List<String> command = new ArrayList<>(start);
         command.addAll(List.of(arguments));
         try {
-            return new Run(new ProcessBuilder(command).start(), arguments[0]);
+            return new Run(new ProcessBuilder(command).redirectInput(input).start(), arguments[0]);
         } catch (IOException e) {
             throw new CommandException(ExitStatus.UNAVAILABLE,
                     "%s cannot be started; install it, and put it on the PATH".formatted(start.getFirst()),
@@ -64,7 +87,8 @@ record Kubectl(List<String> start) {
         private final Process process;
         private final String verb;
         private final CompletableFuture<String> errors = new CompletableFuture<>();
-        private volatile boolean late;
+        private volatile boolean prompted;
+        private volatile @Nullable Duration exceeded;
 
         private interface Reading {
             String read() throws IOException;
@@ -76,19 +100,35 @@ record Kubectl(List<String> start) {
             Thread.ofPlatform().daemon().name("kubectl").start(this::readErrors);
         }
 
+        /** Collects errors for the caller, which may expect them, and shows prompts, which end no line. */
         private void readErrors() {
+            var said = new ByteArrayOutputStream();
+            byte[] part = new byte[ERROR_BYTES_MAX];
+            boolean shows = false;
             try (InputStream stream = process.getErrorStream()) {
-                errors.complete(new String(stream.readNBytes(ERROR_BYTES_MAX), UTF_8).strip());
-                stream.transferTo(OutputStream.nullOutputStream());
-            } catch (IOException e) {
+                for (int length = stream.read(part); length >= 0; length = stream.read(part)) {
+                    said.write(part, 0, Math.min(length, ERROR_BYTES_MAX - said.size()));
+                    shows = shows || !process.waitFor(PROMPT_DELAY);
+                    if (shows) {
+                        prompted = true;
+                        System.err.write(part, 0, length);
+                        System.err.flush();
+                    }
+                }
+                errors.complete(said.toString(UTF_8).strip());
+            } catch (IOException | InterruptedException e) {
                 errors.complete(String.valueOf(e.getMessage()));
             }
         }
 
         private String output() {
-            return inTime(() -> {
-                process.getOutputStream().close();
-                byte[] output = process.getInputStream().readNBytes(OUTPUT_BYTES_MAX + 1);
+            // A login in a browser, or with a prompt on /dev/tty, prints nothing that this class sees.
+            return inTime(terminal() == null ? PATIENCE : LOGIN_PATIENCE, () -> {
+                var stream = new PushbackInputStream(process.getInputStream());
+                if (verb.equals("get")) {
+                    refuseQuestion(stream);
+                }
+                byte[] output = stream.readNBytes(OUTPUT_BYTES_MAX + 1);
                 if (output.length > OUTPUT_BYTES_MAX) {
                     throw new CommandException(ExitStatus.IO,
                             "kubectl %s prints more than %s bytes".formatted(verb, OUTPUT_BYTES_MAX));
@@ -100,9 +140,20 @@ record Kubectl(List<String> start) {
             });
         }
 
+        /** For a context without credentials, kubectl asks for a user name on its output, and waits. */
+        private static void refuseQuestion(PushbackInputStream output) throws IOException {
+            int first = output.read();
+            if (Character.isLetter(first)) {
+                throw new CommandException(ExitStatus.UNAVAILABLE, Json.NOT_JSON);
+            }
+            if (first >= 0) {
+                output.unread(first);
+            }
+        }
+
         /** Writes an empty line, and returns the next line of the output. */
         String nextLine() {
-            return inTime(() -> {
+            return inTime(PATIENCE, () -> {
                 process.getOutputStream().write('\n');
                 process.getOutputStream().flush();
                 BufferedReader output = process.inputReader(UTF_8);
@@ -118,27 +169,34 @@ record Kubectl(List<String> start) {
             return process.isAlive();
         }
 
-        private String inTime(Reading reading) {
+        private String inTime(Duration patience, Reading reading) {
             var done = new CompletableFuture<Boolean>();
-            var _ = done.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).whenComplete((_, error) -> {
-                if (error instanceof TimeoutException) {
-                    late = true;
-                    kill();
-                }
-            });
+            killAfter(patience, done, () -> !prompted);
+            killAfter(LOGIN_PATIENCE, done, () -> true);
             try {
                 return reading.read();
             } catch (IOException e) {
                 throw failure(e);
             } finally {
                 done.complete(true);
+                prompted = false;
             }
+        }
+
+        private void killAfter(Duration limit, CompletableFuture<Boolean> done, BooleanSupplier applies) {
+            var _ = done.copy().orTimeout(limit.toSeconds(), TimeUnit.SECONDS).whenComplete((_, error) -> {
+                if (error instanceof TimeoutException && applies.getAsBoolean()) {
+                    exceeded = limit;
+                    kill();
+                }
+            });
         }
 
         private CommandException failure(IOException cause) {
             String said = errors.completeOnTimeout("", PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
-            if (late) {
-                said = "no answer within %s s. %s".formatted(PATIENCE.toSeconds(), said).strip();
+            Duration limit = exceeded;
+            if (limit != null) {
+                said = "no answer within %s s. %s".formatted(limit.toSeconds(), said).strip();
             }
             boolean denied = said.contains("(Forbidden)") || said.contains("is forbidden")
                     || said.contains("(Unauthorized)");

@@ -2,6 +2,7 @@ package dev.synod.cli.kubectl;
 
 import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
+import dev.synod.admin.output.Format;
 import dev.synod.admin.output.OutputOption;
 import dev.synod.admin.output.Tree;
 import dev.synod.cli.command.Notices;
@@ -42,10 +43,16 @@ public abstract class OverviewCommand implements Callable<Integer> {
     }
 
     final void print(OutputOption output, GetOverviewResponse overview, String kind, String holder,
-            List<Entry> entries, boolean more) {
+            List<Entry> entries, boolean more, String none) {
         output.print(new Tree().with(kind + "s", OverviewViews.trees(entries)).with("more", more)
                 .with("revision", overview.getRevision()).with("confirmed", overview.getConfirmed()),
-                () -> OverviewViews.table(entries, kind, holder));
+                () -> entries.isEmpty() ? "" : OverviewViews.table(entries, kind, holder));
+        if (entries.isEmpty() && output.format() == Format.TABLE) {
+            Notices.of(spec).accept(prefix.isEmpty()
+                    ? none
+                    : "%s with the prefix %s; a prefix begins with the Synod namespace, as in default/orders/"
+                            .formatted(none, prefix));
+        }
         if (more) {
             Notices.of(spec).accept("only the first %s %ss are shown; give a PREFIX to see the others"
                     .formatted(entries.size(), kind));
@@ -68,7 +75,8 @@ public abstract class OverviewCommand implements Callable<Integer> {
         @Override
         void show(OverviewSource source) {
             GetOverviewResponse overview = source.read();
-            print(output, overview, "lock", "holder", overview.getLocksList(), overview.getMoreLocks());
+            print(output, overview, "lock", "holder", overview.getLocksList(), overview.getMoreLocks(),
+                    "no lock is held");
         }
     }
 
@@ -84,7 +92,7 @@ public abstract class OverviewCommand implements Callable<Integer> {
         void show(OverviewSource source) {
             GetOverviewResponse overview = source.read();
             print(output, overview, "election", "leader", overview.getElectionsList(),
-                    overview.getMoreElections());
+                    overview.getMoreElections(), "there is no election");
         }
     }
 

@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
  * operator does all the work, so the command can be interrupted at any time.
  */
 public abstract class RequestCommand implements Callable<Integer> {
-    private static final Duration POLL = Duration.ofSeconds(2);
+    private static final Duration POLL = Duration.ofSeconds(1);
 
     @Spec CommandSpec spec = CommandSpec.create();
 
@@ -51,7 +51,7 @@ public abstract class RequestCommand implements Callable<Integer> {
 
     @Override
     public final Integer call() throws InterruptedException {
-        Cluster cluster = options.find();
+        Cluster cluster = options.findToChange(spec.name());
         if (cluster.annotation("synod.dev/paused").equals("true")) {
             throw refusal("%s is paused; remove the annotation synod.dev/paused first".formatted(cluster));
         }
@@ -139,7 +139,8 @@ public abstract class RequestCommand implements Callable<Integer> {
 
         @Override
         String progress(Cluster cluster) {
-            return own(cluster).text("message");
+            Json request = own(cluster);
+            return request.equals(Json.NONE) ? "waiting for the operator" : request.text("message");
         }
 
         private Json own(Cluster cluster) {
@@ -154,10 +155,18 @@ public abstract class RequestCommand implements Callable<Integer> {
             footer = {"", "Examples:",
                 "  kubectl synod restart"})
     public static final class Restart extends RequestCommand {
+        /** Reasons of the condition Ready in every restart. Their messages sound like failures. */
+        private static final List<String> EXPECTED = List.of("RollingPods", "MemberDown");
+        /** If one pod needs longer, these messages are shown too. */
+        private static final Duration USUAL_MAX = Duration.ofMinutes(1);
+
         private List<String> before = List.of();
+        private long restarted;
+        private long restartedAtNanos;
 
         @Override
         String request(Cluster cluster) {
+            restartedAtNanos = System.nanoTime();
             before = cluster.pods().stream().map(pod -> pod.text("metadata", "uid")).toList();
             cluster.annotate("synod.dev/restart", Instant.now().toString());
             return "requested a restart of " + cluster;
@@ -166,16 +175,25 @@ public abstract class RequestCommand implements Callable<Integer> {
         @Override
         @Nullable
         String result(Cluster cluster) {
-            if (!cluster.isReady()) {
-                return null;
-            }
             List<Json> pods = cluster.pods();
-            boolean done = pods.size() == cluster.members().size()
-                    && pods.stream().allMatch(pod -> !before.contains(pod.text("metadata", "uid"))
-                            && Cluster.sidecarOf(pod).text("ready").equals("true"));
-            return done
-                    ? "all %s pods were restarted, and the cluster is ready".formatted(pods.size())
+            long count = pods.stream().filter(pod -> !before.contains(pod.text("metadata", "uid"))
+                    && Cluster.sidecarOf(pod).text("ready").equals("true")).count();
+            if (count != restarted) {
+                restarted = count;
+                restartedAtNanos = System.nanoTime();
+            }
+            return cluster.isReady() && count == pods.size() && count == cluster.members().size()
+                    ? "all %s pods were restarted, and the cluster is ready".formatted(count)
                     : null;
+        }
+
+        @Override
+        String progress(Cluster cluster) {
+            boolean usual = EXPECTED.contains(cluster.condition("Ready").text("reason"))
+                    && !cluster.is("Stalled") && System.nanoTime() - restartedAtNanos < USUAL_MAX.toNanos();
+            String problem = usual ? "" : super.progress(cluster);
+            return "%s of %s pods are restarted".formatted(restarted, before.size())
+                    + (problem.isEmpty() ? "" : "; " + problem);
         }
     }
 

@@ -27,14 +27,14 @@ public final class OverviewViews {
 
     /** The table of locks or elections, with one row for each holder. */
     public static String table(List<Entry> entries, String kind, String holder) {
-        Table table = new Table("namespace", kind, holder, "session", "age", "token", "queue");
+        Table table = new Table("synod-namespace", kind, holder, "session", "age", "token", "queue");
         for (Entry entry : entries) {
             int slash = entry.getName().indexOf('/');
             String namespace = entry.getName().substring(0, Math.max(0, slash));
             String mode = mode(entry);
             String name = entry.getName().substring(slash + 1) + (mode.isEmpty() ? "" : " (" + mode + ")");
             for (Grant grant : entry.getHoldersList()) {
-                table.row(namespace, name, pod(grant.getClaimant()), grant.getClaimant().getSessionId(),
+                table.row(namespace, name, text(grant.getClaimant()), grant.getClaimant().getSessionId(),
                         text(grant.getAge()), grant.getFencingToken(), queue(entry));
             }
             int others = entry.getHolderCount() - entry.getHoldersCount();
@@ -50,7 +50,7 @@ public final class OverviewViews {
             return "";
         }
         return entry.getQueueLength() + ": "
-                + entry.getQueueList().stream().limit(WAITERS_NAMED_MAX).map(OverviewViews::pod)
+                + entry.getQueueList().stream().limit(WAITERS_NAMED_MAX).map(OverviewViews::text)
                         .collect(joining(", "))
                 + (entry.getQueueLength() > WAITERS_NAMED_MAX ? ", ..." : "");
     }
@@ -67,6 +67,10 @@ public final class OverviewViews {
     private static String pod(Claimant claimant) {
         String pod = claimant.getLabelsOrDefault("pod", claimant.getIdentity());
         return pod.isEmpty() ? "session " + claimant.getSessionId() : pod;
+    }
+
+    private static String text(Claimant claimant) {
+        return Claims.withNamespace(claimant, pod(claimant));
     }
 
     private static String text(Age age) {
@@ -141,6 +145,7 @@ public final class OverviewViews {
     private static Tree client(Claimant claimant) {
         return new Tree()
                 .with("pod", pod(claimant))
+                .with("kubernetesNamespace", Claims.namespace(claimant))
                 .with("identity", claimant.getIdentity())
                 .with("sessionId", claimant.getSessionId())
                 .with("ownerId", claimant.getOwnerId());

@@ -2,6 +2,7 @@ package dev.synod.cli.sidecar;
 
 import dev.synod.admin.output.Tree;
 import dev.synod.coordination.v1.Claimant;
+import dev.synod.state.Label;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +14,17 @@ public final class Claims {
     /** For a table: the identity of the client, or its owner id if it has none, and the session. */
     public static String text(Claimant claimant) {
         String who = claimant.getIdentity().isEmpty() ? claimant.getOwnerId() : claimant.getIdentity();
-        return who + " (session " + claimant.getSessionId() + ")";
+        return withNamespace(claimant, who) + " (session " + claimant.getSessionId() + ")";
+    }
+
+    /** The Kubernetes namespace of a client behind the agent of a binding; empty for others. */
+    public static String namespace(Claimant claimant) {
+        return claimant.getLabelsOrDefault(Label.KUBERNETES_NAMESPACE, "");
+    }
+
+    /** A name of the client, after its Kubernetes namespace if that is known. */
+    public static String withNamespace(Claimant claimant, String name) {
+        return namespace(claimant).isEmpty() ? name : namespace(claimant) + "/" + name;
     }
 
     /** The fields of a claimant, for JSON and YAML. */

@@ -1,7 +1,10 @@
 // The live page. Clients choose the names that it shows, so all of them become text nodes, and never markup.
 // OverviewViews.java writes these types.
 
-/** @typedef {{ pod: string, identity: string, sessionId: number, ownerId: string }} Client */
+/**
+ * @typedef {{ pod: string, kubernetesNamespace: string, identity: string, sessionId: number,
+ *   ownerId: string }} Client
+ */
 /** @typedef {{ ageMillis: number, ageIsMinimum: boolean }} Aged */
 /** @typedef {Client & Aged & { fencingToken: number }} Grant */
 /**
@@ -20,6 +23,7 @@ const REFRESH_MS = 1000;
 const PATIENCE_MS = 10_000;
 const ROWS_FOLDED = 12;
 const WAITERS_NAMED = 3;
+const NAMESPACE_LABEL = "synod.dev/namespace";
 
 /** @type {Record<string, string>} */
 const CAUSES = {
@@ -89,10 +93,15 @@ function name(stored) {
   return element("span", "name", element("span", "faint", stored.slice(0, end)), stored.slice(end));
 }
 
+/** @param {string | undefined} namespace of Kubernetes @param {string} text */
+const within = (namespace, text) => (namespace ? `${namespace}/${text}` : text);
+const podName = (/** @type {Client} */ client) => within(client.kubernetesNamespace, client.pod);
+
 /** @param {string} tag @param {string} classes @param {Client} client */
 function pod(tag, classes, client) {
-  const node = element(tag, classes, client.pod);
-  node.title = printable(`${client.identity}, session ${client.sessionId}, owner ${client.ownerId}`);
+  const node = element(tag, classes, podName(client));
+  const identity = within(client.kubernetesNamespace, client.identity);
+  node.title = printable(`${identity}, session ${client.sessionId}, owner ${client.ownerId}`);
   return node;
 }
 
@@ -118,7 +127,7 @@ function entryRow(entry) {
   const others = entry.holderCount - entry.holders.length;
   const named = entry.queue.slice(0, WAITERS_NAMED);
   const rest = element("span", "chip amber", `+${number(entry.queueLength - named.length)}`);
-  rest.title = entry.queue.slice(WAITERS_NAMED).map((client) => printable(client.pod)).join("\n");
+  rest.title = entry.queue.slice(WAITERS_NAMED).map((client) => printable(podName(client))).join("\n");
   return element("tr", "",
     element("td", "", name(entry.name), ...(entry.mode ? [" ", element("span", "chip blue", entry.mode)] : [])),
     element("td", "", ...entry.holders.map((holder) => pod("div", "", holder)),
@@ -131,20 +140,21 @@ function entryRow(entry) {
 
 /** @param {Session} session @param {Map<number, number>} holds @param {Map<number, number>} waits */
 function sessionRow({ sessionId, identity, ttlMillis, labels }, holds, waits) {
+  const { [NAMESPACE_LABEL]: namespace, ...own } = labels;
   return element("tr", "",
-    element("td", "name", identity),
+    element("td", "name", within(namespace, identity)),
     element("td", "faint", sessionId),
     element("td", "faint", duration(ttlMillis)),
     ...[holds, waits].map((counts) => element("td", "", counts.get(sessionId) ?? "–")),
-    element("td", "", ...Object.entries(labels).map(([key, value]) => element("span", "chip", `${key}=${value}`))));
+    element("td", "", ...Object.entries(own).map(([key, value]) => element("span", "chip", `${key}=${value}`))));
 }
 
 /** @param {Handover} handover */
 function handoverItem(handover) {
   const { previous, next, cause } = handover;
   const steps = [];
-  if (previous) steps.push(`${previous.pod} ${CAUSES[cause] ?? "lost it"}`);
-  if (next) steps.push(`${next.pod} ${handover.kind === "lock" ? "acquired it" : "was elected"}`);
+  if (previous) steps.push(`${podName(previous)} ${CAUSES[cause] ?? "lost it"}`);
+  if (next) steps.push(`${podName(next)} ${handover.kind === "lock" ? "acquired it" : "was elected"}`);
   const lost = cause === "session-expired" || cause === "broken";
   const colour = lost ? "red" : handover.kind === "election" ? "blue" : next ? "green" : "faint";
   const item = element("li", "", element("span", `dot ${colour}`), name(handover.name),
@@ -154,7 +164,7 @@ function handoverItem(handover) {
 }
 
 /** @param {Client | null} client */
-const wordsOf = (client) => (client ? `${client.pod}\n${client.identity}\nsession ${client.sessionId}.` : "");
+const wordsOf = (client) => (client ? `${podName(client)}\n${client.identity}\nsession ${client.sessionId}.` : "");
 
 /**
  * Shows the items of a section that match the filter.
@@ -226,7 +236,8 @@ function show() {
   const waits = countBySession([...locks, ...elections].flatMap((entry) => entry.queue));
   section("sessions", overview.sessions, {
     words: ({ sessionId, identity, labels }) =>
-      [identity, `session ${sessionId}.`, ...Object.entries(labels).map((label) => label.join("="))],
+      [within(labels[NAMESPACE_LABEL], identity), `session ${sessionId}.`,
+        ...Object.entries(labels).map((label) => label.join("="))],
     row: (session) => sessionRow(session, holds, waits),
     empty: overview.sessionsDenied ? "This client needs the right to administer to see them." : "No session is open.",
     more: overview.moreSessions,

@@ -35,6 +35,8 @@ final class PluginTest {
                         annotate*) for f in *.next; do
                             [ ! -f "$f" ] || sed "s/ID/${4#*=}/" "$f" >"${f%.next}"
                         done ;;
+                        "get coordinationbindings"*) . ./bindings ;;
+                        "get coord"*--namespace=billing) echo '{}' ;;
                         "get coord"*" orders "*) cat cluster ;;
                         "get coord"*--all-namespaces) . ./everywhere ;;
                         "get coord"*) . ./here ;;
@@ -62,6 +64,7 @@ final class PluginTest {
                 PosixFilePermissions.fromString("rwx------"));
         write("cluster", CLUSTER);
         write("here", ONE);
+        write("bindings", "echo '{}'");
     }
 
     private Path write(String name, String content) throws IOException {
@@ -86,6 +89,7 @@ final class PluginTest {
         var overview = GetOverviewResponse.newBuilder().setConfirmed(confirmed);
         Claimant hostile = Claimant.newBuilder().setSessionId(7).setIdentity("a\033[2J\u009B\nb").build();
         overview.addLocksBuilder().setName("team/job").setHolderCount(1).setQueueLength(5).addQueue(hostile)
+                .addQueue(Claimant.newBuilder().setIdentity("web").putLabels("synod.dev/namespace", "sales"))
                 .addHoldersBuilder().setClaimant(hostile).setFencingToken(42).getAgeBuilder()
                 .setAtLeast(true).getDurationBuilder().setSeconds(180);
         write("exec---stdin", "[ $3 = %s ] || { echo gone >&2; exit 1; }; while read -r _; do echo %s; done"
@@ -107,6 +111,19 @@ final class PluginTest {
     }
 
     @Test
+    void aHibernatedClusterAndARestoredOneDoNotLookBroken() throws IOException {
+        write("cluster", CLUSTER.replace("status: 'True'", "status: 'False'").replace("'Degraded'",
+                "'Hibernated', status: 'True', reason: 'Hibernated'}, {type: 'Degraded'"));
+        Run hibernated = run("status");
+        write("cluster", CLUSTER.replace("backup: {}", "backup: {}, bootstrap: {restore: {}}"));
+
+        assertThat(hibernated.status()).isEqualTo(1);
+        assertThat(hibernated.out()).contains("state    hibernated; set spec.hibernate to false")
+                .doesNotContain("no quorum", "HEALTH");
+        assertThat(run("status").out()).contains("the store may have earlier ones");
+    }
+
+    @Test
     void aStatusThatNoOperatorMaintainsIsNotTrusted() throws IOException {
         write("cluster", CLUSTER.replace("voters:", "checkedAt: '2020-01-01T00:00:00Z', voters:"));
 
@@ -118,10 +135,12 @@ final class PluginTest {
 
     @Test
     void everyCallHasTheOptionsOfTheUser() throws IOException {
-        assertThat(run("-n", "shop", "--context", "test", "status", "--kubeconfig", "a b").status()).isZero();
+        assertThat(run("-n", "shop", "--context", "test", "--as", "ann", "status", "--kubeconfig", "a b",
+                "--as-group=a,b", "--as-group", "c").status()).isZero();
 
         assertThat(calls("")).hasSize(2).allSatisfy(
-                call -> assertThat(call).contains("--kubeconfig=a b", "--context=test", "--namespace=shop"));
+                call -> assertThat(call).contains("--kubeconfig=a b", "--context=test", "--namespace=shop",
+                        "--as=ann --as-group=a,b --as-group=c"));
     }
 
     @Test
@@ -141,6 +160,47 @@ final class PluginTest {
     }
 
     @Test
+    void aBindingIsFollowedForReadingAndOnlyNamedForAChange() throws IOException {
+        String binding = """
+                {metadata: {name: '%s', namespace: 'billing'},
+                 spec: {cluster: {namespace: 'shop', name: 'orders'}}}""";
+        String named = "the binding billing/first uses the cluster shop/orders";
+        printing("bindings",
+                "{items: [%s, %s]}".formatted(binding.formatted("first"), binding.formatted("b")));
+        feed("orders-2", true);
+
+        assertThat(run("locks", "-n", "billing").out()).contains("sales/web");
+        assertThat(calls("exec")).singleElement().asString().startsWith("--namespace=shop ");
+        assertThat(run("status", "-n", "billing", "--cluster", "b").out()).contains("shop/orders");
+        assertThat(run("restart", "-n", "billing").err()).contains(named,
+                "--namespace shop --cluster orders");
+        assertThat(calls("annotate")).isEmpty();
+
+        write("here", FORBIDDEN);
+        assertThat(run("locks", "-n", "billing").err()).contains(named + ", which you may not read");
+        write("here", "echo '{}'");
+        assertThat(run("locks", "-n", "billing").err()).contains(named + ", which does not exist");
+        write("bindings", FORBIDDEN);
+        assertThat(run("locks", "-n", "billing").err()).contains("was found in the namespace billing");
+    }
+
+    @Test
+    void anEmptyListSaysSoExceptInJson() throws IOException {
+        write("exec---stdin", "while read -r _; do echo %s; done".formatted(Base64.getEncoder()
+                .encodeToString(GetOverviewResponse.newBuilder().setConfirmed(true).build().toByteArray())));
+
+        Run table = run("locks");
+        Run json = run("locks", "-o", "json");
+
+        assertThat(table.status()).isZero();
+        assertThat(table.out()).isEmpty();
+        assertThat(table.err()).contains("no lock is held");
+        assertThat(run("elections", "orders/").err()).contains("a prefix begins with the Synod namespace");
+        assertThat(json.out()).contains("\"locks\": []");
+        assertThat(json.err()).isEmpty();
+    }
+
+    @Test
     void aMissingKubectlAndAMissingPermissionHaveTheirOwnErrors() throws IOException {
         write("exec---stdin", FORBIDDEN);
 
@@ -154,11 +214,12 @@ final class PluginTest {
         feed("orders-2", true);
 
         assertThat(run("locks").out()).isEqualTo("""
-                NAMESPACE  LOCK  HOLDER    SESSION  AGE     TOKEN  QUEUE
-                team       job   a?[2J??b  7        >3 min  42     5: a?[2J??b, ...
+                SYNOD-NAMESPACE  LOCK  HOLDER    SESSION  AGE     TOKEN  QUEUE
+                team             job   a?[2J??b  7        >3 min  42     5: a?[2J??b, sales/web, ...
                 """);
         assertThat(calls("exec")).hasSize(1);
-        assertThat(run("locks", "-o", "json").out()).contains("\"pod\": \"a\\u001b[2J\\u009b\\nb\"");
+        assertThat(run("locks", "-o", "json").out()).contains("\"pod\": \"a\\u001b[2J\\u009b\\nb\"",
+                "\"pod\": \"web\"", "\"kubernetesNamespace\": \"sales\"");
         assertThat(run("locks", "-o", "yaml").out()).doesNotContain("\033", "\u009B");
     }
 
@@ -228,6 +289,22 @@ final class PluginTest {
         printing("get-pods.next", pods.formatted(6, 7, 8));
         assertThat(run("restart").out()).contains("all 3 pods were restarted");
         assertThat(calls("synod.dev/restart=")).hasSize(2).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void restartCountsPodsAndReportsAMissingMemberOnlyIfTheClusterIsStuck() throws IOException {
+        String pod = "{metadata: {uid: '%s'}, status: {containerStatuses: [{name: 'synod', ready: true}]}}";
+        String pods = "{items: [" + String.join(",", pod, pod, pod) + "]}";
+        printing("get-pods", pods.formatted(1, 2, 3));
+        printing("get-pods.next", pods.formatted(1, 2, 4));
+        String rolling = CLUSTER.replace("'Ready', status: 'True', message: 'fine'",
+                "'Ready', status: 'False', reason: 'MemberDown', message: 'voter-1 is unreachable'");
+        write("cluster", rolling);
+        assertThat(run("restart", "--timeout", "0s").err()).contains("1 of 3 pods are restarted")
+                .doesNotContain("unreachable");
+
+        write("cluster", rolling.replace("'Available'", "'Stalled'"));
+        assertThat(run("restart", "--timeout", "0s").err()).contains("restarted; voter-1 is unreachable");
     }
 
     @Test
