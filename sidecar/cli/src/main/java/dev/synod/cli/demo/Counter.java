@@ -36,9 +36,10 @@ final class Counter {
      * Acquires the lock, increments the number, and releases the lock.
      *
      * @param wait how long to wait for the lock
+     * @param work how long to work between the read and the write
      * @return what happened, in one line
      */
-    String turn(Duration wait) throws InterruptedException {
+    String turn(Duration wait, Duration work) throws InterruptedException {
         try (LockHandle handle = coordination.lock(name).acquire(wait)) {
             NamedLockToken now = new NamedLockToken(name, handle.fencingToken());
             // The previous token must be rejected even before this turn writes, because the new grant
@@ -46,6 +47,7 @@ final class Counter {
             String refused = before == null ? "" : "; " + refused(before);
             before = now;
             long next = number() + 1;
+            Thread.sleep(work);
             return store(next, now)
                     ? "token " + now.token() + ": stored " + next + refused
                     : "token " + now.token() + ": too late for " + next + refused;

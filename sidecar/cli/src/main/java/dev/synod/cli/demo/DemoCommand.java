@@ -55,6 +55,10 @@ public final class DemoCommand implements Callable<Integer> {
             description = "How long to pause between rounds; default ${DEFAULT-VALUE}.")
     private Duration every = Duration.ofSeconds(1);
 
+    @Option(names = "--work", paramLabel = "DURATION", defaultValue = "0s", converter = Spans.class,
+            description = "How long to work under the lock in each round; default ${DEFAULT-VALUE}.")
+    private Duration work = Duration.ZERO;
+
     @Option(names = "--rounds", paramLabel = "N",
             description = "End after N rounds; 0, the default, for no limit.")
     private long rounds;
@@ -75,7 +79,7 @@ public final class DemoCommand implements Callable<Integer> {
                         coordination.renew();
                         expired = false;
                     }
-                    say(counter.turn(WAIT));
+                    say(counter.turn(WAIT, work));
                     had++;
                 } catch (SessionExpiredException e) {
                     expired = true;

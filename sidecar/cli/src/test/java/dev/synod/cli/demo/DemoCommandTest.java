@@ -1,6 +1,7 @@
 package dev.synod.cli.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.synod.cli.Run;
 import dev.synod.testkit.SynodExtension;
@@ -55,6 +56,19 @@ final class DemoCommandTest {
         all.sort((a, b) -> Long.compare(a.getLast(), b.getLast()));
         assertThat(all).extracting(List::getLast).doesNotHaveDuplicates().hasSize(20).endsWith(20L);
         assertThat(all).extracting(List::getFirst).isSorted();
+    }
+
+    @Test
+    void theLockIsHeldDuringTheWork() throws InterruptedException {
+        Thread demo = Thread.ofPlatform()
+                .start(() -> Run.of("demo", "slow", "--work", "1h", "--endpoint", endpoint()));
+        try {
+            await().until(() -> Run.of("lock", "show", "slow", "--endpoint", endpoint()).status() == 0);
+            assertThat(Run.of("kv", "get", "slow", "--endpoint", endpoint()).status()).isOne();
+        } finally {
+            demo.interrupt();
+            demo.join();
+        }
     }
 
     @Test

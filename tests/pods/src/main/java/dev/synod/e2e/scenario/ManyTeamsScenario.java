@@ -132,7 +132,10 @@ final class ManyTeamsScenario extends Scenario {
         type(platform.get(2));
 
         long began = System.nanoTime();
-        page.commandsAfter("## Each application team").forEach(this::type);
+        List<String> teams = page.commandsAfter("## Each application team");
+        teams.subList(0, teams.size() - 1).forEach(this::type);
+        // The last command follows a log, and ends at the next line after its reader has left.
+        type("timeout 3m " + teams.getLast() + " | grep --max-count=1 stored");
         figure("to a running team", Duration.ofNanos(System.nanoTime() - began));
         for (String team : TEAMS) {
             String log = "kubectl -n " + team + " logs deployment/worker -c app";
@@ -141,6 +144,8 @@ final class ManyTeamsScenario extends Scenario {
                     () -> run(log).toString());
             assertThat(type(log)).doesNotContain("FAULT");
         }
+
+        new PluginSteps(terminal(), cluster).showTheTeams(STAYING, REMOVED);
 
         List<String> rights = page.commandsAfter("## Check the rights");
         type(rights.get(0));

@@ -49,6 +49,13 @@ record PluginSteps(Terminal terminal, ClusterUnderTest cluster) {
                 "(\"connected\":true.*){3}");
     }
 
+    /** Follows the binding of the first team, while the workers of both take turns. */
+    void showTheTeams(String first, String second) {
+        String worker = "(%s|%s)/worker-\\S+".formatted(first, second);
+        awaitOutput("kubectl synod locks -n " + first,
+                "(?m)^default +common/stock +" + worker + " .* 1: (?!\\1/)" + worker + "$");
+    }
+
     /** Repeats a command, because the workload does not hold its locks all the time. */
     private void awaitOutput(String line, String... patterns) {
         Waiting.until("the expected output of " + line, PATIENCE, () -> {
