@@ -102,6 +102,8 @@ podMonitor:
   agents:
     # -- Create a PodMonitor for all agents in the watched namespaces.
     enabled: false
+  # -- Create the PodMonitors for members and agents in each of these namespaces, for a Prometheus that ignores namespace selectors, as on OpenShift.
+  namespaces: []
   # -- Interval between two scrapes.
   interval: 30s
   # -- Labels of the PodMonitors, with which Prometheus selects them.

@@ -29,6 +29,18 @@ groups:
         annotations:
           summary: "{{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} has no quorum, and Prometheus reaches no member."
           runbook_url: docs/operate/alerts.md#synodnomember
+      # Without targets for its members, most other rules stay silent for a cluster.
+      - alert: SynodMembersNotScraped
+        expr: |-
+          max by (namespace, synod_dev_cluster) (label_replace(
+            coordinationcluster_available,
+            "namespace", "$1", "cluster_namespace", "(.+)")) == 1
+          unless on (namespace, synod_dev_cluster) up
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The cluster {{ $labels.synod_dev_cluster }} in {{ $labels.namespace }} works, but Prometheus has no target for its members."
+          runbook_url: docs/operate/alerts.md#synodmembersnotscraped
       - alert: SynodMemberDown
         expr: |-
           up{synod_dev_cluster!=""} == 0

@@ -18,16 +18,18 @@ spec:
 {{- end }}
 {{- range $kind, $labels := dict "members" (list "synod.dev/cluster" "synod.dev/set") "agents" (list "synod.dev/agent-of") }}
 {{- if (get $.Values.podMonitor $kind | default dict).enabled }}
+{{- range $namespace := $.Values.podMonitor.namespaces | default (list $.Release.Namespace) }}
 {{- with $ }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
   name: {{ include "synod.fullname" . }}-{{ $kind }}
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ $namespace | quote }}
   labels:
     {{- include "synod.labelsWith" (list . (.Values.podMonitor.labels | default dict)) | nindent 4 }}
 spec:
+  {{- if not .Values.podMonitor.namespaces }}
   namespaceSelector:
     {{- if .Values.watch.namespaces }}
     matchNames:
@@ -35,6 +37,7 @@ spec:
     {{- else }}
     any: true
     {{- end }}
+  {{- end }}
   selector:
     matchExpressions:
       - key: {{ first $labels }}
@@ -45,6 +48,7 @@ spec:
     - port: synod-probes
       path: /metrics
       interval: {{ .Values.podMonitor.interval }}
+{{- end }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -12,6 +12,17 @@ SynodNoMember:
   silent:
     - ['coordinationcluster_available{OPERATOR} 1']
     - ['coordinationcluster_available{OPERATOR} 0', 'synod_member_voters{MEMBER} 3']
+SynodMembersNotScraped:
+  fires:
+    - ['coordinationcluster_available{OPERATOR} 1', 'up{namespace="synod-system"} 1', 'up{AGENT} 1']
+    # Only a cluster with the same name in another namespace is scraped.
+    - ['coordinationcluster_available{OPERATOR} 1', 'up{namespace="test", synod_dev_cluster="orders"} 1']
+  silent:
+    - ['coordinationcluster_available{OPERATOR} 1', 'up{MEMBER} 1']
+    # SynodMemberDown and SynodNoMember report these two.
+    - ['coordinationcluster_available{OPERATOR} 1', 'up{MEMBER} 0']
+    - ['coordinationcluster_available{OPERATOR} 0']
+    - ['coordinationcluster_condition{OPERATOR, type="Hibernated", reason="Hibernated"} 1']
 SynodMemberDown:
   fires:
     - ['up{MEMBER} 0', 'coordinationcluster_condition{OPERATOR, type="Hibernated", reason="NotRequested"} 0']

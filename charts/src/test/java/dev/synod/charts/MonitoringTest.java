@@ -54,6 +54,15 @@ final class MonitoringTest {
         assertThat(map.getMetadata().getNamespace()).isEqualTo("charts");
     }
 
+    @Test
+    void theMonitorsOfMembersAndAgentsCanBeInTheNamespacesOfTheirPods() {
+        assertThat(Chart.rendered("--set", "podMonitor.members.enabled=true,podMonitor.agents.enabled=true",
+                "--set", "podMonitor.namespaces={platform,billing}").ofKind("PodMonitor"))
+                .noneMatch(monitor -> tree(monitor).path("spec").has("namespaceSelector"))
+                .map(monitor -> monitor.getMetadata().getNamespace())
+                .containsExactlyInAnyOrder("platform", "billing", "platform", "billing");
+    }
+
     /** The test with a real Prometheus, in the operator, gives its targets the same labels. */
     @Test
     void theMonitorsAddTheLabelsThatRulesAndDashboardUse() {
