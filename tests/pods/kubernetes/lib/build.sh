@@ -21,6 +21,7 @@ programs=(
     "provisioner|node|./provisioner|90|"
     "pause|node|./pause|2|"
     "probe|node|./probe|5|"
+    "policies|policies|.|60|"
     "helm|helm|helm.sh/helm/v3/cmd/helm|80|kubernetes-helm=4.2.0"
     "helm3|helm|helm.sh/helm/v3/cmd/helm|5|kubernetes-helm=3.15.1"
     "rclone||||rclone=1.73.3" # the S3 server of the tests of backups; only from conda-forge
@@ -45,7 +46,7 @@ linker_flags() {
 
 module_version() { sed -n "s|.*$2 \(v[^ ]*\).*|\1|p" "$kubernetes/programs/$1/go.mod" | head -n 1; }
 
-# The programs of the tier, or all that can be built.
+# The programs of the tier, or all except those that few tests need.
 wanted_programs() {
     case $tier in
         apiserver) echo etcd kube-apiserver kubectl ;;
@@ -54,7 +55,7 @@ wanted_programs() {
             echo etcd kube-apiserver kubectl kube-controller-manager kube-scheduler kubelet kube-proxy coredns \
                 provisioner pause
             ;;
-        *) printf '%s\n' "${programs[@]%%|*}" | grep -vx rclone ;;
+        *) printf '%s\n' "${programs[@]%%|*}" | grep -vxE 'rclone|policies' ;;
     esac
 }
 
@@ -130,7 +131,7 @@ build_programs() {
         [[ -n $(program_line "$name") ]] ||
             usage_error "unknown program '$name'; use one of $(printf '%s\n' "${programs[@]%%|*}" | xargs)"
     done
-    for folder in kubernetes etcd coredns node helm; do take_checksum "$folder"; done
+    for folder in kubernetes etcd coredns node policies helm; do take_checksum "$folder"; done
     find_missing "$@"
     ((${#missing[@]})) || return 0
     mkdir -p "$store" "$cache/bin"

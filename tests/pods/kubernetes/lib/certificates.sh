@@ -28,6 +28,12 @@ certificate() {
     rm "$file.csr" "$file.ext"
 }
 
+certify_node() {
+    certificate kubelet ca "/O=system:nodes/CN=system:node:$node" "IP:$node_address,DNS:$node"
+    certificate kube-proxy ca /CN=system:kube-proxy
+    certificate provisioner ca /CN=synod-e2e-provisioner
+}
+
 make_certificates() {
     [[ ! -f $pki/complete ]] || return 0
     local service=kubernetes.default.svc
@@ -45,11 +51,7 @@ DNS:kubernetes,DNS:kubernetes.default,DNS:$service,DNS:$service.cluster.local"
     certificate admin ca "/O=system:masters/CN=admin"
     certificate controller-manager ca /CN=system:kube-controller-manager
     certificate scheduler ca /CN=system:kube-scheduler
-    if [[ $tier == node ]]; then
-        certificate kubelet ca "/O=system:nodes/CN=system:node:$node" "IP:$node_address,DNS:$node"
-        certificate kube-proxy ca /CN=system:kube-proxy
-        certificate provisioner ca /CN=synod-e2e-provisioner
-    fi
+    [[ $tier != node ]] || certify_node
     openssl genrsa -out "$pki/service-accounts.key" 2048 2>/dev/null
     openssl rsa -in "$pki/service-accounts.key" -pubout -out "$pki/service-accounts.pub" 2>/dev/null
     touch "$pki/complete"

@@ -3,7 +3,8 @@
 
 # The addresses of the node are in the range for benchmarks (RFC 2544), which real networks do not use.
 node=synod-node
-node_address=198.18.255.1
+machine_address=198.18.255.1
+node_address=$machine_address
 network=198.18.0.0/15
 pods=198.18.0.0/16
 node_pods=198.18.0.0/24
@@ -19,7 +20,7 @@ check_home() {
     [[ ! -e $home || -f $home/.synod-e2e || -z $(ls -A "$home") ]] ||
         fail "SYNOD_E2E_HOME is '$home', which has other files; use a folder that is empty or does not exist"
     # It contains Unix sockets, and the kernel limits the length of their paths.
-    ((${#home} <= 70)) || fail "SYNOD_E2E_HOME is '$home', which has ${#home} characters; allowed: at most 70"
+    ((${#home} <= 64)) || fail "SYNOD_E2E_HOME is '$home', which has ${#home} characters; allowed: at most 64"
     if [[ -f $home/tier && -n $tier && $(cat "$home/tier") != "$tier" ]]; then
         fail "the cluster at $home has the tier $(cat "$home/tier"), not $tier; stop it first, or set SYNOD_E2E_HOME"
     fi
@@ -34,7 +35,7 @@ claim_home() {
     echo "$tier" >"$home/tier"
     draw_ports
     if [[ $tier == node ]]; then
-        api_address=$node_address api_port=6443
+        api_address=$machine_address api_port=6443
     else
         api_address=127.0.0.1 api_port=$(port apiserver)
     fi
@@ -102,7 +103,11 @@ TEXT
 make_configuration() {
     local user
     for user in admin controller-manager scheduler; do make_kubeconfig "$user"; done
-    [[ $tier == node ]] || return 0
+    [[ $tier != node ]] || configure_node
+}
+
+configure_node() {
+    local user
     for user in kubelet kube-proxy provisioner; do make_kubeconfig "$user"; done
     configure containerd.toml "$conf/containerd.toml"
     configure bridge.conflist "$conf/cni/10-synod.conflist"

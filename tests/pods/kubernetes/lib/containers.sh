@@ -6,13 +6,14 @@ cgroup=/synod-e2e
 
 ctr_node() { ctr -a "$containerd_socket" -n k8s.io "$@"; }
 
+# start_containers PROGRAM...: also loads the images of these programs.
 start_containers() {
     mkdir -p "$home/containerd/run"
     make_cgroups
     start containerd containerd -c "$conf/containerd.toml" -l warn
     await 30 "containerd answers" containerd ctr_node version
     local name
-    for name in pause coredns; do
+    for name in "$@"; do
         [[ -n $(ctr_node images ls -q name=="$(image_name "$name")") ]] ||
             ctr_node images import "$(stored "$name").tar" >/dev/null
     done

@@ -57,7 +57,7 @@ raise_network() {
         iptables -w -N SYNOD-E2E
         iptables -w -A SYNOD-E2E -i lo -j RETURN
         iptables -w -A SYNOD-E2E -s "$network" ! -d "$network" -j REJECT
-        iptables -w -A SYNOD-E2E -i "$bridge" -j RETURN
+        iptables -w -A SYNOD-E2E -i synod+ -j RETURN # the bridge, and the links to added nodes
         iptables -w -A SYNOD-E2E -d "$network" -j DROP
     fi
     for chain in FORWARD INPUT; do
@@ -75,6 +75,7 @@ lower_network() {
         { iptables -w -F SYNOD-E2E && iptables -w -X SYNOD-E2E; } 2>/dev/null
     fi
     ip link del "$bridge" 2>/dev/null
+    ip route flush root "$pods" type blackhole # those of added nodes
     ip route del "$services" dev lo 2>/dev/null
     ip route del unreachable "$pods" metric 9000 2>/dev/null
     ip addr del "$node_address/32" dev lo 2>/dev/null

@@ -5,7 +5,8 @@
 needed_by_all=("openssl|openssl" "setsid|util-linux" "flock|util-linux")
 needed_by_node=(
     "containerd|containerd" "ctr|containerd" "runc|runc" "/usr/lib/cni/bridge|containernetworking-plugins"
-    "iptables|iptables" "conntrack|conntrack" "ip|iproute2" "sysctl|procps"
+    "iptables|iptables" "conntrack|conntrack" "ip|iproute2" "sysctl|procps" "ipset|ipset"
+    "mkfs.ext4|e2fsprogs" "losetup|mount" "perl|perl-base"
 )
 
 missing_packages() {
@@ -26,22 +27,28 @@ check_machine() {
         fail "the node needs root, but the tiers apiserver and control-plane do not (tests/pods/cluster --help)"
 }
 
-start_node() {
+# start_node_components [FLAG OF KUBELET]...
+start_node_components() {
     mkdir -p "$home/kubelet" "$home/volumes"
     chmod 711 "$home/volumes"
     start kubelet "$(stored kubelet)" --config="$conf/kubelet.yaml" --kubeconfig="$home/kubeconfig/kubelet" \
         --root-dir="$home/kubelet" --cert-dir="$home/kubelet/pki" --hostname-override="$node" \
-        --node-ip="$node_address" --node-labels=topology.kubernetes.io/zone=one
+        --node-ip="$node_address" --node-labels=topology.kubernetes.io/zone=one "$@"
     start kube-proxy "$(stored kube-proxy)" --config="$conf/kube-proxy.yaml"
+    start provisioner "$(stored provisioner)" -kubeconfig "$home/kubeconfig/provisioner" -root "$home/volumes" \
+        -node "$node"
+    await 90 "kubelet registers the node" kubelet kubectl get node "$node"
+    await 90 "the node is ready" kubelet kubectl wait --for=condition=Ready "node/$node" --timeout=1s
+    await 30 "kube-proxy is healthy" kube-proxy proxy_healthy
+}
+
+start_node() {
     await 30 "the API server's own roles exist" kube-apiserver \
         kubectl get clusterrole system:persistent-volume-provisioner
     kubectl apply --server-side -f "$conf/addons.yaml" >/dev/null
-    start provisioner "$(stored provisioner)" -kubeconfig "$home/kubeconfig/provisioner" -root "$home/volumes"
-    await 90 "kubelet registers the node" kubelet kubectl get node "$node"
-    await 90 "the node is ready" kubelet kubectl wait --for=condition=Ready "node/$node" --timeout=1s
+    start_node_components
     await 120 "CoreDNS is ready" kubelet \
         kubectl -n kube-system rollout status deployment/coredns --timeout=1s
-    await 30 "kube-proxy is healthy" kube-proxy proxy_healthy
 }
 
 proxy_healthy() {

@@ -11,6 +11,7 @@ import (
 )
 
 const usage = `probe serve                 answers on port 8080 with the pod's name
+probe sleep                 does nothing until it is ended
 probe lookup NAME           prints addresses
 probe get URL               prints what is answered
 probe reach ADDRESS         ends well if the address (host:port) takes a connection
@@ -35,6 +36,10 @@ func run(args []string) error {
 		return http.ListenAndServe(":8080", http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 			fmt.Fprintln(w, "hello from", name)
 		}))
+	case len(args) == 1 && args[0] == "sleep":
+		for {
+			time.Sleep(time.Hour)
+		}
 	case len(args) == 2 && args[0] == "lookup":
 		addresses, err := net.LookupHost(args[1])
 		fmt.Println(addresses)

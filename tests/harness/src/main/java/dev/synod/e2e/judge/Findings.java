@@ -58,7 +58,7 @@ public record Findings(int runs, int cutRuns, int operations, int acknowledged, 
         figures.put("grants", Integer.toString(grants));
         figures.put("runs", runs + " (" + cutRuns + " cut)");
         figures.put("writes without a line", Integer.toString(hidden));
-        figures.put("longest gap", Math.round(longestGapMillis) + " ms");
+        figures.put("time without service", Math.round(longestGapMillis) + " ms");
         return figures;
     }
 }

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -24,6 +25,9 @@ import java.util.stream.Stream;
 public final class History {
     private final Map<String, TreeMap<Long, Line>> runs = new LinkedHashMap<>();
     private long acknowledged;
+
+    /** The grant of a lock or an election to the workload in a pod. */
+    public record Grant(String pod, long token, long wallMillis) {}
 
     /** Creates an empty history. */
     public History() {}
@@ -79,6 +83,15 @@ public final class History {
             }
         });
         return granted;
+    }
+
+    /** The grant of a lock or an election with the greatest token; empty if there was none. */
+    public synchronized Optional<Grant> lastGrant(String name) {
+        return lines().<Grant>mapMulti((line, grants) -> {
+            if (line.entry() instanceof Entry.Held held && held.name().equals(name)) {
+                grants.accept(new Grant(line.pod(), held.token(), line.wallMillis()));
+            }
+        }).max(Comparator.comparingLong(Grant::token).thenComparingLong(grant -> -grant.wallMillis()));
     }
 
     /** The sessions that were open at that moment and have expired since. */

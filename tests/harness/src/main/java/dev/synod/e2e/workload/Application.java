@@ -74,6 +74,11 @@ public final class Application {
                 TURNS_OF_A_SHORT_SESSION);
     }
 
+    /** Waits for the lock {@code kept/0}, and holds it as long as it can. */
+    public void keepALock(Supplier<Coordination.Builder> client) {
+        work("kept-lock", client, new LockWork(journal, stopping, LockWork.Locks.KEPT, 1), Long.MAX_VALUE);
+    }
+
     private void work(String job, Supplier<Coordination.Builder> client, Work work, long turns) {
         Worker worker = new Worker(journal, stopping, work, turns);
         repeat(job, () -> worker.inOneSession(client.get().label("workload", job)), () -> {});

@@ -17,6 +17,7 @@ final class LockWork implements Work {
     record Locks(String prefix, int count, Duration patience, int holdMillisMax) {
         static final Locks BRIEF = new Locks("lock/", 2, Duration.ofMillis(500), 100);
         static final Locks LONG = new Locks("long/", 4, Duration.ofSeconds(5), 10_000);
+        static final Locks KEPT = new Locks("kept/", 1, Duration.ofSeconds(5), Integer.MAX_VALUE);
 
         String pick(Random random) {
             return prefix + random.nextInt(count);

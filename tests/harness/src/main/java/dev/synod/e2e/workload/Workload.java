@@ -17,7 +17,8 @@ import java.util.Map;
  *
  * <p>In addition to the environment variables of the client, it reads {@code SYNOD_WORKLOAD_RATE}, the
  * operations on values per second (1 to 500, default 5; operations on locks and elections are not included),
- * and {@code SYNOD_WORKLOAD_SECONDS}, the running time (default: until SIGTERM).
+ * {@code SYNOD_WORKLOAD_SECONDS}, the running time (default: until SIGTERM), and {@code SYNOD_WORKLOAD_KEEP}:
+ * if it is {@code true}, the workload also keeps a lock.
  */
 public final class Workload {
     /** The exit status after a signal before the first line, as for a JVM without a shutdown hook. */
@@ -54,6 +55,9 @@ public final class Workload {
         synchronized (begun) {
             Application application = new Application(pod(environment), rate, out::println);
             application.useJavaClient(Coordination::builder);
+            if (Boolean.parseBoolean(environment.get("SYNOD_WORKLOAD_KEEP"))) {
+                application.keepALock(Coordination::builder);
+            }
             begun.add(application);
         }
         Thread.sleep(Duration.ofSeconds(seconds));

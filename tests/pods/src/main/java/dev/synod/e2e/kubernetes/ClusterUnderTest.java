@@ -279,6 +279,20 @@ public final class ClusterUnderTest implements AutoCloseable {
                 () -> history.acknowledged() + " acknowledged; " + described());
     }
 
+    /** Waits for operations that succeeded after a moment, in the pods whose names have this prefix. */
+    public void awaitOperations(String pods, Moment since) {
+        Waiting.until("operations of " + pods, PATIENCE,
+                () -> history.acknowledged(pods, since, Moment.now()) >= 5, this::described);
+    }
+
+    /** Waits until the lock {@link Workloads#KEPT} was granted with a greater token than this one. */
+    public History.Grant awaitKeeperAfter(long token) {
+        Waiting.until("a holder of " + Workloads.KEPT, PATIENCE,
+                () -> history.lastGrant(Workloads.KEPT).filter(grant -> grant.token() > token).isPresent(),
+                this::described);
+        return history.lastGrant(Workloads.KEPT).orElseThrow();
+    }
+
     /** Describes its state in one line. */
     public String described() {
         CoordinationClusterStatus status = status();
@@ -433,6 +447,11 @@ public final class ClusterUnderTest implements AutoCloseable {
             watch.withdrawPod(uid);
         }
         return evicted;
+    }
+
+    /** Announces that the scenario lets another program delete this pod. */
+    public void announceDeletion(String pod) {
+        watch.announcePod(uidOf(pod));
     }
 
     /** Announces a recovery, which recreates this pod and its volume. */

@@ -27,9 +27,9 @@ public final class ObjectStore implements AutoCloseable {
     /** Starts the server with the bucket {@code backups}. Skips the scenario if pods could not reach it. */
     public ObjectStore(Stage stage) throws IOException {
         assumeThat(PROGRAM).as("rclone, which tests/pods/cluster build rclone installs").isNotEmpty();
-        address = InetAddress.getByName(stage.client().nodes().list().getItems().getFirst().getStatus()
-                .getAddresses().stream().filter(it -> it.getType().equals("InternalIP")).findAny()
-                .orElseThrow().getAddress());
+        address = InetAddress.getByName(stage.client().nodes().withoutLabel(AddedNodes.LABEL).list()
+                .getItems().getFirst().getStatus().getAddresses().stream()
+                .filter(it -> it.getType().equals("InternalIP")).findAny().orElseThrow().getAddress());
         assumeThat(NetworkInterface.getByInetAddress(address)).as("a node on this machine").isNotNull();
         try (ServerSocket free = new ServerSocket(0, 1, address)) {
             port = free.getLocalPort();

@@ -26,7 +26,7 @@ public final class OwnCluster {
         command("up");
     }
 
-    private static void command(String... arguments) {
+    static void command(String... arguments) {
         List<String> line = new ArrayList<>(List.of(CLUSTER.toString()));
         line.addAll(List.of(arguments));
         ProcessBuilder builder = new ProcessBuilder(line).inheritIO();

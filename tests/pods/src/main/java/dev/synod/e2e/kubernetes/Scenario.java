@@ -71,7 +71,7 @@ public abstract class Scenario {
 
     /** The name of this scenario as a sentence. */
     static String sentence(String method) {
-        return method.replaceAll("([A-Z0-9]+)", " $1").toLowerCase(java.util.Locale.ROOT).strip();
+        return method.replaceAll("([A-Z]|[0-9]+)", " $1").toLowerCase(java.util.Locale.ROOT).strip();
     }
 
     /** Adds a measured value of this scenario to the table. */

@@ -12,6 +12,9 @@ public final class Workloads {
     /** The same image with another tag, for updates. */
     public static final String IMAGE_AGAIN = "synod.e2e/workload:again";
 
+    /** The lock that one pod of {@link #keepers} holds as long as it can. */
+    public static final String KEPT = "kept/0";
+
     /** The load decides how many clusters the processor can run side by side. */
     private static final int RATE = Scenario.FULL ? 5 : 2;
 
@@ -26,6 +29,7 @@ public final class Workloads {
                   - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
                   - {name: SYNOD_WORKLOAD_SECONDS, value: "%s"}
                   - {name: SYNOD_WORKLOAD_RATE, value: "%d"}
+                  - {name: SYNOD_WORKLOAD_KEEP, value: "%b"}
                 resources: {requests: {cpu: 10m, memory: 64Mi}, limits: {memory: 192Mi}}
                 securityContext:
                   allowPrivilegeEscalation: false
@@ -37,7 +41,7 @@ public final class Workloads {
 
     /** The part of the spec of a cluster. The workload runs until its pod is deleted. */
     static String template() {
-        return "template:\n  spec:\n" + POD.formatted("", RATE).indent(4);
+        return "template:\n  spec:\n" + POD.formatted("", RATE, false).indent(4);
     }
 
     /** A Job with this number of pods, which work for this number of seconds. */
@@ -56,24 +60,47 @@ public final class Workloads {
                       labels: {app: workload}
                     spec:
                       restartPolicy: Never
-                """.formatted(pods, pods) + POD.formatted(seconds, RATE).indent(6);
+                """.formatted(pods, pods) + POD.formatted(seconds, RATE, false).indent(6);
     }
 
     /** A Deployment with one pod, which gets its agent from the label with this binding. */
     public static String labelled(String name, String binding) {
+        return deployment(name, 1, ", synod.dev/inject: " + binding, POD.formatted("", RATE, false));
+    }
+
+    /**
+     * A Deployment whose pods also compete for {@link #KEPT}, each on another node.
+     *
+     * @param binding the binding for the label that adds an agent; empty for no label
+     * @param more more fields of the pods, as YAML
+     */
+    public static String keepers(int pods, String binding, String more) {
+        return deployment("keeper", pods, binding.isEmpty() ? "" : ", synod.dev/inject: " + binding,
+                POD.formatted("", RATE, true) + more + """
+                        affinity:
+                          podAntiAffinity:
+                            requiredDuringSchedulingIgnoredDuringExecution:
+                              - topologyKey: kubernetes.io/hostname
+                                labelSelector: {matchLabels: {app: workload}}
+                        """);
+    }
+
+    private static String deployment(String name, int pods, String labels, String pod) {
         return """
                 apiVersion: apps/v1
                 kind: Deployment
                 metadata:
                   name: %s
                 spec:
+                  replicas: %d
+                  strategy: {rollingUpdate: {maxUnavailable: 1}}
                   selector:
                     matchLabels: {app: workload}
                   template:
                     metadata:
-                      labels: {app: workload, synod.dev/inject: %s}
+                      labels: {app: workload%s}
                     spec:
-                """.formatted(name, binding) + POD.formatted("", RATE).indent(6);
+                """.formatted(name, pods, labels) + pod.indent(6);
     }
 
     /** Adds an agent to the pods in a manifest with synodctl inject. */

@@ -4,18 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.e2e.judge.Moment;
 import dev.synod.e2e.kubernetes.ClusterUnderTest;
-import dev.synod.e2e.kubernetes.Definition;
+import dev.synod.e2e.kubernetes.InstalledScenario;
 import dev.synod.e2e.kubernetes.Metrics;
 import dev.synod.e2e.kubernetes.OwnCluster;
 import dev.synod.e2e.kubernetes.Page;
 import dev.synod.e2e.kubernetes.ProgramResult;
-import dev.synod.e2e.kubernetes.Scenario;
 import dev.synod.e2e.kubernetes.Stage;
 import dev.synod.e2e.kubernetes.Terminal;
 import dev.synod.e2e.kubernetes.Waiting;
 import dev.synod.e2e.kubernetes.Workloads;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -30,23 +28,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * Follows docs/operate/many-teams.md, and then disturbs the teams under load. The chart installs the
- * definitions and an operator for all namespaces, so no other scenario may run. Each test continues where the
+ * Follows docs/operate/many-teams.md, and then disturbs the teams under load. Each test continues where the
  * previous one ended.
  */
-@Isolated
 @EnabledIfSystemProperty(named = "synod.e2e.own", matches = "true")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-final class ManyTeamsScenario extends Scenario {
-    private static final String OPERATORS = "synod-system";
-    private static final String PLATFORM = "platform";
+final class ManyTeamsScenario extends InstalledScenario {
     private static final String STAYING = "billing";
     private static final String REMOVED = "shipping";
     private static final List<String> TEAMS = List.of(STAYING, REMOVED);
-    private static final List<String> NAMESPACES = List.of(OPERATORS, PLATFORM, STAYING, REMOVED);
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     /** Longer than the TTL of a session. */
     private static final Duration AWAY = Duration.ofSeconds(FULL ? 120 : 15);
@@ -87,37 +79,18 @@ final class ManyTeamsScenario extends Scenario {
             "prefixes": ["own/", "shared/", "store/", "lock/", "leader"]}}]'""";
 
     private final Page page = new Page(Terminal.TREE.resolve("docs/operate/many-teams.md"));
-    private Definition definition;
     private ClusterUnderTest cluster;
-    private @Nullable Terminal terminal;
 
     @BeforeAll
-    void deleteEverything() {
-        NAMESPACES.forEach(name -> assertThat(client().namespaces().withName(name).get())
-                .as("an existing namespace " + name).isNull());
-        stage().operator().kill();
-        definition = new Definition(client());
-        definition.delete();
-        cluster = cluster(PLATFORM, "shared", 3);
-        terminal = new Terminal(stage().namespace());
+    void assignUsers() {
+        cluster = shared();
         type(withInput("kubectl apply -f -", ASSIGN_USERS));
     }
 
     @AfterAll
-    void restoreTheEnvironment() {
-        if (terminal == null) {
-            return;
-        }
+    void stopAssigningUsers() {
         OwnCluster.up();
-        try (Terminal typed = terminal) {
-            typed.type("helm uninstall synod --namespace " + OPERATORS + " --ignore-not-found");
-            typed.type(withInput("kubectl delete -f -", ASSIGN_USERS));
-            cluster.delete();
-            NAMESPACES.forEach(name -> client().namespaces().withName(name).delete());
-            definition.delete();
-        } finally {
-            definition.apply();
-        }
+        type(withInput("kubectl delete --ignore-not-found -f -", ASSIGN_USERS));
     }
 
     @Test
@@ -126,7 +99,7 @@ final class ManyTeamsScenario extends Scenario {
         List<String> platform = page.commandsAfter("## The platform team");
         assertThat(type(platform.get(0) + " --set fixedUser=false"))
                 .contains("manages CoordinationClusters in all namespaces");
-        assertThat(definition.release()).isEqualTo("synod");
+        assertThat(definition().release()).isEqualTo("synod");
         type(platform.get(1));
         type(RIGHTS_OF_THE_WORKLOAD);
         type(platform.get(2));
@@ -189,9 +162,7 @@ final class ManyTeamsScenario extends Scenario {
         assertThat(cluster.podUids()).isEqualTo(members);
         assertThat(cluster.history().expiredSince(before)).as("expired sessions").isEmpty();
         judge(cluster);
-        assertThat(type("kubectl -n " + OPERATORS
-                + " logs -l app.kubernetes.io/component=operator --tail=-1"))
-                .doesNotContain(" level=error ", "the API server warns");
+        assertNoFaultOfTheOperator();
     }
 
     @Test
@@ -307,13 +278,13 @@ final class ManyTeamsScenario extends Scenario {
     @Test
     @Order(8)
     void withoutTheReleaseTheClusterAndItsTeamContinue() {
-        String made = definition.uid();
+        String made = definition().uid();
         Map<String, String> members = cluster.podUids();
         type("helm uninstall synod --namespace " + OPERATORS + " --wait");
         awaitEndOfTheOperator();
 
         awaitOperations(STAYING, Moment.now());
-        assertThat(definition.uid()).isEqualTo(made);
+        assertThat(definition().uid()).isEqualTo(made);
         assertThat(type("kubectl -n " + STAYING + " get coordinationbindings")).contains("True");
         assertThat(cluster.podUids()).isEqualTo(members);
     }
@@ -361,28 +332,5 @@ final class ManyTeamsScenario extends Scenario {
 
     private List<Pod> pods(String team, String application) {
         return client().pods().inNamespace(team).withLabel("app", application).list().getItems();
-    }
-
-    private KubernetesClient client() {
-        return stage().client();
-    }
-
-    private static String withInput(String command, String input) {
-        return command + " <<'END'\n" + input + "END";
-    }
-
-    private String type(String line) {
-        return terminal().type(line);
-    }
-
-    private ProgramResult run(String line) {
-        return terminal().run(line);
-    }
-
-    private Terminal terminal() {
-        if (terminal == null) {
-            throw new IllegalStateException("the terminal is created before the first command");
-        }
-        return terminal;
     }
 }
