@@ -86,11 +86,10 @@ final class Restoring {
         }
         if (job.state() == JobState.FAILED) {
             // Kubernetes deletes the pod at the deadline, and the cause with it.
-            return new Decision.Blocked(Reason.RestoreFailed,
-                    """
-                            the cluster is not created, and the restore is no longer tried: %s. Delete the Job \
-                            NAME-recovery, or change the spec. The restore then starts again, and reports what fails"""
-                            .formatted(job.message()));
+            return new Decision.Blocked(Reason.RestoreFailed, """
+                    the cluster is not created, and the restore is no longer tried: %s. Delete the Job \
+                    NAME-recovery, or change the spec. The restore then starts again, and reports what \
+                    fails""".formatted(job.message()));
         }
         return job.message().isEmpty()
                 ? await("a Job restores the backup" + (observed.attempts().isEmpty()

@@ -210,7 +210,8 @@ final class WebhookOnApiServerTest {
     void aMeshSeesTheAgentAndTheChangesOfALaterWebhookAreCompleted() throws Exception {
         try (OtherWebhook _ = new OtherWebhook(api, "istio-" + NAMESPACE,
                 """
-                        [{"op": "replace", "path": "/spec/initContainers/0/livenessProbe/httpGet/port", "value": 15020},
+                        [{"op": "replace", "path": "/spec/initContainers/0/livenessProbe/httpGet/port",
+                          "value": 15020},
                          {"op": "add", "path": "/spec/initContainers/0",
                           "value": {"name": "istio-proxy", "image": "proxy", "restartPolicy": "Always"}}]""");
                 OtherWebhook _ = new OtherWebhook(api, "vault-" + NAMESPACE, """
