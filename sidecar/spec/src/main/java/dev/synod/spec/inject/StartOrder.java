@@ -30,13 +30,16 @@ final class StartOrder {
         if (present >= 0) {
             containers.remove(present);
         }
-        Predicate<String> isProxy = name -> PROXIES.contains(name) || named.contains(name);
+        // A named container that ends is no proxy, and must not pull the agent behind a redirection.
+        Predicate<String> isProxy = name -> PROXIES.contains(name) || (named.contains(name)
+                && Fields.text(Fields.named(containers, name), "restartPolicy").equals("Always"));
         boolean hasProxy = places(containers, isProxy).findAny().isPresent();
         // A proxy that is an ordinary container starts last, so the agent connects before the redirection.
         int place = hasProxy
                 ? Math.max(present, places(containers, isProxy.or(SETUP::contains)).max().orElseThrow() + 1)
                 : Math.min(present, places(containers, SETUP::contains).min().orElse(present));
-        containers.add(Math.max(place, 0), agent);
+        int earliest = places(containers, named::contains).max().orElse(-1) + 1;
+        containers.add(Math.max(place, earliest), agent);
         return hasProxy;
     }
 

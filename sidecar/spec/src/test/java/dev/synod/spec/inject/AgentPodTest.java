@@ -40,13 +40,17 @@ final class AgentPodTest {
             synod kuma-init kuma-sidecar migrate,    kuma-init kuma-sidecar synod migrate
             istio-proxy migrate synod,               istio-proxy migrate synod
             synod vault vpn migrate,                 vault vpn synod migrate
+            vpn migrate istio-init,                  vpn synod migrate istio-init
+            tunnel istio-init migrate,               tunnel istio-init synod migrate
             migrate istio-init,                      synod migrate istio-init
             linkerd-init synod,                      synod linkerd-init
             """)
     void theAgentStartsAfterNativeProxiesAndElseBeforeTheRedirection(String before, String after)
             throws InjectionException {
-        metadata.put("annotations", Fields.of("synod.dev/start-after", "vpn, absent,vpn"));
-        List.of(before.split(" ")).forEach(name -> first.add(Fields.of("name", name)));
+        metadata.put("annotations", Fields.of("synod.dev/start-after", "vpn, absent,vpn,tunnel"));
+        List.of(before.split(" ")).forEach(name -> first.add(name.equals("tunnel")
+                ? Fields.of("name", name, "restartPolicy", "Always")
+                : Fields.of("name", name)));
         admit(AGENT);
         assertThat(first.stream().map(it -> Fields.text(it, "name")).collect(Collectors.joining(" ")))
                 .isEqualTo(after);
