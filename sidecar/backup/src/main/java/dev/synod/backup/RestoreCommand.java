@@ -18,6 +18,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -56,10 +57,7 @@ final class RestoreCommand implements Callable<Result> {
     @Override
     public Result call() throws IOException, NotRecoverableException {
         if (target.isWritten(into)) {
-            // In doubt, the cluster is empty, so that its backups cannot hide earlier ones.
-            return mark().filter(Files::exists).isPresent()
-                    ? new Result("an earlier attempt has restored a backup", true)
-                    : startsEmpty("an earlier attempt has recorded no backup, so it is assumed that");
+            return ofEarlierAttempt();
         }
         target.runsUnattended();
         try (Backups backups = store.open()) {
@@ -84,6 +82,19 @@ final class RestoreCommand implements Callable<Result> {
         }
     }
 
+    private Result ofEarlierAttempt() {
+        if (mark().filter(Files::exists).isPresent()) {
+            return new Result("an earlier attempt has restored a backup", true);
+        }
+        if (!orEmpty) {
+            throw new CommandException(ExitStatus.DATA, """
+                    an earlier attempt wrote the volume, but did not record that it has the data of a \
+                    backup. Delete the volume, or on Kubernetes its claim, and restore again""");
+        }
+        // In doubt, the cluster is empty, so that its backups cannot hide earlier ones.
+        return startsEmpty("an earlier attempt has recorded no backup, so it is assumed that");
+    }
+
     /**
      * Tells a repeated attempt that the volume has the data of a backup. It is created after the volume, so
      * it is never wrong. It is a hidden folder, because members of all releases ignore those.
@@ -104,6 +115,9 @@ final class RestoreCommand implements Callable<Result> {
             Optional<Path> mark = mark();
             if (mark.isPresent()) {
                 FileDiskRights.createFolders(mark.get());
+                try (FileChannel folder = FileChannel.open(into)) {
+                    folder.force(true);
+                }
             }
             return new Result("restored " + name, true);
         } catch (IOException | NotRecoverableException e) {

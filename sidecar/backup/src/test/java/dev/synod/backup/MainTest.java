@@ -281,8 +281,10 @@ final class MainTest {
         assertThat(site.restore("Latest"))
                 .isEqualTo(new Ended(0, "an earlier attempt has restored a backup"));
         Files.delete(site.volume.resolve(".restored-" + site.id));
+        assertThat(site.restore("Latest").report()).as("a volume that may be empty")
+                .contains("Delete the volume");
         site.variables.put("SYNOD_REPORT_FORMAT", "fields");
-        assertThat(site.restore("Latest").report()).as("release 0.3.0 leaves no mark on an empty volume")
+        assertThat(site.restore("Latest", "--or-empty").report()).as("release 0.3.0 leaves no mark")
                 .contains("\nrestored=false\n");
         Site other = new Site(folder, "");
         other.options.putAll(site.options);
