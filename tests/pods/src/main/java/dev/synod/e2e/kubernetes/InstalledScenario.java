@@ -24,8 +24,9 @@ public abstract class InstalledScenario extends Scenario {
     /** The namespaces that are deleted at the end. */
     protected static final List<String> NAMESPACES = List.of(OPERATORS, PLATFORM, "billing", "shipping");
     /** Installs this tree's chart, or upgrades to it. */
-    protected static final String INSTALL = "helm upgrade --install synod charts/synod --reset-values"
-            + " --namespace synod-system --create-namespace --wait --timeout=5m";
+    protected static final String INSTALL = """
+            helm upgrade --install synod charts/synod --reset-values --namespace synod-system \
+            --create-namespace --wait --timeout=5m""";
 
     private @Nullable Terminal terminal;
     private @Nullable ClusterUnderTest shared;

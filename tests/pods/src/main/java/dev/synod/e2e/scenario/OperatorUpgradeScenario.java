@@ -21,8 +21,8 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 @Tag(Scenario.LONG)
 @EnabledIfSystemProperty(named = "synod.e2e.own", matches = "true")
 final class OperatorUpgradeScenario extends InstalledScenario {
-    private static final String AGENT_IMAGES = "kubectl -n billing get pods"
-            + " -o jsonpath={.items[*].spec.initContainers[*].image}";
+    private static final String AGENT_IMAGES =
+            "kubectl -n billing get pods -o jsonpath={.items[*].spec.initContainers[*].image}";
 
     @Test
     void operatorMembersAndAgentsAreUpgradedAndAHolderKeepsItsLock() {
@@ -41,12 +41,13 @@ final class OperatorUpgradeScenario extends InstalledScenario {
         measureFromHere();
 
         type(INSTALL);
-        type("kubectl -n synod-system wait --for=delete pod --timeout=3m"
-                + " -l app.kubernetes.io/version!=" + Stage.sidecarImage().replaceFirst(".*:", ""));
+        type("kubectl -n synod-system wait --for=delete pod --timeout=3m -l app.kubernetes.io/version!="
+                + Stage.sidecarImage().replaceFirst(".*:", ""));
         for (String paused : List.of("true", "false")) { // only an active operator reports this
             cluster.annotate(Annotations.PAUSED, paused.equals("true") ? paused : null);
-            type("kubectl -n platform wait coordinationcluster/shared --timeout=3m"
-                    + " --for=condition=ReconciliationPaused=" + paused);
+            type("""
+                    kubectl -n platform wait coordinationcluster/shared --timeout=3m \
+                    --for=condition=ReconciliationPaused=%s""".formatted(paused));
         }
         cluster.awaitReady(3, previous);
         assertThat(cluster.podUids()).as("the pods under the new operator").isEqualTo(pods);

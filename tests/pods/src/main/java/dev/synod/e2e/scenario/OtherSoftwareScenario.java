@@ -146,8 +146,9 @@ final class OtherSoftwareScenario extends InstalledScenario {
         Waiting.until("a failed attempt", PATIENCE, () -> !type(PODS_OF_JOBS + "Failed").isEmpty(),
                 () -> type("kubectl -n platform get pods"));
         credentials(store.credentials());
-        type("kubectl -n platform wait --for=jsonpath={.status.backup.lastName} coordinationcluster/shared"
-                + " --timeout=3m");
+        type("""
+                kubectl -n platform wait --for=jsonpath={.status.backup.lastName} coordinationcluster/shared \
+                --timeout=3m""");
 
         long began = System.nanoTime();
         type("kubectl synod backup -n platform --timeout 3m");
@@ -167,8 +168,8 @@ final class OtherSoftwareScenario extends InstalledScenario {
         Waiting.until("a failed restore", PATIENCE,
                 () -> shared().why("Degraded").startsWith("RestoreFailed"),
                 shared()::described);
-        type("kubectl -n platform patch job shared-recovery"
-                + " -p '{\"spec\": {\"activeDeadlineSeconds\": 1}}'");
+        type("""
+                kubectl -n platform patch job shared-recovery -p '{"spec": {"activeDeadlineSeconds": 1}}'""");
         Waiting.until("the status to name a step", PATIENCE,
                 () -> shared().is("Stalled", Truth.True)
                         && shared().why("Stalled").contains("Delete the Job"),
