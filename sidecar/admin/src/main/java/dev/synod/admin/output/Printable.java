@@ -50,7 +50,7 @@ public final class Printable {
     }
 
     /** Several lines. */
-    static String text(String text) {
+    public static String text(String text) {
         return IN_TEXT.matcher(text).replaceAll("?");
     }
 

@@ -16,6 +16,12 @@ public final class Notices {
         return message -> say(command.commandLine().getErr(), message);
     }
 
+    /** Passes on the prompt of another program, which may not end its line. */
+    public static void prompt(String text) {
+        System.err.print(Printable.text(text));
+        System.err.flush();
+    }
+
     /** Prints one message after the name of the program. */
     public static void say(PrintWriter err, String message) {
         String line = Printable.line(message.replaceAll("\\s*\\R\\s*", " "));

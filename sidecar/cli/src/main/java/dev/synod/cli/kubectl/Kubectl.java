@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
+import dev.synod.cli.command.Notices;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.Console;
@@ -111,8 +112,7 @@ record Kubectl(List<String> start) {
                     shows = shows || !process.waitFor(PROMPT_DELAY);
                     if (shows) {
                         prompted = true;
-                        System.err.write(part, 0, length);
-                        System.err.flush();
+                        Notices.prompt(new String(part, 0, length, UTF_8));
                     }
                 }
                 errors.complete(said.toString(UTF_8).strip());
