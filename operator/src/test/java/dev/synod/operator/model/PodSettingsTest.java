@@ -49,12 +49,13 @@ final class PodSettingsTest {
 
     @Test
     void aMemoryLimitThatEqualsTheRequestIsNotRaised() {
-        String resources = "sidecar: {resources: {requests: {memory: %s}, limits: {memory: 256Mi}}}";
         Map.of("256Mi", "256Mi", "268435456", "256Mi", "255Mi", "288Mi")
-                .forEach((request, limit) -> assertThat(
-                        StateResources.of(Clusters.desired(resources.formatted("'" + request + "'")))
-                                .getLimits())
-                        .as(request).containsEntry("memory", new Quantity(limit)));
+                .forEach((request, limit) -> {
+                    String spec = "sidecar: {resources: {requests: {memory: '%s'}, limits: {memory: 256Mi}}}"
+                            .formatted(request);
+                    assertThat(StateResources.of(Clusters.desired(spec)).getLimits()).as(request)
+                            .containsEntry("memory", new Quantity(limit));
+                });
     }
 
     @Test
