@@ -28,6 +28,7 @@ check_machine() {
 }
 
 # start_node_components [FLAG OF KUBELET]...
+# shellcheck disable=SC2120 # added-nodes.sh passes flags
 start_node_components() {
     mkdir -p "$home/kubelet" "$home/volumes"
     chmod 711 "$home/volumes"

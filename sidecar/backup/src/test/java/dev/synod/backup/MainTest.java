@@ -206,7 +206,8 @@ final class MainTest {
             assertThat(site.state().revision()).isGreaterThan(revision + 1_000_000_000);
         }
         site.variables.put("SYNOD_REPORT_FORMAT", "fields");
-        assertThat(site.restore("Latest").report()).as("a repeated attempt").contains("\nrestored=false\n");
+        assertThat(site.restore("Latest", "--or-empty").report()).as("a repeated attempt")
+                .contains("\nrestored=false\n");
         Site later = new Site(Files.createDirectory(folder.resolve("later")),
                 site.options.getOrDefault("--s3-endpoint", ""));
         later.restoresNothing("cannot list", "check the endpoint");
