@@ -204,7 +204,7 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
             case ELECTION -> request.getShared() || hasPermits
                     ? invalid("election", "has one leader; remove shared and permits")
                     : null;
-            case TARGET_NOT_SET -> invalid("hold", "has no name; set lock or election");
+            case JOB, TARGET_NOT_SET -> invalid("hold", "has no name; set lock or election");
         };
     }
 
