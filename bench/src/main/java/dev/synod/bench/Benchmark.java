@@ -69,7 +69,7 @@ final class Benchmark {
         if (scenario.isOnlyForSynod()) {
             return applies && isSynod && !cluster.name().equals(Report.WITH_RULES) ? 1 : 0;
         }
-        if (!applies || !isSynod && options.goals() && Goals.WITHOUT_PEERS.contains(scenario)) {
+        if (!applies) {
             return 0;
         }
         if (scenario.needsAnotherLeader()) {

@@ -20,7 +20,6 @@ import picocli.CommandLine.ParameterException;
  * @param seconds the time for each load in each round
  * @param longSeconds the time for each load with a fixed rate
  * @param faults how often the leader of Synod is killed and stopped
- * @param goals whether the results are compared with the goals
  * @param rate the operations that the scenarios with a fixed rate start in a second; 0 to find a rate
  * @param members the number of members of each system
  * @param tls whether members use TLS between each other
@@ -30,7 +29,7 @@ import picocli.CommandLine.ParameterException;
  */
 record Options(
         Set<Scenario> scenarios, Set<String> systems, int rounds, int seconds, int longSeconds, int faults,
-        boolean goals, int rate, int members, boolean tls, boolean rules,
+        int rate, int members, boolean tls, boolean rules,
         Optional<Path> json, Optional<Path> html, Optional<Path> against, Optional<Path> docs) {
     /** All systems, in the order of the report. */
     static final List<String> SYSTEMS = List.of("synod", "etcd", "zookeeper");
@@ -38,11 +37,6 @@ record Options(
     private static final int ROUNDS = 3;
     private static final int SECONDS = 2;
     private static final int LONG_SECONDS = 30;
-    private static final int GOAL_SECONDS = 3;
-    private static final int GOAL_FAULTS = 20;
-    /** The scenarios that would make a run for the goals too long, and that no goal needs. */
-    private static final Set<Scenario> SLOW =
-            Set.of(Scenario.READ_RATE, Scenario.IDLE_1000, Scenario.IDLE_10000, Scenario.DROPPED);
     private static final int QUICK_SECONDS = 1;
     private static final int MOST = 1_000;
     private static final int RATE_MOST = 1_000_000;
@@ -56,7 +50,6 @@ record Options(
         @Option(names = "--rate") Optional<String> rate = Optional.empty();
         @Option(names = "--members") String members = "3";
         @Option(names = "--quick") boolean quick;
-        @Option(names = "--goals") boolean goals;
         @Option(names = "--faults") Optional<String> faults = Optional.empty();
         @Option(names = "--tls") boolean tls;
         @Option(names = "--no-tls") boolean noTls;
@@ -81,16 +74,13 @@ record Options(
         if (given.tls && given.noTls) {
             throw new UsageException("--tls and --no-tls exclude each other");
         }
-        int rounds =
-                given.rounds.map(n -> number("--rounds", n, MOST)).orElse(quick || given.goals ? 1 : ROUNDS);
+        int rounds = given.rounds.map(n -> number("--rounds", n, MOST)).orElse(quick ? 1 : ROUNDS);
         Optional<Integer> seconds = given.seconds.map(n -> number("--seconds", n, MOST))
                 .or(() -> quick ? Optional.of(QUICK_SECONDS) : Optional.empty());
-        int faults = given.faults.map(n -> number("--faults", n, MOST))
-                .orElse(given.goals && !quick ? GOAL_FAULTS : rounds);
-        return new Options(scenarios(given.scenarios, members, quick, given.goals),
+        int faults = given.faults.map(n -> number("--faults", n, MOST)).orElse(rounds);
+        return new Options(scenarios(given.scenarios, members, quick),
                 new LinkedHashSet<>(systems.isEmpty() ? SYSTEMS : systems),
-                rounds, seconds.orElse(given.goals ? GOAL_SECONDS : SECONDS), seconds.orElse(LONG_SECONDS),
-                faults, given.goals,
+                rounds, seconds.orElse(SECONDS), seconds.orElse(LONG_SECONDS), faults,
                 given.rate.map(n -> number("--rate", n, RATE_MOST)).orElse(0), members,
                 !given.noTls, given.rules,
                 given.json.map(name -> file("--json", name)), given.html.map(name -> file("--html", name)),
@@ -98,16 +88,12 @@ record Options(
     }
 
     /** The named scenarios, or all that fit the other options. */
-    private static Set<Scenario> scenarios(List<String> names, int members, boolean quick, boolean goals) {
+    private static Set<Scenario> scenarios(List<String> names, int members, boolean quick) {
         Set<Scenario> scenarios = EnumSet.noneOf(Scenario.class);
         names.forEach(name -> scenarios.add(Scenario.of(name)));
         if (scenarios.isEmpty()) {
             scenarios.addAll(EnumSet.allOf(Scenario.class));
             scenarios.removeIf(Scenario::needsNewCluster);
-            if (goals) {
-                scenarios.removeAll(SLOW);
-                scenarios.addAll(Goals.SCENARIOS);
-            }
             if (quick) {
                 scenarios.removeIf(scenario -> scenario.hasManySessions() || scenario.needsNewCluster());
             }

@@ -117,13 +117,9 @@ record Report(Machine machine, Map<String, String> systems, Options options, Fig
                 .filter(row -> figures.has(row.scenario(), row.quantity())).toList());
     }
 
-    /** The sections with medians, and ratios to the better peer and to another build, and then the goals. */
+    /** The sections with medians, and ratios to the better peer and to another build. */
     List<Table> tables() {
-        List<Table> tables = tables(sections());
-        if (options.goals()) {
-            tables.add(Goals.of(this));
-        }
-        return tables;
+        return tables(sections());
     }
 
     /** The figures with which the documentation begins; none if none of them was measured. */
@@ -179,7 +175,7 @@ record Report(Machine machine, Map<String, String> systems, Options options, Fig
     }
 
     /** The peer with the better median; empty if none was measured. */
-    Optional<String> betterPeer(Row row) {
+    private Optional<String> betterPeer(Row row) {
         Comparator<String> byMedian =
                 Comparator.comparingDouble(name -> figures.median(row.scenario(), row.quantity(), name));
         return peers().stream()

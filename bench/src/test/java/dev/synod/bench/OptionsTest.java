@@ -38,14 +38,6 @@ final class OptionsTest {
     }
 
     @Test
-    void theGoalsHaveOneRoundAndManyFaults() {
-        Options options = Options.parse(List.of("--goals"));
-        assertThat(options.scenarios()).containsAll(Goals.SCENARIOS);
-        assertThat(options.rounds()).isEqualTo(1);
-        assertThat(options.faults()).isEqualTo(20);
-    }
-
-    @Test
     void scenariosAndSystemsAreGivenAsLists() {
         Options options =
                 Options.parse(
