@@ -79,6 +79,20 @@
 
     <build>
         <plugins>
+            <!-- RandomCommands is shared as a source file. With a test jar, "mvn compile" could not build the simulator. -->
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-compiler-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <id>default-testCompile</id>
+                        <configuration>
+                            <compileSourceRoots>${project.basedir}/src/test/java,${project.basedir}/../../sidecar/state/src/test/java</compileSourceRoots>
+                            <testIncludes>dev/synod/simulation/**/*.java,**/RandomCommands.java</testIncludes>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-dependency-plugin</artifactId>

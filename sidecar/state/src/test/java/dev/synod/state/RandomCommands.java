@@ -7,8 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
-/** Random commands. They use only a few names, so that they affect each other. */
-final class RandomCommands {
+/**
+ * Random commands. They use only a few names, so that they affect each other. The tests of the simulation
+ * compile this file too, so it must not use other test classes.
+ */
+public final class RandomCommands {
+    private static final Bytes SECRET = Bytes.of(new byte[Limits.SECRET_HASH_BYTES]);
     private static final List<String> NAMES = List.of("a", "b", "c/d");
     private static final List<String> OWNERS = List.of("x", "y", "z");
     private static final List<String> KEYS = List.of("k", "k/1", "k/2", "l", "m");
@@ -17,15 +21,15 @@ final class RandomCommands {
     private final SeededRandom random;
     private long nextRequest = 1;
 
-    RandomCommands(SeededRandom random) {
+    public RandomCommands(SeededRandom random) {
         this.random = random;
     }
 
     /** A command that usually has an effect on {@code state}. */
-    Command next(StateMachine state) {
+    public Command next(StateMachine state) {
         return switch (random.below(26)) {
             case 0, 1 -> state.sessions().size() < SESSIONS_MAX ? open() : endOfSession(state);
-            case 2 -> new Command.AttachSession(session(state), Machine.SECRET);
+            case 2 -> new Command.AttachSession(session(state), SECRET);
             case 3 -> new Command.LeaderEstablished(new Ballot(0, random.below(40), 1 + random.below(3)));
             case 4 -> endOfSession(state);
             case 5, 6, 7, 8, 9 -> acquire(state);
@@ -57,7 +61,7 @@ final class RandomCommands {
 
     private Command.OpenSession open() {
         List<Label> labels = random.chance(0.5) ? List.of() : List.of(new Label("pod", owner()));
-        return new Command.OpenSession(1_000 + random.below(9_000), owner(), labels, Machine.SECRET);
+        return new Command.OpenSession(1_000 + random.below(9_000), owner(), labels, SECRET);
     }
 
     private Command endOfSession(StateMachine state) {

@@ -145,8 +145,14 @@ public final class Comparison {
         same("the elections", product.elections(KeyRange.ALL, Integer.MAX_VALUE), plain.elections());
         plain.elections().forEach(this::election);
         same("the values", product.range(ALL, 0),
-                new Reply.Ranged(plain.revision(), plain.range(ALL)));
+                new Reply.Ranged(plain.revision(), plain.range(ALL, plain.revision())));
         tree();
+    }
+
+    /** Compares a read at a revision that is not compacted. */
+    void earlier(Operation.Range range, long revision) {
+        same("an earlier range", product.range(range, revision),
+                new Reply.Ranged(revision, plain.range(range, revision)));
     }
 
     /** Compares all nodes of the tree. */

@@ -490,9 +490,9 @@ public final class PlainState {
         return elections.election(name);
     }
 
-    /** The current values in a range. */
-    public Outcome.Found range(Operation.Range wanted) {
-        return values.range(wanted, revision, Limits.RANGE_BYTES_MAX);
+    /** The values in a range at a revision. */
+    public Outcome.Found range(Operation.Range wanted, long when) {
+        return values.range(wanted, when, Limits.RANGE_BYTES_MAX);
     }
 
     /** The values that changed at a revision, by key. */

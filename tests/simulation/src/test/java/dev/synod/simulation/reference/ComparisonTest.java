@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.synod.paxos.Bytes;
+import dev.synod.paxos.SeededRandom;
 import dev.synod.simulation.mutants.Mutant;
 import dev.synod.simulation.mutants.MutantCatalogue;
 import dev.synod.simulation.mutants.MutantLoader;
@@ -16,12 +17,18 @@ import dev.synod.state.Fence;
 import dev.synod.state.KeyRange;
 import dev.synod.state.LockMode;
 import dev.synod.state.Operation;
+import dev.synod.state.RandomCommands;
 import dev.synod.state.Refusal;
+import dev.synod.state.Replay;
 import dev.synod.state.Reply;
 import dev.synod.state.Request;
+import dev.synod.state.StateEvent;
 import dev.synod.state.StateMachine;
 import dev.synod.state.registry.StoreRegistry;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,12 +39,15 @@ final class ComparisonTest {
     private static final Bytes SECRET = Bytes.of(new byte[32]);
     private static final Bytes VALUE = Bytes.of(new byte[] {1, 2, 3});
 
+    private final List<StateEvent.OfValue> changes = new ArrayList<>();
     private StateMachine product = new StateMachine(CLUSTER, StoreRegistry.ALL);
     private Comparison comparison = new Comparison(CLUSTER, product);
 
     private Reply apply(Command command) {
         Applied applied = product.apply(product.appliedIndex() + 1, CommandCodec.encode(command));
         comparison.applied(command, applied);
+        applied.events().stream().filter(StateEvent.OfValue.class::isInstance)
+                .forEach(event -> changes.add((StateEvent.OfValue) event));
         return applied.reply();
     }
 
@@ -54,6 +64,48 @@ final class ComparisonTest {
 
     private Reply release(long session) {
         return apply(new Command.ReleaseLock(Request.unremembered(session), "lock", "app", 0));
+    }
+
+    @Test
+    void randomCommandsAndEarlierRevisionsFollowTheReference() {
+        Set<String> kinds = new TreeSet<>();
+        for (long seed = 1; seed <= 30; seed++) {
+            product = new StateMachine(CLUSTER, StoreRegistry.ALL);
+            comparison = new Comparison(CLUSTER, product);
+            changes.clear();
+            var random = new SeededRandom(seed);
+            var commands = new RandomCommands(random.child("commands"));
+            for (int i = 0; i < 500; i++) {
+                Command command = commands.next(product);
+                Reply reply = apply(command);
+                kinds.add(command.getClass().getSimpleName() + " " + reply.getClass().getSimpleName());
+                if (i % 10 == 0) {
+                    comparison.everything();
+                    compareHistory(Math.max(1, product.revision() - random.below(15)), random.below(4));
+                }
+            }
+        }
+        assertThat(kinds).as("what was exercised").contains(
+                "AcquireLock Granted", "AcquireLock Queued", "AcquireLock Busy", "AcquireLock Refused",
+                "ReleaseLock Done", "ReleaseLock Refused", "CancelLock Done", "CancelLock Granted",
+                "WithdrawLock Done", "WithdrawLock Granted",
+                "BreakLock Done", "Campaign Granted", "Campaign Queued", "Resign Done", "Proclaim Done",
+                "TransferLeadership Granted", "Commit Committed", "Commit Refused", "Compact Done",
+                "Compact Refused", "NewEra Done", "ExpireSession Done", "CloseSession Done");
+    }
+
+    private void compareHistory(long revision, int limit) {
+        var range = new Operation.Range(KeyRange.prefix("k"), limit, false);
+        if (revision < product.compactedRevision()) {
+            assertThat(product.range(range, revision)).isInstanceOfSatisfying(Reply.Refused.class,
+                    refused -> assertThat(refused.reason()).isEqualTo(Refusal.REVISION_COMPACTED));
+        } else {
+            comparison.earlier(range, revision);
+        }
+        long from = Math.max(revision, product.compactedRevision() + 1);
+        assertThat(product.replay(KeyRange.ALL, from, 1_000)).isInstanceOfSatisfying(Replay.Changes.class,
+                replayed -> assertThat(replayed.events())
+                        .isEqualTo(changes.stream().filter(it -> it.revision() >= from).toList()));
     }
 
     @Test
