@@ -182,7 +182,7 @@ public final class Target {
     }
 
     /** Rejects a folder with a volume early, before {@link LostCluster#begin} would. */
-    public void refuseOccupied(Path into) throws IOException {
+    private void refuseOccupied(Path into) throws IOException {
         if (!Files.isDirectory(into)) {
             return;
         }
