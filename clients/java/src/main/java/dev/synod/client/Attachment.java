@@ -88,7 +88,7 @@ final class Attachment {
         graceNanos = Times.nanos(grace);
         attach = AttachSessionRequest.Attach.newBuilder()
                 .setSessionId(session).setSecret(secret).setOnDisconnectGrace(grace).build();
-        marginNanos = Math.max(MARGIN_NANOS_MIN, Math.min(ttlNanos / 20, MARGIN_NANOS_MAX));
+        marginNanos = marginNanos(ttlNanos);
         clock = new SessionClock(marginNanos, client.time().nanos(), client.time().wallMillis());
         if (client.link().hasOthers()) {
             clock.ttl(ttlNanos); // to notice soon that another endpoint is needed
@@ -96,6 +96,11 @@ final class Attachment {
             clock.ttlWithRests(ttlNanos);
         }
         patienceNanos = UNANSWERED_MAX * clock.heartbeatNanos();
+    }
+
+    /** Returns how much earlier than the sidecar the client ends a guarantee. */
+    static long marginNanos(long ttlNanos) {
+        return Math.max(MARGIN_NANOS_MIN, Math.min(ttlNanos / 20, MARGIN_NANOS_MAX));
     }
 
     void open() {

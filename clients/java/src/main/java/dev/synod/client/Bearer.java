@@ -24,6 +24,7 @@ final class Bearer implements ClientInterceptor {
     /** How long a token is used before the file is read again. */
     static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    private static final String SCHEME = "Bearer ";
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -74,6 +75,12 @@ final class Bearer implements ClientInterceptor {
         };
     }
 
+    /** Reads the token again, for a message of a stream that may have begun with an earlier token. */
+    String current() throws StatusException {
+        last = null;
+        return header().substring(SCHEME.length());
+    }
+
     private String header() throws StatusException {
         Token known = last;
         if (known != null && time.nanos() - known.readNanos < FRESH_NANOS) {
@@ -92,7 +99,7 @@ final class Bearer implements ClientInterceptor {
 
     private String read() throws IOException {
         long now = time.nanos();
-        String header = "Bearer " + TextFile.read(file).strip();
+        String header = SCHEME + TextFile.read(file).strip();
         last = new Token(header, now);
         return header;
     }

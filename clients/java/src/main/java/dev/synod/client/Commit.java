@@ -50,6 +50,14 @@ public final class Commit {
     }
 
     /**
+     * Adds the check that this run still holds the lock of its job. Otherwise the transaction fails with
+     * FENCING_TOKEN_STALE.
+     */
+    public Commit whileHeld(Run run) {
+        return fence(ClaimKind.CLAIM_KIND_LOCK, run.name(), run.fencingToken());
+    }
+
+    /**
      * Adds the check that this candidate still leads. Otherwise the transaction fails with
      * FENCING_TOKEN_STALE.
      */

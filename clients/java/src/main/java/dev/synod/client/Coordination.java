@@ -1,5 +1,6 @@
 package dev.synod.client;
 
+import dev.synod.coordination.v1.JobSpec;
 import dev.synod.coordination.v1.Request;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
@@ -23,11 +24,12 @@ import org.jspecify.annotations.Nullable;
  * threads can use it. It has one {@link Session}, which owns all locks, leaderships and bound keys.
  *
  * <p>Close it last. {@link #close} notifies the listeners of all leaderships and locks, waits for these
- * callbacks and for the tasks of {@link NamedLock#call}, and then ends the session, which releases everything
- * in one step.
+ * callbacks and for the tasks of {@link NamedLock#call} and of jobs, and then ends the session, which
+ * releases everything in one step.
  */
 public final class Coordination implements AutoCloseable {
     private final Client client;
+    private final Jobs jobs;
     private final Session.@Nullable Settings settings;
     private final Duration connectTimeout;
     private final ReentrantLock renewing = new ReentrantLock();
@@ -36,8 +38,10 @@ public final class Coordination implements AutoCloseable {
     private volatile CompletableFuture<Void> earlierSessions = CompletableFuture.completedFuture(null);
     private volatile boolean closed;
 
-    private Coordination(Client client, Session.@Nullable Settings settings, Duration connectTimeout) {
+    private Coordination(
+            Client client, Jobs jobs, Session.@Nullable Settings settings, Duration connectTimeout) {
         this.client = client;
+        this.jobs = jobs;
         this.settings = settings;
         this.connectTimeout = connectTimeout;
     }
@@ -132,6 +136,18 @@ public final class Coordination implements AutoCloseable {
         return new Election(this, Names.checked("election", name, client.namespace()));
     }
 
+    /**
+     * Returns the job with the given name, without starting it. Jobs have a separate session and connection,
+     * which the client replaces when they end.
+     *
+     * @param name the same characters as for a lock; a run holds the lock with this name
+     * @param schedule the five fields of a CronJob, a word such as {@code @daily}, or {@code @every 5m}
+     */
+    public Job job(String name, String schedule) {
+        return new Job(jobs, JobSpec.newBuilder().setName(Names.checked("job", name, client.namespace()))
+                .setSchedule(schedule).build());
+    }
+
     /** Returns access to the values that the cluster stores. */
     public Values values() {
         return new Values(this);
@@ -154,10 +170,12 @@ public final class Coordination implements AutoCloseable {
             renewing.unlock();
         }
         Session now = session;
+        boolean isInside = jobs.isInsideRun() || now != null && now.isInsideBlock();
+        CompletableFuture<Void> others = CompletableFuture.allOf(earlierSessions, jobs.close());
         CompletableFuture<Void> ended = now == null
-                ? earlierSessions
-                : CompletableFuture.allOf(earlierSessions, now.close(!client.callbacks().isInside()));
-        if (now == null || !now.isInsideBlock() && await(ended)) {
+                ? others
+                : CompletableFuture.allOf(others, now.close(!client.callbacks().isInside()));
+        if (!isInside && await(ended)) {
             disconnect();
         } else {
             // Without the connection, the sidecar would release the locks of tasks that still run.
@@ -353,7 +371,9 @@ public final class Coordination implements AutoCloseable {
                     new Callbacks(), time, namespace, Times.nanos(callTimeout), new OwnSessions());
             Session.Settings settings =
                     withSession ? new Session.Settings(ttl, grace, identity, Map.copyOf(labels)) : null;
-            return new Coordination(client, settings, connectTimeout);
+            var jobs = new Jobs(client, new Jobs.Settings(endpoints, channel == null, token, Times.nanos(ttl),
+                    identity, Times.nanos(connectTimeout)));
+            return new Coordination(client, jobs, settings, connectTimeout);
         }
 
         /** Returns a supplier for each endpoint, which the client calls when it changes to that endpoint. */

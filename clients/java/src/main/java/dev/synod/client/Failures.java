@@ -5,7 +5,9 @@ import com.google.rpc.RetryInfo;
 import dev.synod.api.ErrorDetails;
 import dev.synod.claim.CallError;
 import dev.synod.coordination.v1.ErrorReason;
+import dev.synod.coordination.v1.HoldResponse;
 import io.grpc.Status;
+import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +50,14 @@ final class Failures {
         return of(error == null
                 ? Status.DEADLINE_EXCEEDED.asRuntimeException()
                 : Objects.requireNonNull(error.exception()), what, true);
+    }
+
+    /** Returns the exception for the last message about a hold. */
+    static CoordinationException of(HoldResponse.Ended ended) {
+        Status.Code code = Arrays.stream(Status.Code.values())
+                .filter(each -> each.name().equals(ended.getCode())).findAny().orElse(Status.Code.UNKNOWN);
+        String reason = ended.getReason().equals("SESSION_CLOSED") ? "SESSION_EXPIRED" : ended.getReason();
+        return new CoordinationException(code, reason(reason), ended.getMessage());
     }
 
     /** Returns the exception for a first call that found no sidecar at {@code endpoint}. */

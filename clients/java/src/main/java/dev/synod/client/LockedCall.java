@@ -71,7 +71,7 @@ final class LockedCall {
 
     /** Throws the exception of the task, which is an X or unchecked. */
     @SuppressWarnings("unchecked")
-    private static <X extends Exception> void rethrow(Throwable failure) throws X {
+    static <X extends Exception> void rethrow(Throwable failure) throws X {
         if (failure instanceof Error error) {
             throw error;
         }

@@ -53,7 +53,7 @@ public final class Session {
     private CompletableFuture<Void> ending = CompletableFuture.completedFuture(null);
 
     /** The state and the end of the guarantee; see {@link Attachment.Listener#stands}. */
-    private record Standing(SessionState state, long deadlineNanos, long wallAheadNanos) {
+    record Standing(SessionState state, long deadlineNanos, long wallAheadNanos) {
         /** Returns the time left. A sleep of the machine counts before any timer has noticed it. */
         long leftNanos(Time time) {
             long nowNanos = time.nanos();

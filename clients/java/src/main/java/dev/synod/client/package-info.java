@@ -1,6 +1,6 @@
 /**
- * The client of Synod for Java 17 and later: sessions, locks, elections and small values, through the sidecar
- * on localhost.
+ * The client of Synod for Java 17 and later: sessions, locks, elections, jobs and small values, through the
+ * sidecar on localhost.
  *
  * <p>In: calls of the application, on any thread, and messages of its sidecar. Out: handles that know when
  * they are no longer guaranteed, callbacks on separate threads, and typed exceptions. State that several

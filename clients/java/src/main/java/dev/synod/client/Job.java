@@ -1,0 +1,81 @@
+package dev.synod.client;
+
+import dev.synod.coordination.v1.JobSpec;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Work that runs on one of all replicas, at most once for each planned time. The sidecar keeps the schedule,
+ * and checks the settings when they are first used. This class is immutable.
+ */
+public final class Job {
+    private final Jobs jobs;
+    private final JobSpec spec;
+
+    Job(Jobs jobs, JobSpec spec) {
+        this.jobs = jobs;
+        this.spec = spec;
+    }
+
+    /** Returns this job with a time zone for its schedule, such as Europe/Berlin. The default is UTC. */
+    public Job zone(String zone) {
+        return new Job(jobs, spec.toBuilder().setZone(zone).build());
+    }
+
+    /** Returns this job with a limit for how late a run may start: by default an hour, or the interval. */
+    public Job catchUp(Duration atMost) {
+        return new Job(jobs, spec.toBuilder().setCatchUp(Times.proto(Times.nanos(atMost))).build());
+    }
+
+    /** Returns this job with the number of starts for a planned time whose runs are lost; 1 by default. */
+    public Job attempts(int atMost) {
+        return new Job(jobs, spec.toBuilder().setAttempts(atMost).build());
+    }
+
+    /**
+     * Runs {@code task} in the background for each run that this client gets, until the result or the client
+     * is closed. Exceptions of the task and later refusals are logged, and the job continues. It also waits
+     * in the background for a sidecar that does not run yet.
+     *
+     * @throws CoordinationException if the sidecar refuses the job, for example because of its schedule
+     */
+    public ScheduledJob start(JobTask<?> task) {
+        jobs.check(spec);
+        return new ScheduledJob(jobs, spec, task);
+    }
+
+    /**
+     * Runs {@code task} on a separate thread if this client gets a run within 2 s, for applications that have
+     * their own scheduler. An interrupt is passed on to the task.
+     *
+     * @return false if no run is due, or another client has it
+     * @throws LockLostException if the run was lost before the task returned
+     */
+    public <X extends Exception> boolean runDue(JobTask<X> task) throws X, InterruptedException {
+        Optional<Run> due = dueRun();
+        if (due.isPresent()) {
+            due.get().perform(task);
+        }
+        return due.isPresent();
+    }
+
+    /**
+     * Waits for the next run, for work that is not a task. The caller must {@link Run#end} it. The wait
+     * outlasts restarts of the sidecar and a lost quorum.
+     *
+     * @throws CoordinationException if the job is refused, the client is closed, or no sidecar has ever
+     *     answered within the connect timeout
+     */
+    public Run awaitRun() throws InterruptedException {
+        return jobs.next(spec, false).orElseThrow();
+    }
+
+    /**
+     * Returns a run as {@link #awaitRun} does, if this client gets one within 2 s.
+     *
+     * @throws CoordinationException also if the cluster has not answered within the connect timeout
+     */
+    public Optional<Run> dueRun() throws InterruptedException {
+        return jobs.next(spec, true);
+    }
+}

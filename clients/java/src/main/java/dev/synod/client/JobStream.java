@@ -1,0 +1,322 @@
+package dev.synod.client;
+
+import dev.synod.api.SessionClock;
+import dev.synod.coordination.v1.ClientSocket;
+import dev.synod.coordination.v1.CloseSessionRequest;
+import dev.synod.coordination.v1.ErrorReason;
+import dev.synod.coordination.v1.HoldRequest;
+import dev.synod.coordination.v1.HoldResponse;
+import dev.synod.coordination.v1.HoldServiceGrpc;
+import dev.synod.coordination.v1.SessionServiceGrpc;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptors;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One stream of {@code Hold}, which is one session. When it ends, its runs are lost, and the session is
+ * closed after their work. It has its own connection, because the sidecar ends the session soon after that is
+ * closed, and the {@link Link} closes a connection when its session moves. Runs on the loop.
+ */
+final class JobStream extends ClientCall.Listener<HoldResponse> {
+    static final Loss CLOSED = new Loss(Loss.Kind.SESSION_CLOSED, "the client was closed");
+
+    /** Longer than the sidecar looks for a quorum before it reports that there is none. */
+    private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(8);
+
+    final long ttlNanos;
+    final CompletableFuture<Void> answered = new CompletableFuture<>();
+    final CompletableFuture<Void> guaranteed = new CompletableFuture<>();
+    final CompletableFuture<Void> retired = new CompletableFuture<>();
+
+    private final Client client;
+    private final Jobs.Settings settings;
+    private final ManagedChannel connection;
+    private final ClientCall<HoldRequest, HoldResponse> call;
+    private final SessionClock clock;
+    private final Map<Long, JobHold> holds = new ConcurrentHashMap<>();
+    private volatile Session.Standing standing;
+    private HoldResponse.@Nullable Opened opened;
+    private Runnable cancelExpiry = () -> {};
+    private long lastId;
+    /** Counted in pings, so that a pause of this process is not mistaken for a silent sidecar. */
+    private long silentNanos;
+    private boolean closing;
+    private boolean over;
+    private boolean retiring;
+
+    JobStream(Client client, Jobs.Settings settings, ManagedChannel connection) {
+        this.client = client;
+        this.settings = settings;
+        this.connection = connection;
+        ttlNanos = settings.ttlNanos();
+        long now = client.time().nanos();
+        clock = new SessionClock(Attachment.marginNanos(ttlNanos), now, client.time().wallMillis());
+        standing = new Session.Standing(SessionState.ACTIVE, now, clock.wallAheadNanos());
+        Bearer token = settings.token();
+        Channel channel = token == null ? connection : ClientInterceptors.intercept(connection, token);
+        call = channel.newCall(HoldServiceGrpc.getHoldMethod(),
+                CallOptions.DEFAULT.withExecutor(Runnable::run));
+    }
+
+    void start() {
+        call.start(this, new Metadata());
+        call.request(Integer.MAX_VALUE); // the sidecar only answers requests
+        client.loop().later(this::tick, clock.heartbeatNanos());
+    }
+
+    boolean isOver() {
+        return over;
+    }
+
+    /** Returns the remaining guarantee. Any thread may call this. */
+    long leftNanos() {
+        return standing.leftNanos(client.time());
+    }
+
+    /** Any thread may call this. */
+    boolean isInsideRun() {
+        return holds.values().stream().anyMatch(JobHold::isInside);
+    }
+
+    void add(JobHold hold) {
+        hold.id = ++lastId;
+        holds.put(hold.id, hold);
+        ask(hold);
+    }
+
+    private void ask(JobHold hold) {
+        HoldResponse.Opened session = opened;
+        if (session == null) {
+            return;
+        }
+        if (session.getJobs()) {
+            send(HoldRequest.newBuilder().setHold(hold.request.toBuilder().setId(hold.id)));
+            hold.asked.complete(null);
+        } else {
+            fail(hold, tooOld(), CLOSED);
+        }
+    }
+
+    void drop(JobHold hold) {
+        if (hold.dropped) {
+            return;
+        }
+        hold.dropped = true;
+        if (hold.ended.isDone() || !hold.asked.isDone()) {
+            fail(hold, Jobs.clientClosed(), CLOSED); // nobody waits for this error
+            return;
+        }
+        send(HoldRequest.newBuilder()
+                .setDrop(HoldRequest.Drop.newBuilder().setId(hold.id).setOutcome(hold.outcome())));
+        if (closing) {
+            client.loop().later(() -> remove(hold), client.callNanos());
+        }
+    }
+
+    /** Ends the waits, and signals the runs. The session lasts until the sidecar has stored all outcomes. */
+    void close() {
+        closing = true;
+        for (JobHold hold : List.copyOf(holds.values())) {
+            hold.granted.completeExceptionally(Jobs.clientClosed());
+            hold.signal(CLOSED);
+            if (hold.dropped) {
+                client.loop().later(() -> remove(hold), client.callNanos());
+            } else if (!hold.isGranted()) {
+                drop(hold);
+            }
+        }
+        retireIfIdle();
+    }
+
+    @Override
+    public void onHeaders(Metadata headers) {
+        client.loop().execute(() -> {
+            answered.complete(null);
+            HoldRequest.Open.Builder open = HoldRequest.Open.newBuilder().setTtl(Times.proto(ttlNanos))
+                    .setIdentity(settings.identity()).setNamespace(client.namespace());
+            ClientSocket socket = client.link().socket(call.getAttributes());
+            send(HoldRequest.newBuilder().setOpen(socket == null ? open : open.setSocket(socket)));
+        });
+    }
+
+    @Override
+    public void onMessage(HoldResponse message) {
+        client.loop().execute(() -> heard(message));
+    }
+
+    @Override
+    public void onClose(Status status, Metadata trailers) {
+        client.loop().execute(() -> {
+            CoordinationException why = Failures.of(status.asRuntimeException(trailers), "Hold", false);
+            if (opened != null) { // the error may concern one hold; the next stream shows whether it lasts
+                why = new CoordinationException(Status.Code.UNAVAILABLE, why.reason(),
+                        String.valueOf(why.getMessage()));
+            }
+            end(why.status() == Status.Code.UNIMPLEMENTED ? tooOld() : why);
+        });
+    }
+
+    private void heard(HoldResponse message) {
+        if (over) {
+            return;
+        }
+        silentNanos = 0;
+        switch (message.getMessageCase()) {
+            case OPENED -> {
+                opened = message.getOpened();
+                clock.ttl(ttlNanos);
+                ping();
+                List.copyOf(holds.values()).forEach(this::ask);
+            }
+            case PONG -> {
+                check(); // first, so that a late pong cannot revive a run
+                clock.answered(message.getPong().getSequence(),
+                        dev.synod.coordination.v1.SessionState.SESSION_STATE_ACTIVE,
+                        message.getPong().getGuaranteedFor());
+                check();
+            }
+            case GRANTED -> {
+                JobHold hold = holds.get(message.getGranted().getId());
+                if (hold != null) {
+                    hold.grant = message.getGranted();
+                    handOut(hold);
+                }
+            }
+            case ENDED -> ended(message.getEnded());
+            case MESSAGE_NOT_SET -> {} // from a newer sidecar
+        }
+    }
+
+    private void ended(HoldResponse.Ended last) {
+        JobHold hold = holds.get(last.getId());
+        if (hold == null) {
+            return;
+        }
+        if (last.getReason().equals("DROPPED")) {
+            hold.ended.complete(Optional.empty());
+            remove(hold);
+            return;
+        }
+        if (hold.dropped && hold.isGranted()) {
+            client.warn("the outcome of a run of the job %s was not recorded: %s".formatted(hold.name(),
+                    last.getMessage()));
+        }
+        fail(hold, Failures.of(last), new Loss(switch (last.getReason()) {
+            case "BROKEN" -> Loss.Kind.BROKEN;
+            case "SESSION_CLOSED" -> Loss.Kind.SESSION_CLOSED;
+            case "SESSION_EXPIRED" -> Loss.Kind.SESSION_EXPIRED;
+            default -> Loss.Kind.OTHER;
+        }, last.getMessage()));
+    }
+
+    private void tick() {
+        if (over) {
+            return;
+        }
+        check();
+        silentNanos += clock.heartbeatNanos();
+        if (silentNanos > SILENCE_NANOS && holds.values().stream().allMatch(hold -> hold.leftNanos() == 0)) {
+            end(Failures.of(Status.DEADLINE_EXCEEDED.asRuntimeException(), "Hold", false));
+            return;
+        }
+        if (opened != null) {
+            ping();
+        }
+        client.loop().later(this::tick, clock.heartbeatNanos());
+    }
+
+    private void ping() {
+        send(HoldRequest.newBuilder()
+                .setPing(HoldRequest.Ping.newBuilder().setSequence(clock.send(client.time().nanos()))));
+    }
+
+    /** Publishes the guarantee. With one, it hands grants out; without one, all runs are lost. */
+    private void check() {
+        clock.compare(client.time().nanos(), client.time().wallMillis());
+        standing = new Session.Standing(SessionState.ACTIVE, clock.guaranteedUntilNanos(),
+                clock.wallAheadNanos());
+        cancelExpiry.run();
+        long leftNanos = leftNanos();
+        if (leftNanos > 0) {
+            guaranteed.complete(null);
+            cancelExpiry = client.loop().cancellable(this::check, leftNanos);
+            holds.values().forEach(this::handOut);
+        } else {
+            holds.values().forEach(hold -> hold.signal(Loss.GUARANTEE_ENDED));
+        }
+    }
+
+    private void handOut(JobHold hold) {
+        HoldResponse.Granted grant = hold.grant;
+        if (grant != null && !hold.granted.isDone() && !hold.dropped && leftNanos() > 0) {
+            hold.granted.complete(new Run(hold, grant));
+        }
+    }
+
+    private void send(HoldRequest.Builder request) {
+        if (!over) {
+            call.sendMessage(request.build());
+        }
+    }
+
+    /** A run stays until it is dropped, so that the session is not closed under its work. */
+    private void fail(JobHold hold, CoordinationException why, Loss loss) {
+        hold.fail(why, loss);
+        if (hold.dropped || !hold.isGranted()) {
+            remove(hold);
+        }
+    }
+
+    private void remove(JobHold hold) {
+        holds.remove(hold.id);
+        hold.removed.complete(null);
+        retireIfIdle();
+    }
+
+    private void end(CoordinationException why) {
+        if (!over) {
+            over = true;
+            var loss = new Loss(Loss.Kind.GUARANTEE_ENDED, String.valueOf(why.getMessage()));
+            List.copyOf(holds.values()).forEach(hold -> fail(hold, why, loss));
+            retireIfIdle();
+        }
+    }
+
+    /** Closes the session when no work is left, so that nobody waits for its TTL. */
+    private void retireIfIdle() {
+        if (retiring || !holds.isEmpty() || !(over || closing)) {
+            return;
+        }
+        retiring = true;
+        over = true;
+        cancelExpiry.run();
+        call.cancel("the client closed the session", null);
+        if (settings.ownsChannels()) {
+            connection.shutdownNow();
+        }
+        long key = opened == null ? 0 : opened.getSessionId();
+        if (key == 0) {
+            retired.complete(null);
+            return;
+        }
+        var request = CloseSessionRequest.newBuilder().setNamespace(client.namespace()).setSessionId(key);
+        Futures.whenDone(Attempts.read(client, SessionServiceGrpc.getCloseSessionMethod(), request.build()),
+                (answer, failure) -> retired.complete(null)); // after a failure, the TTL ends the session
+    }
+
+    private static CoordinationException tooOld() {
+        return new CoordinationException(Status.Code.UNIMPLEMENTED, ErrorReason.ERROR_REASON_UNSPECIFIED,
+                "the sidecar is too old for jobs; upgrade it to 0.4.0 or later");
+    }
+}

@@ -1,0 +1,151 @@
+package dev.synod.client;
+
+import dev.synod.coordination.v1.HoldResponse;
+import dev.synod.coordination.v1.JobOutcome;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
+
+/**
+ * One run of a {@link Job}. It holds the lock with the name of the job, and a loss is final. The client keeps
+ * others out until the run has ended, but at most for one TTL after a loss.
+ *
+ * <p>All methods may be called on any thread.
+ */
+public final class Run {
+    private final JobHold hold;
+    private final HoldResponse.Granted grant;
+
+    /** How a run has ended. */
+    public enum Outcome {
+        /** The work ended without an error. */
+        SUCCEEDED,
+        /** The work ended with an error. It is not repeated. */
+        FAILED,
+        /** The work was not started and never will be, so any client may run this planned time. */
+        NOT_STARTED,
+        /** The work was interrupted. It is repeated if {@link Job#attempts} allows that. */
+        LOST
+    }
+
+    Run(JobHold hold, HoldResponse.Granted grant) {
+        this.hold = hold;
+        this.grant = grant;
+    }
+
+    /** Returns the name of the job, and of its lock. */
+    public String name() {
+        return hold.name();
+    }
+
+    /** Returns the time of the schedule for which this run was started. */
+    public Instant planned() {
+        return Instant.ofEpochSecond(grant.getPlanned().getSeconds());
+    }
+
+    /** Returns 1 for the first run of the planned time, and more if a lost run is repeated. */
+    public int attempt() {
+        return grant.getAttempt();
+    }
+
+    /** Returns the fencing token, which is larger than those of all earlier runs. */
+    public FencingToken fencingToken() {
+        return new FencingToken(grant.getFencingToken());
+    }
+
+    /** Returns how long no other run of the job can start; zero if this run is lost or has ended. */
+    public Duration guaranteedFor() {
+        return Duration.ofNanos(hold.leftNanos());
+    }
+
+    /** Returns whether the run is still guaranteed, by the clock of this process. */
+    public boolean isHeld() {
+        return hold.leftNanos() > 0;
+    }
+
+    /** Throws a {@link LockLostException} unless {@link #isHeld} is true. */
+    public void ensureHeld() {
+        if (!isHeld()) {
+            throw new LockLostException(toString(),
+                    hold.lost.getNow(new Loss(Loss.Kind.RELEASED, "it has ended")));
+        }
+    }
+
+    /**
+     * Calls {@code listener} once, on a separate thread, if the run is lost before it ends, if its task
+     * fails, or if its job or client is closed.
+     */
+    public Run onLost(Consumer<Loss> listener) {
+        hold.onLost(listener);
+        return this;
+    }
+
+    /**
+     * Records the outcome, releases the lock, and waits for that, at most as long as a call may take. Only
+     * the first outcome counts. Do not call this in a {@link JobTask}, whose outcome the client records.
+     *
+     * @return false if the cluster has not confirmed the outcome, so that the run may be recorded as lost
+     */
+    public boolean end(Outcome outcome) {
+        hold.end(JobOutcome.valueOf("JOB_OUTCOME_" + outcome.name()));
+        return hold.awaitEnded().isEmpty();
+    }
+
+    @Override
+    public String toString() {
+        return "the run of the job %s for %s".formatted(name(), planned());
+    }
+
+    /** Runs the task on a separate thread, so that no interrupt of the client reaches the caller. */
+    <X extends Exception> void perform(JobTask<X> task) throws X, InterruptedException {
+        CompletableFuture<Optional<Throwable>> ended = new CompletableFuture<>();
+        try {
+            VirtualThreads.start(() -> ended.complete(failureOf(task)), "synod-run");
+        } catch (RuntimeException | Error noThread) {
+            hold.end(JobOutcome.JOB_OUTCOME_NOT_STARTED);
+            throw noThread;
+        }
+        Optional<Throwable> failure;
+        try {
+            failure = ended.get();
+        } catch (InterruptedException interrupted) {
+            hold.signal(new Loss(Loss.Kind.RELEASED, "its task was cancelled"));
+            ended.join();
+            throw interrupted;
+        } catch (ExecutionException never) {
+            throw new IllegalStateException(never);
+        }
+        if (failure.isPresent()) {
+            LockedCall.<X>rethrow(failure.get());
+        }
+    }
+
+    private Optional<Throwable> failureOf(JobTask<?> task) {
+        Thread thread = Thread.currentThread();
+        hold.worker = thread;
+        onLost(loss -> thread.interrupt());
+        Outcome outcome = Outcome.NOT_STARTED;
+        try {
+            ensureHeld();
+            outcome = Outcome.LOST;
+            task.run(this);
+            outcome = Outcome.SUCCEEDED;
+            ensureHeld();
+            return Optional.empty();
+        } catch (Throwable thrown) { // the waiting thread throws it again
+            if (isHeld()) {
+                outcome = Outcome.FAILED;
+                hold.signal(new Loss(Loss.Kind.RELEASED, "its task has failed")); // for work that it started
+                return Optional.of(thrown);
+            }
+            var lost = new LockLostException(toString(), hold.lost.getNow(Loss.GUARANTEE_ENDED));
+            lost.addSuppressed(thrown);
+            return Optional.of(lost);
+        } finally {
+            end(outcome);
+        }
+    }
+}
