@@ -7,6 +7,9 @@ import dev.synod.node.core.HostPort;
 import dev.synod.node.core.StartException;
 import dev.synod.node.front.Offers;
 import dev.synod.node.front.Sidecar;
+import dev.synod.node.leader.Campaign;
+import dev.synod.node.leader.LeaderSettings;
+import dev.synod.node.leader.LeadingRoute;
 import dev.synod.node.probe.Metrics;
 import dev.synod.node.probe.ProbeServer;
 import dev.synod.node.probe.Probes;
@@ -18,9 +21,11 @@ import dev.synod.node.tls.PeerSecurity;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,16 +42,18 @@ public final class AgentNode implements Running {
     private final Metrics metrics;
     private final Ports ports;
     private final Agent agent;
+    private final @Nullable Campaign campaign;
     private final AtomicBoolean draining;
     private final AtomicBoolean ended = new AtomicBoolean();
 
     private AgentNode(Settings settings, NodeRuntime runtime, Metrics metrics, Ports ports, Agent agent,
-            AtomicBoolean draining) {
+            @Nullable Campaign campaign, AtomicBoolean draining) {
         this.settings = settings;
         this.runtime = runtime;
         this.metrics = metrics;
         this.ports = ports;
         this.agent = agent;
+        this.campaign = campaign;
         this.draining = draining;
     }
 
@@ -82,9 +89,14 @@ public final class AgentNode implements Running {
         FrontEndRegistry.ALL.forEach(front -> front.atAgent(sidecar, agent.upstream()));
         agent.bindTo(metrics.registry());
         metrics.ofCertificate(security::chain);
+        Campaign campaign = LeaderSettings.hasGate(settings) ? runtime.own(ports.gate(agent, metrics)) : null;
         var probes = new Probes(runtime.probes().next(), runtime.loop(),
                 () -> ports.areOpen() && agent.wasAnswered(),
-                () -> ports.areOpen() && agent.connected() && !draining.get(), metrics, offers.probeRoutes());
+                () -> ports.areOpen() && agent.connected() && !draining.get(), metrics,
+                new LeadingRoute(settings, campaign, offers.probeRoutes()));
+        if (campaign != null) {
+            probes.resignBy(campaign::resign);
+        }
         probes.explainBy(() -> agent.connected()
                 ? "its ports are not open, or it is stopping"
                 : agent.whyNotConnected());
@@ -93,12 +105,16 @@ public final class AgentNode implements Running {
         security.ensureSound();
         ports.opened();
         runtime.bulk().every(REFRESH, security::refresh);
-        return new AgentNode(settings, runtime, metrics, ports, agent, draining);
+        return new AgentNode(settings, runtime, metrics, ports, agent, campaign, draining);
     }
 
     /** Whether the agent is connected to a member that is ready. */
     public boolean connected() {
         return agent.connected();
+    }
+
+    Executor loop() {
+        return runtime.loop();
     }
 
     ServedApi api() {
@@ -121,6 +137,9 @@ public final class AgentNode implements Running {
             return;
         }
         Duration within = settings.duration(Setting.DRAIN_TIMEOUT);
+        if (campaign != null) {
+            await(campaign.resign(), within);
+        }
         CompletableFuture<Void> told = new CompletableFuture<>();
         runtime.loop().execute(
                 () -> agent.drain(within).whenComplete((done, thrown) -> told.complete(null)));
@@ -128,7 +147,7 @@ public final class AgentNode implements Running {
         close();
     }
 
-    private static void await(CompletableFuture<Void> done, Duration within) {
+    private static void await(CompletableFuture<?> done, Duration within) {
         try {
             done.get(within.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException | ExecutionException e) {
@@ -143,6 +162,9 @@ public final class AgentNode implements Running {
     @Override
     public void close() {
         if (!ended.getAndSet(true)) {
+            if (campaign != null) {
+                campaign.close(); // first, because the session may end with the agent
+            }
             CompletableFuture<Void> closed = new CompletableFuture<>();
             runtime.loop().execute(() -> {
                 agent.close();

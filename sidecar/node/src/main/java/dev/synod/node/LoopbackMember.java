@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
  * members to applications, and the tests of Synod use them too.
  */
 public final class LoopbackMember implements AutoCloseable {
-    private static final List<Setting> LISTENERS =
-            Stream.of(Setting.values()).filter(setting -> setting.kind() instanceof Kind.Address).toList();
+    private static final List<Setting> LISTENERS = Stream.of(Setting.values())
+            .filter(setting -> setting.kind() instanceof Kind.Address && setting != Setting.LISTEN_GATE)
+            .toList();
 
     private final UUID id = UUID.randomUUID();
     private final Halt halt;

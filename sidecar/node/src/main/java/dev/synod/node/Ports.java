@@ -8,6 +8,8 @@ import dev.synod.node.core.ExitCode;
 import dev.synod.node.core.HostPort;
 import dev.synod.node.core.StartException;
 import dev.synod.node.front.Offers;
+import dev.synod.node.leader.Campaign;
+import dev.synod.node.probe.Metrics;
 import dev.synod.node.probe.ProbeServer;
 import dev.synod.node.rpc.CallLimits;
 import dev.synod.node.rpc.OpenFiles;
@@ -261,6 +263,18 @@ public final class Ports implements AutoCloseable {
         // Some clients pick one of the addresses of localhost at random, and wait up to 1 s if it is refused.
         listen(setting, port.listen().apply(new InetSocketAddress(NetUtil.LOCALHOST6, address.getPort())));
         listen(setting, port.listen().apply(new InetSocketAddress(NetUtil.LOCALHOST4, port(setting))));
+    }
+
+    /** Opens the port of the gate. The caller closes it with the campaign. */
+    Campaign gate(ServedApi agent, Metrics metrics) throws StartException {
+        try {
+            Campaign campaign = Campaign.start(settings, agent, loops.next(), address(Setting.LISTEN_GATE),
+                    metrics.registry());
+            bound.put(Setting.LISTEN_GATE, campaign.address());
+            return campaign;
+        } catch (IOException e) {
+            throw refused(Setting.LISTEN_GATE, e);
+        }
     }
 
     /** Records that all ports listen. */

@@ -61,7 +61,10 @@ final class MetricsDocumentTest {
             member.metrics().ofLog(() -> 0);
             try (AgentNode agent = AgentNode.start(
                     Cluster.settings(folder, "agent").with(Setting.FORM, "agent")
-                            .with(Setting.MEMBERS, "127.0.0.1:" + member.ports().ofPeers()),
+                            .with(Setting.MEMBERS, "127.0.0.1:" + member.ports().ofPeers())
+                            .with(Setting.ELECTION, "web").with(Setting.POD_UID, "uid")
+                            .with(Setting.LISTEN_GATE, "127.0.0.1:0").with(Setting.POD_ADDRESS, "127.0.0.1")
+                            .with(Setting.LEADER_PORT, Integer.toString(member.ports().ofProbes())),
                     (code, text, cause) -> {})) {
                 return scrape(http, member) + scrape(http, agent);
             }

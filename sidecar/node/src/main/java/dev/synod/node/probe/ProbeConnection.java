@@ -8,6 +8,8 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.util.concurrent.Future;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -83,7 +85,8 @@ final class ProbeConnection extends SimpleChannelInboundHandler<FullHttpRequest>
         place.served(true);
         CompletableFuture<ProbeAnswer> answer = asked.method == null
                 ? CompletableFuture.completedFuture(ProbeAnswer.text(400, "this is not an HTTP request"))
-                : probes.answer(asked.method, asked.uri);
+                : probes.answer(asked.method, asked.uri, isLoopback(context.channel().localAddress())
+                        && isLoopback(context.channel().remoteAddress()));
         answering = answer;
         Uncaught.then(answer, given -> {
             answering = null;
@@ -93,6 +96,10 @@ final class ProbeConnection extends SimpleChannelInboundHandler<FullHttpRequest>
             sending = paced;
             paced.goOn();
         });
+    }
+
+    private static boolean isLoopback(@Nullable SocketAddress address) {
+        return address instanceof InetSocketAddress ip && ip.getAddress().isLoopbackAddress();
     }
 
     private void sent(ChannelHandlerContext context, boolean keepAlive) {

@@ -31,6 +31,7 @@ public final class Probes {
     private final Metrics metrics;
     private final Routes elections;
     private @Nullable Supplier<String> reason;
+    private @Nullable Supplier<CompletableFuture<Boolean>> resignation;
 
     /** Answers the requests below {@code /v1/}. */
     public interface Routes {
@@ -64,6 +65,15 @@ public final class Probes {
         reason = own;
     }
 
+    /**
+     * Serves {@code POST /v1/resign} on loopback. Call it before the port listens.
+     *
+     * @param resign returns whether the agent has left its election; it never fails
+     */
+    public void resignBy(Supplier<CompletableFuture<Boolean>> resign) {
+        resignation = resign;
+    }
+
     /** Starts to observe the event loop. */
     void watch() {
         own.scheduleWithFixedDelay(this::beat, 0, BEAT_SECONDS, TimeUnit.SECONDS);
@@ -77,8 +87,15 @@ public final class Probes {
     /**
      * Answers a request. Call on the event loop of the probes, where the answer completes, too. It never
      * fails.
+     *
+     * @param isLocal whether both ends of the connection are on loopback
      */
-    CompletableFuture<ProbeAnswer> answer(String method, String uri) {
+    CompletableFuture<ProbeAnswer> answer(String method, String uri, boolean isLocal) {
+        if (resignation != null && method.equals("POST") && uri.equals("/v1/resign")) {
+            return isLocal
+                    ? resignation.get().thenApplyAsync(Probes::resigned, own)
+                    : now(403, "only this pod may resign; connect over loopback");
+        }
         int query = uri.indexOf('?');
         String path = query < 0 ? uri : uri.substring(0, query);
         if (path.startsWith("/v1/")) {
@@ -108,6 +125,12 @@ public final class Probes {
                     not found; use /healthz/live, /healthz/ready, /healthz/started, /metrics or \
                     /v1/elections/{name}/is-leader""");
         };
+    }
+
+    private static ProbeAnswer resigned(boolean hasLeft) {
+        return hasLeft
+                ? ProbeAnswer.text(200, "resigned")
+                : ProbeAnswer.text(503, "the cluster has not confirmed the resignation yet");
     }
 
     private static CompletableFuture<ProbeAnswer> now(int status, String text) {

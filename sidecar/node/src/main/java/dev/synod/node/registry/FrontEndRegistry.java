@@ -5,6 +5,7 @@ import dev.synod.node.front.FrontEnd;
 import dev.synod.node.front.grpc.GrpcFrontEnd;
 import dev.synod.node.front.http.HttpFrontEnd;
 import dev.synod.node.front.zookeeper.ZooKeeperFrontEnd;
+import dev.synod.node.leader.LeaderSettings;
 import dev.synod.node.settings.Settings;
 import java.util.List;
 
@@ -19,6 +20,7 @@ public final class FrontEndRegistry {
     /** Checks the settings that depend on each other, including those of the front ends. */
     public static void check(Settings settings) throws StartException {
         settings.checkTogether();
+        LeaderSettings.check(settings);
         for (FrontEnd front : ALL) {
             front.check(settings);
         }

@@ -73,6 +73,16 @@ public final class LocalClient {
         this.attributes = connection.toBuilder().set(ATTRIBUTE, this).build();
     }
 
+    /**
+     * Returns a client for the agent's own calls. It needs no token, and does not count among the connections
+     * of applications. Members check its rights like those of all calls of this agent.
+     */
+    public static LocalClient ofThisProcess(ServedApi agent) {
+        Attributes connection =
+                agent.transportFilter().transportReady(Connection.OF_AGENTS.transportReady(Attributes.EMPTY));
+        return new Factory(agent.services(), agent.common()).client(connection, new Metadata(), null);
+    }
+
     /** The client that makes a call with these attributes; null for a call from the network. */
     static @Nullable LocalClient of(Attributes call) {
         return call.get(ATTRIBUTE);

@@ -55,7 +55,23 @@ public enum Setting {
             colon, and the SHA-1 of `user:password` in Base64; none if empty"""),
     POD_ADDRESS(new Kind.Ip(), null, """
             IP address of this pod, which clients of ZooKeeper have in access control lists with the scheme \
-            `ip`; the address of their connection if empty"""),
+            `ip`; the address of their connection if empty. A gate connects to it"""),
+    POD_UID(new Kind.Text(), null, "UID of this pod, which an agent with --election reports to the operator"),
+    ELECTION(new Kind.Text(), null, """
+            election for which an agent reports at /v1/leading on the probe port whether its pod leads; \
+            none if empty"""),
+    ELECTION_NAMESPACE(new Kind.Text(), null, "namespace of --election; `default` if empty"),
+    LEADER_PORT(new Kind.Whole(1, 65_535), null, """
+            port of the application at --pod-address. The agent campaigns in --election, and its gate \
+            forwards to this port while it leads; if empty, the application campaigns itself"""),
+    LEADER_CHECK(new Kind.Text(), null, """
+            path that the agent requests at --leader-port every second, and that must answer with 200 to \
+            399; a TCP connection is enough if empty"""),
+    LEADER_TTL(new Kind.Span(2_000, 300_000), "10s",
+            "TTL of the session with which the agent campaigns: the wait after it has failed"),
+    LISTEN_GATE(Kind.Address.anywhere(), "0.0.0.0:7405", "address of the gate, only with --leader-port"),
+    GATE_CONNECTIONS(new Kind.Whole(1, 16_384), "1024",
+            "connections that the gate forwards at the same time; each needs up to 160 KiB of memory"),
     TOKEN_FILE(new Kind.File(), null, """
             file with the bearer token that applications must send to the loopback ports; no token is \
             required if empty"""),

@@ -107,7 +107,8 @@ public final class Settings {
         EnumMap<Setting, String> values = new EnumMap<>(Setting.class);
         for (Setting setting : Setting.values()) {
             String value = environment.get(setting.variable());
-            if (value != null) {
+            // Kubernetes sets SYNOD_LEADER_PORT in all pods beside a Service with the name synod-leader.
+            if (value != null && !(setting == Setting.LEADER_PORT && value.contains("://"))) {
                 put(values, setting, value, setting.variable());
             }
         }

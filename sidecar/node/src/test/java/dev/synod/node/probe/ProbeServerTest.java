@@ -156,6 +156,17 @@ class ProbeServerTest {
     }
 
     @Test
+    void onlyThePodItselfMayLetItsAgentResign() {
+        var resignations = new AtomicInteger();
+        probes.resignBy(() -> CompletableFuture.completedFuture(resignations.incrementAndGet() > 1));
+
+        assertThat(probes.answer("POST", "/v1/resign", false).join().status()).isEqualTo(403);
+        assertThat(resignations).hasValue(0);
+        assertThat(probes.answer("POST", "/v1/resign", true).join().status()).isEqualTo(503);
+        assertThat(probes.answer("POST", "/v1/resign", true).join().status()).isEqualTo(200);
+    }
+
+    @Test
     void requestsThatAStuckMemberDoesNotAnswerDoNotBlockProbes() throws Exception {
         holdUp(members);
         for (int i = 0; i < 200; i++) {

@@ -1,0 +1,159 @@
+package dev.synod.agent;
+
+import dev.synod.member.Moment;
+
+/**
+ * Decides when an agent campaigns for its application, and when its gate may forward.
+ *
+ * <ol>
+ *   <li>The agent joins the election with a new session after two successful checks of the application.
+ *   <li>The gate forwards while the agent has the grant and a guarantee.
+ *   <li>The agent leaves after three failed checks, when it resigns, and when it loses the session, the grant
+ *   or the guarantee of the grant. A loss is final, because a later guarantee may overtake the notice that
+ *   the grant was taken away.
+ *   <li>After it has left, it joins again only after another check, which limits the rate of its attempts.
+ * </ol>
+ *
+ * <p>Call {@link #advance} after each event, and regularly. Not thread-safe.
+ */
+public final class Candidate {
+    private static final int SUCCESSES_TO_JOIN = 2;
+    private static final int FAILURES_TO_LEAVE = 3;
+    /** Every client subtracts this part of the TTL from its guarantee. */
+    private static final int MARGIN_PART = 20;
+
+    /** What the agent must do next. */
+    public enum Step {
+        NONE,
+        /** Open a session, and campaign. */
+        JOIN,
+        /** Close all connections of the gate, then close the session, and then call {@link #left}. */
+        LEAVE
+    }
+
+    /** Whether the agent leads, or why it does not. */
+    public enum Standing {
+        LEADING, STANDBY, UNHEALTHY, UNAVAILABLE, RESIGNED
+    }
+
+    /**
+     * The time in which the gate may forward. It ends by itself, so that a gate on another thread stops even
+     * if the agent hangs.
+     *
+     * @param since when the guarantee was requested
+     * @param untilNanos its end on the monotonic clock, unless the machine sleeps
+     */
+    public record Permit(Moment since, long untilNanos) {
+        /** Allows nothing. */
+        public static final Permit NONE = new Permit(new Moment(0, Moment.UNKNOWN), Long.MIN_VALUE);
+
+        /** Whether the gate may forward at this moment. */
+        public boolean allows(Moment now) {
+            return now.nanos() + now.sleptNanosSince(since) < untilNanos;
+        }
+    }
+
+    private enum Stage {
+        OUTSIDE, JOINED, LEAVING
+    }
+
+    private final long marginNanos;
+    private Stage stage = Stage.OUTSIDE;
+    private Permit guarantee = Permit.NONE;
+    /** The latest checks in a row whose result differs from {@link #isHealthy}. */
+    private int contraryChecks;
+    private boolean isHealthy;
+    private boolean wasChecked;
+    private boolean hasResigned;
+    private boolean isGranted;
+    private boolean isLeading;
+    private boolean isLost;
+
+    /** Creates a candidate whose sessions have this TTL. */
+    public Candidate(long ttlNanos) {
+        marginNanos = ttlNanos / MARGIN_PART;
+    }
+
+    /** A check of the application has ended. */
+    public void checked(boolean succeeded) {
+        wasChecked = true;
+        contraryChecks = succeeded == isHealthy ? 0 : contraryChecks + 1;
+        if (contraryChecks == (isHealthy ? FAILURES_TO_LEAVE : SUCCESSES_TO_JOIN)) {
+            isHealthy = succeeded;
+            contraryChecks = 0;
+        }
+    }
+
+    /** The pod is stopping, so the agent leaves and never joins again. */
+    public void resign() {
+        hasResigned = true;
+    }
+
+    /** The session is guaranteed for this time after {@code sent}. */
+    public void guaranteed(Moment sent, long nanos, Moment now) {
+        isLost |= isLeading && !guarantee.allows(now);
+        guarantee = new Permit(sent, sent.nanos() + nanos - marginNanos);
+    }
+
+    /** The session was elected. */
+    public void granted() {
+        isGranted = true;
+    }
+
+    /** The session or its campaign has ended. */
+    public void lost() {
+        isLost = true;
+    }
+
+    /** The step {@link Step#LEAVE} is complete. */
+    public void left() {
+        stage = Stage.OUTSIDE;
+        wasChecked = false;
+    }
+
+    /** Returns the next step. The gate must get the new {@link #permit} before the step begins. */
+    public Step advance(Moment now) {
+        boolean wantsToLead = isHealthy && !hasResigned;
+        if (stage == Stage.OUTSIDE && wantsToLead && wasChecked) {
+            stage = Stage.JOINED;
+            guarantee = Permit.NONE;
+            isGranted = false;
+            isLost = false;
+            return Step.JOIN;
+        }
+        if (stage != Stage.JOINED) {
+            return Step.NONE;
+        }
+        if (!wantsToLead || isLost || isLeading && !guarantee.allows(now)) {
+            stage = Stage.LEAVING;
+            isLeading = false;
+            return Step.LEAVE;
+        }
+        isLeading = isGranted && guarantee.allows(now);
+        return Step.NONE;
+    }
+
+    /** Until when the gate may forward. */
+    public Permit permit() {
+        return isLeading ? guarantee : Permit.NONE;
+    }
+
+    /** Whether the agent has no session and is not closing one. */
+    public boolean isOutside() {
+        return stage == Stage.OUTSIDE;
+    }
+
+    /** Whether the agent leads at this moment, or why it does not. */
+    public Standing standing(Moment now) {
+        if (permit().allows(now)) {
+            return Standing.LEADING;
+        }
+        if (hasResigned) {
+            return Standing.RESIGNED;
+        }
+        if (!isHealthy) {
+            return Standing.UNHEALTHY;
+        }
+        return stage == Stage.JOINED && guarantee.allows(now) ? Standing.STANDBY : Standing.UNAVAILABLE;
+    }
+}

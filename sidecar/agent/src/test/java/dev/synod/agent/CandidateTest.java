@@ -1,0 +1,103 @@
+package dev.synod.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.synod.agent.Candidate.Standing;
+import dev.synod.agent.Candidate.Step;
+import dev.synod.member.Moment;
+import org.junit.jupiter.api.Test;
+
+final class CandidateTest {
+    private static final long SECOND_NANOS = 1_000_000_000;
+
+    private final Candidate candidate = new Candidate(20 * SECOND_NANOS);
+
+    private static Moment at(long seconds) {
+        return Moment.of(seconds * SECOND_NANOS, seconds * 1_000);
+    }
+
+    private Step check(boolean... results) {
+        for (boolean result : results) {
+            candidate.checked(result);
+        }
+        return candidate.advance(at(0));
+    }
+
+    /** With the margin, the guarantee ends after 9 s. */
+    private void lead() {
+        assertThat(check(true, true)).isEqualTo(Step.JOIN);
+        candidate.guaranteed(at(0), 10 * SECOND_NANOS, at(1));
+        candidate.granted();
+        assertThat(candidate.advance(at(1))).isEqualTo(Step.NONE);
+        assertThat(candidate.standing(at(1))).isEqualTo(Standing.LEADING);
+    }
+
+    @Test
+    void itJoinsAfterTwoSuccessesInARowAndLeavesAfterThreeFailuresInARow() {
+        assertThat(check(true, false, true)).isEqualTo(Step.NONE);
+        assertThat(check(true)).isEqualTo(Step.JOIN);
+        assertThat(check(false, false, true, false, false)).isEqualTo(Step.NONE);
+        assertThat(check(false)).isEqualTo(Step.LEAVE);
+        assertThat(candidate.standing(at(0))).isEqualTo(Standing.UNHEALTHY);
+    }
+
+    @Test
+    void thePermitEndsByItselfAMarginBeforeTheGuaranteeAndCountsASleepOfTheMachine() {
+        lead();
+
+        assertThat(candidate.permit().allows(at(8))).isTrue();
+        assertThat(candidate.permit().allows(at(9))).isFalse();
+        assertThat(candidate.permit().allows(Moment.of(2 * SECOND_NANOS, 9_000))).isFalse();
+        assertThat(candidate.permit().allows(Moment.of(9 * SECOND_NANOS, 2_000))).isFalse();
+    }
+
+    @Test
+    void aLateGuaranteeDoesNotUndoALoss() {
+        lead();
+
+        candidate.guaranteed(at(9), 10 * SECOND_NANOS, at(9));
+
+        assertThat(candidate.advance(at(9))).isEqualTo(Step.LEAVE);
+        assertThat(candidate.permit().allows(at(9))).isFalse();
+    }
+
+    @Test
+    void aGrantWaitsForAGuarantee() {
+        check(true, true);
+        candidate.granted();
+        assertThat(candidate.advance(at(1))).isEqualTo(Step.NONE);
+        assertThat(candidate.standing(at(1))).isEqualTo(Standing.UNAVAILABLE);
+
+        candidate.guaranteed(at(1), 10 * SECOND_NANOS, at(1));
+        candidate.advance(at(1));
+
+        assertThat(candidate.standing(at(1))).isEqualTo(Standing.LEADING);
+    }
+
+    @Test
+    void afterALossItJoinsAtTheNextCheckWithoutItsOldGrant() {
+        lead();
+        candidate.lost();
+        assertThat(candidate.advance(at(1))).isEqualTo(Step.LEAVE);
+        assertThat(check(true)).as("its session is still open").isEqualTo(Step.NONE);
+        candidate.left();
+        assertThat(candidate.advance(at(1))).isEqualTo(Step.NONE);
+
+        assertThat(check(true)).isEqualTo(Step.JOIN);
+
+        candidate.guaranteed(at(1), 10 * SECOND_NANOS, at(1));
+        candidate.advance(at(1));
+        assertThat(candidate.standing(at(1))).isEqualTo(Standing.STANDBY);
+    }
+
+    @Test
+    void aResignationIsFinal() {
+        lead();
+        candidate.resign();
+        assertThat(candidate.advance(at(1))).isEqualTo(Step.LEAVE);
+        assertThat(candidate.standing(at(1))).isEqualTo(Standing.RESIGNED);
+        candidate.left();
+
+        assertThat(check(true, true)).isEqualTo(Step.NONE);
+    }
+}

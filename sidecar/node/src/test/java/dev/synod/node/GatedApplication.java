@@ -1,0 +1,90 @@
+package dev.synod.node;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * A server that knows nothing of Synod. It answers each line with its name, an HTTP request with its status,
+ * and the line {@code flood} with bytes without an end.
+ */
+final class GatedApplication implements AutoCloseable {
+    static final int SOCKET_BYTES = 16 << 10;
+
+    final List<String> lines = new CopyOnWriteArrayList<>();
+    /** The connections that have sent a line and have not ended. */
+    final AtomicInteger clients = new AtomicInteger();
+    final AtomicLong flooded = new AtomicLong();
+    volatile int status = 200;
+    private final String name;
+    private final ServerSocket server;
+
+    GatedApplication(String name, String address) throws IOException {
+        this.name = name;
+        this.server = new ServerSocket(0, 1_024, InetAddress.ofLiteral(address));
+        Thread.startVirtualThread(this::accept);
+    }
+
+    int port() {
+        return server.getLocalPort();
+    }
+
+    private void accept() {
+        try {
+            while (true) {
+                Socket socket = server.accept();
+                Thread.startVirtualThread(() -> serve(socket));
+            }
+        } catch (IOException e) {
+            // The test has closed the port.
+        }
+    }
+
+    private void serve(Socket socket) {
+        try (socket) {
+            socket.setSendBufferSize(SOCKET_BYTES);
+            var in = new BufferedReader(new InputStreamReader(socket.getInputStream(), US_ASCII));
+            String first = in.readLine();
+            if ("GET /healthz HTTP/1.1".equals(first)) {
+                socket.getOutputStream().write(("HTTP/1.1 " + status + " Status\r\n\r\n").getBytes(US_ASCII));
+            } else if (first != null) {
+                converse(first, in, socket.getOutputStream());
+            }
+        } catch (IOException e) {
+            // The gate has reset the connection.
+        }
+    }
+
+    private void converse(String first, BufferedReader in, OutputStream out) throws IOException {
+        clients.incrementAndGet();
+        try {
+            byte[] piece = new byte[4 << 10];
+            while (first.equals("flood")) {
+                out.write(piece);
+                flooded.addAndGet(piece.length);
+            }
+            for (String line = first; line != null; line = in.readLine()) {
+                lines.add(line);
+                out.write((name + "\n").getBytes(US_ASCII));
+            }
+        } finally {
+            clients.decrementAndGet();
+        }
+    }
+
+    /** Accepts no more connections, and keeps the open ones. */
+    @Override
+    public void close() throws IOException {
+        server.close();
+    }
+}

@@ -1,0 +1,365 @@
+package dev.synod.node;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.synod.coordination.v1.ElectionServiceGrpc;
+import dev.synod.coordination.v1.TransferLeadershipRequest;
+import dev.synod.node.core.StartException;
+import dev.synod.node.leader.ResignHook;
+import dev.synod.node.settings.Setting;
+import dev.synod.node.settings.Settings;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/**
+ * Real agents that campaign for an application. Unless a test sets another TTL, it is longer than the test
+ * waits, so that each handover is a deliberate one.
+ */
+@Tag("whole")
+@Timeout(300)
+@Execution(ExecutionMode.CONCURRENT)
+final class LeaderGateTest {
+    private static final String LOOPBACK = "127.0.0.1";
+    private static final String ELECTION = "billing/web";
+    private static final Map<Setting, String> SHORT_TTL = Map.of(Setting.LEADER_TTL, "3s");
+
+    @TempDir Path folder;
+
+    private final HttpClient http = HttpClient.newHttpClient();
+    private final List<AutoCloseable> started = new ArrayList<>();
+    @SuppressWarnings("NullAway.Init") // each test starts it
+    private Cluster cluster;
+
+    private record Pod(AgentNode agent, GatedApplication application) {
+        InetSocketAddress gate() {
+            return new InetSocketAddress(LOOPBACK, agent.ports().port(Setting.LISTEN_GATE));
+        }
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        http.close();
+        for (AutoCloseable next : started.reversed()) {
+            next.close();
+        }
+        assertThat(cluster.halts).isEmpty();
+    }
+
+    private static ConditionFactory await() {
+        return Awaitility.await().atMost(Cluster.PATIENCE).pollInterval(Duration.ofMillis(20))
+                .pollInSameThread().dontCatchUncaughtExceptions();
+    }
+
+    private <T extends AutoCloseable> T own(T part) {
+        started.add(part);
+        return part;
+    }
+
+    private void startCluster(int voters, Map<Setting, String> more) throws StartException {
+        cluster = own(new Cluster(folder, voters, voters, null, more));
+        cluster.awaitLeader();
+    }
+
+    private Settings settings(String name, int member) throws StartException {
+        return Cluster.settings(Path.of("unused"), name).with(Setting.FORM, "agent")
+                .with(Setting.MEMBERS, LOOPBACK + ":" + cluster.nodes.get(member).ports().ofPeers())
+                .with(Setting.ELECTION, ELECTION).with(Setting.POD_UID, "uid-" + name);
+    }
+
+    private AgentNode agent(Settings settings) throws StartException {
+        return own(AgentNode.start(settings, (code, message, cause) -> cluster.halts.add(message)));
+    }
+
+    private Pod pod(String name, int member, Map<Setting, String> more) throws Exception {
+        String address = more.getOrDefault(Setting.POD_ADDRESS, LOOPBACK);
+        GatedApplication application = own(new GatedApplication(name, address));
+        Settings settings = settings(name, member).with(Setting.LISTEN_GATE, LOOPBACK + ":0")
+                .with(Setting.POD_ADDRESS, address).with(Setting.LEADER_TTL, "5m")
+                .with(Setting.LEADER_PORT, Integer.toString(application.port()));
+        for (Map.Entry<Setting, String> each : more.entrySet()) {
+            settings = settings.with(each.getKey(), each.getValue());
+        }
+        return new Pod(agent(settings), application);
+    }
+
+    private Pod leader(Map<Setting, String> more) throws Exception {
+        Pod pod = pod("a", 0, more);
+        awaitState(pod, "leading");
+        return pod;
+    }
+
+    /** Starts a pod that joins the election after the others, and leads if they have failed. */
+    private Pod successor(int member) throws Exception {
+        Pod pod = pod("b", member, Map.of());
+        await().untilAsserted(() -> assertThat(leading(pod.agent)).containsPattern("standby|\"leading\"}"));
+        return pod;
+    }
+
+    private String get(int port, String path) throws Exception {
+        var response =
+                http.send(HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path)).build(),
+                        BodyHandlers.ofString());
+        return response.statusCode() + " " + response.body().strip();
+    }
+
+    private String leading(AgentNode agent) throws Exception {
+        return get(agent.ports().ofProbes(), "/v1/leading");
+    }
+
+    private void awaitState(Pod pod, String state) {
+        await().untilAsserted(() -> assertThat(leading(pod.agent)).endsWith("\"state\":\"" + state + "\"}"));
+    }
+
+    private Socket connect(InetSocketAddress gate) throws IOException {
+        Socket socket = own(new Socket());
+        socket.setReceiveBufferSize(GatedApplication.SOCKET_BYTES);
+        socket.setSoTimeout((int) Cluster.PATIENCE.toMillis());
+        socket.connect(gate);
+        return socket;
+    }
+
+    /** Returns a connection over which the application with this name has answered. */
+    private Socket connect(InetSocketAddress gate, String name) {
+        List<Socket> served = new ArrayList<>();
+        await().ignoreExceptionsInstanceOf(SocketException.class)
+                .until(() -> {
+                    Socket socket = connect(gate);
+                    return ask(socket, "first").equals(name) && served.add(socket);
+                });
+        return served.getFirst();
+    }
+
+    private static String ask(Socket socket, String line) throws IOException {
+        send(socket, line);
+        return new String(socket.getInputStream().readNBytes(2), US_ASCII).strip();
+    }
+
+    private static void send(Socket socket, String line) throws IOException {
+        socket.getOutputStream().write((line + "\n").getBytes(US_ASCII));
+    }
+
+    private static void assertReset(Socket socket) {
+        assertThatThrownBy(() -> socket.getInputStream().read()).isInstanceOf(SocketException.class);
+    }
+
+    @Test
+    void onlyTheLeadersGateForwardsAndEachAgentNamesItsPod() throws Exception {
+        startCluster(1, Map.of());
+        Pod a = leader(Map.of());
+        Pod b = successor(0);
+
+        assertThat(leading(a.agent))
+                .isEqualTo("200 {\"leading\":true,\"podUid\":\"uid-a\",\"state\":\"leading\"}");
+        assertThat(leading(b.agent))
+                .isEqualTo("409 {\"leading\":false,\"podUid\":\"uid-b\",\"state\":\"standby\"}");
+        assertThat(ask(connect(a.gate()), "hello")).isEqualTo("a");
+        assertThatThrownBy(() -> ask(connect(b.gate()), "hello")).isInstanceOf(SocketException.class);
+        assertThat(b.application.lines).isEmpty();
+        assertThat(get(b.agent.ports().ofProbes(), "/healthz/ready")).startsWith("200");
+        await().untilAsserted(() -> assertThat(get(a.agent.ports().ofProbes(), "/metrics"))
+                .contains("synod_gate_leading 1.0", "synod_gate_connections 1.0"));
+    }
+
+    @Test
+    void theHookHandsOverAndLeavesTheApiWorking() throws Exception {
+        startCluster(1, Map.of());
+        Pod a = leader(Map.of());
+        Pod b = successor(0);
+        Socket open = connect(a.gate(), "a");
+
+        await().until(() -> ResignHook.run(Integer.toString(a.agent.ports().ofProbes()), System.err) == 0);
+
+        assertReset(open);
+        connect(b.gate(), "b");
+        awaitState(a, "resigned");
+        HoldLines application = own(new HoldLines(a.agent.ports().ofHttp())).open("a");
+        application.hold(1, "'lock':'last-work'");
+        application.granted(1);
+    }
+
+    @Test
+    void aStoppingAgentHandsOver() throws Exception {
+        startCluster(1, Map.of());
+        Pod a = leader(Map.of());
+        Pod b = successor(0);
+        Socket open = connect(a.gate(), "a");
+
+        a.agent.drain();
+
+        assertReset(open);
+        connect(b.gate(), "b");
+    }
+
+    @Test
+    void aPodWhoseCheckFailsHandsOverAndReturnsAsStandby() throws Exception {
+        startCluster(1, Map.of());
+        Pod a = leader(Map.of(Setting.LEADER_CHECK, "/healthz"));
+        Pod b = successor(0);
+        Socket open = connect(a.gate(), "a");
+
+        a.application.status = 503;
+
+        assertReset(open);
+        connect(b.gate(), "b");
+        awaitState(a, "unhealthy");
+        a.application.status = 204;
+        awaitState(a, "standby");
+    }
+
+    @Test
+    void aTransferByAnAdministratorClosesTheGate() throws Exception {
+        startCluster(1, Map.of());
+        Pod a = leader(Map.of());
+        Pod b = successor(0);
+        Socket open = connect(a.gate(), "a");
+        ManagedChannel channel = NettyChannelBuilder
+                .forAddress(LOOPBACK, cluster.nodes.getFirst().ports().ofNative()).usePlaintext().build();
+        started.add(channel::shutdownNow);
+
+        // A standby may not have reached the queue yet.
+        await().ignoreExceptions().until(() -> ElectionServiceGrpc.newBlockingStub(channel)
+                .transferLeadership(TransferLeadershipRequest.newBuilder().setName(ELECTION)
+                        .setTargetCandidateId("b").build())
+                != null);
+
+        assertReset(open);
+        connect(b.gate(), "b");
+        awaitState(a, "standby");
+    }
+
+    @Test
+    void theGateOfAnAgentThatHangsClosesByItself() throws Exception {
+        startCluster(1, Map.of());
+        Pod a = pod("a", 0, SHORT_TTL);
+        Socket open = connect(a.gate(), "a");
+        var pause = new ThreadPause(1);
+        started.add(pause::end);
+
+        a.agent.loop().execute(pause::stand);
+
+        connect(successor(0).gate(), "b");
+        assertThatThrownBy(() -> ask(open, "late")).isInstanceOf(SocketException.class);
+        await().until(() -> a.application.clients.get() == 0);
+        assertThat(a.application.lines).doesNotContain("late");
+        pause.end();
+        awaitState(a, "standby");
+    }
+
+    @Test
+    void anIsolatedAgentForwardsNothingAfterTheNextGrant() throws Exception {
+        startCluster(3, Map.of());
+        Pod a = pod("a", 0, SHORT_TTL);
+        Socket open = connect(a.gate(), "a");
+
+        ThreadPause pause = cluster.nodes.getFirst().standStill();
+        started.add(pause::end);
+
+        connect(successor(1).gate(), "b");
+        assertThatThrownBy(() -> ask(open, "late")).isInstanceOf(SocketException.class);
+        await().until(() -> a.application.clients.get() == 0);
+        assertThat(a.application.lines).doesNotContain("late");
+        awaitState(a, "unavailable");
+        pause.end();
+        awaitState(a, "standby");
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void theGateAndTheCheckConnectToTheAddressOfThePod() throws Exception {
+        startCluster(1, Map.of());
+        Pod a = leader(Map.of(Setting.POD_ADDRESS, "127.0.0.2"));
+
+        assertThat(ask(connect(a.gate()), "hello")).isEqualTo("a");
+    }
+
+    @Test
+    void clientsThatDoNotReadStopTheApplicationAndNotTheAgent() throws Exception {
+        startCluster(1, Map.of());
+        Pod a = leader(Map.of());
+        int readers = 100;
+        for (int i = 0; i < readers; i++) {
+            send(connect(a.gate()), "flood");
+        }
+
+        var before = new AtomicLong();
+        await().pollInterval(Duration.ofMillis(300)).until(() -> a.application.clients.get() == readers
+                && before.getAndSet(a.application.flooded.get()) == before.get());
+
+        // This includes the buffers of the test itself.
+        assertThat(a.application.flooded.get() / readers).isBetween(1L, 256L << 10);
+        assertThat(ask(connect(a.gate()), "hello")).isEqualTo("a");
+        HoldLines other = own(new HoldLines(a.agent.ports().ofHttp())).open("other");
+        assertThat(other.ping()).isPositive();
+        awaitState(a, "leading");
+    }
+
+    @Test
+    void theAgentNeedsNoTokenButTheRightToHoldAndWaitsForIt() throws Exception {
+        Path rules = Files.writeString(folder.resolve("rules"), "agent:default read,hold default/shop/\n");
+        startCluster(1, Map.of(Setting.ACCESS_FILE, rules.toString()));
+        Path token = Files.writeString(folder.resolve("token"), "0123456789abcdef0123456789abcdef");
+        Pod a = pod("a", 0, Map.of(Setting.TOKEN_FILE, token.toString()));
+        awaitState(a, "unavailable");
+        assertThatThrownBy(() -> ask(connect(a.gate()), "hello")).isInstanceOf(SocketException.class);
+
+        Files.writeString(rules, "agent:default read,hold default/billing/\n");
+
+        connect(a.gate(), "a");
+    }
+
+    @Test
+    void anAgentWithoutAGateReportsWhetherItsApplicationLeads() throws Exception {
+        startCluster(1, Map.of());
+        AgentNode a = agent(settings("a", 0));
+        AgentNode b = agent(settings("b", 0));
+        AgentNode elsewhere = agent(settings("c", 0).with(Setting.ELECTION_NAMESPACE, "other"));
+        await().until(() -> a.connected() && b.connected() && elsewhere.connected());
+        assertThat(leading(a)).startsWith("409");
+
+        // The name that a candidate gives itself proves nothing.
+        HoldLines application = own(new HoldLines(a.ports().ofHttp())).open("b");
+        application.hold(1, "'election':'" + ELECTION + "'");
+        application.granted(1);
+
+        assertThat(leading(a)).isEqualTo("200 {\"leading\":true,\"podUid\":\"uid-a\",\"state\":\"leading\"}");
+        assertThat(leading(b)).startsWith("409");
+        HoldLines other = own(new HoldLines(elsewhere.ports().ofHttp()));
+        other.send("{'open':{'namespace':'other','ttl':'3600s'}}");
+        other.next("opened");
+        other.hold(1, "'election':'" + ELECTION + "'");
+        other.granted(1);
+        assertThat(leading(elsewhere)).startsWith("200");
+        application.drop(1);
+        application.ended(1);
+        assertThat(leading(a)).startsWith("409");
+        assertThat(ResignHook.run(Integer.toString(a.ports().ofProbes()), System.err)).isEqualTo(1);
+    }
+}

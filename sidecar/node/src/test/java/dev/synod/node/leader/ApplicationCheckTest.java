@@ -1,0 +1,70 @@
+package dev.synod.node.leader;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@Timeout(120)
+final class ApplicationCheckTest {
+    private static final long PATIENCE_MILLIS = 60_000;
+
+    private final ServerSocket server = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
+    private final InetSocketAddress address = (InetSocketAddress) server.getLocalSocketAddress();
+
+    ApplicationCheckTest() throws IOException {}
+
+    @AfterEach
+    void stop() throws IOException {
+        server.close();
+    }
+
+    private @Nullable String problem(String path, long millis) {
+        return new ApplicationCheck(address, path)
+                .problem(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"HTTP/1.1 200 OK, passes", "HTTP/1.0 302 Found, passes",
+        "HTTP/1.1 404 Not Found, with HTTP/1.1 404",
+        "HTTP/1.1 503, with HTTP/1.1 503", "-ERR unknown command, not plain HTTP", "'', not plain HTTP"})
+    void onlyAStatusFrom200To399Passes(String answer, String result) throws Exception {
+        var checked = new CompletableFuture<String>();
+        Thread.ofPlatform().start(() -> {
+            String problem = problem("/healthz?full", PATIENCE_MILLIS);
+            checked.complete(problem == null ? "passes" : problem);
+        });
+        try (Socket socket = server.accept()) {
+            socket.getOutputStream().write(answer.getBytes(US_ASCII));
+            socket.shutdownOutput();
+            assertThat(new String(socket.getInputStream().readAllBytes(), US_ASCII))
+                    .startsWith("GET /healthz?full HTTP/1.1\r\nHost: 127.0.0.1:" + address.getPort());
+        }
+        assertThat(checked.get()).contains(result);
+    }
+
+    @Test
+    void anApplicationThatHangsFailsOnlyACheckWithAPath() {
+        assertThat(problem("", PATIENCE_MILLIS)).isNull();
+        assertThat(problem("/healthz", 50)).contains("does not answer");
+    }
+
+    @Test
+    void aClosedPortFails() throws IOException {
+        server.close();
+
+        assertThat(problem("", PATIENCE_MILLIS)).contains(":" + address.getPort() + " does not answer");
+    }
+}
