@@ -25,10 +25,11 @@ import java.util.Map;
  * Changes single fields of objects that others created. Each patch contains the UID of its object, so the API
  * server refuses it for another object of the same name.
  */
-final class Patches {
+public final class Patches {
     private final KubernetesClient client;
 
-    Patches(KubernetesClient client) {
+    /** Uses this client. */
+    public Patches(KubernetesClient client) {
         this.client = client;
     }
 
@@ -45,8 +46,8 @@ final class Patches {
                         meta.getResourceVersion(), "ownerReferences", owners)));
     }
 
-    /** Changes labels and annotations. */
-    void metadata(Pod pod, ObjectNode changes) {
+    /** Changes labels and annotations, unless the pod is gone. Fails if it has changed since it was read. */
+    public void metadata(Pod pod, ObjectNode changes) {
         ObjectMeta meta = pod.getMetadata();
         changes.put("uid", meta.getUid()).put("resourceVersion", meta.getResourceVersion());
         mergeUnlessGone(meta, Map.of("metadata", changes));

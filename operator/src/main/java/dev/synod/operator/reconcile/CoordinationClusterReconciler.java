@@ -106,7 +106,7 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
             HttpURLConnection.HTTP_UNAVAILABLE, HttpURLConnection.HTTP_GATEWAY_TIMEOUT);
 
     private final Pass.Tools tools;
-    private final ClusterEvents events;
+    private final Events events;
     private final InstantSource clock;
     private final NamedLeaders leaders = new NamedLeaders();
     private final OlderDefinition definition = new OlderDefinition();
@@ -136,7 +136,7 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
                 new Steps(client, members, UUID::randomUUID), members, settings, leads, System::nanoTime);
         this.nodes = new NodeReader(client);
         this.successors = new Successors(reader);
-        this.events = new ClusterEvents(client, clock, instance);
+        this.events = new Events(client, clock, instance);
         this.clock = clock;
     }
 

@@ -11,7 +11,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Translates expected failures for a condition. All others are bugs, and are thrown again. */
-final class ExpectedFailures {
+public final class ExpectedFailures {
     /** Status code for an object that validation refuses. */
     private static final int UNPROCESSABLE = 422;
 
@@ -31,7 +31,7 @@ final class ExpectedFailures {
     }
 
     /** Whether the object has changed since it was read. */
-    static boolean isConflict(RuntimeException thrown) {
+    public static boolean isConflict(RuntimeException thrown) {
         return thrown instanceof KubernetesClientException it
                 && it.getCode() == HttpURLConnection.HTTP_CONFLICT;
     }
@@ -61,7 +61,7 @@ final class ExpectedFailures {
     }
 
     /** The message of the API server, if there is one. */
-    static String message(KubernetesClientException thrown) {
+    public static String message(KubernetesClientException thrown) {
         Status status = thrown.getStatus();
         String message = status == null ? null : status.getMessage();
         if (message != null) {

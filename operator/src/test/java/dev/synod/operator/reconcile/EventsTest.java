@@ -15,15 +15,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** How events are sent, and how rare answers are handled. */
-final class ClusterEventsTest {
+final class EventsTest {
     private ScriptedApi api;
-    private ClusterEvents events;
+    private Events events;
     private Instant now = Instant.parse("2030-01-01T00:00:00Z");
 
     @BeforeEach
     void start() throws IOException {
         api = new ScriptedApi();
-        events = new ClusterEvents(api.client, () -> now, "operator-1");
+        events = new Events(api.client, () -> now, "operator-1");
     }
 
     @AfterEach
@@ -49,7 +49,7 @@ final class ClusterEventsTest {
     @Test
     void anotherOperatorContinuesTheCountOfAnEvent() {
         tell("a quota refuses the pod");
-        events = new ClusterEvents(api.client, () -> now, "operator-2");
+        events = new Events(api.client, () -> now, "operator-2");
         tell("a quota refuses the pod");
         assertThat(only().at("/series/count").asInt()).isEqualTo(2);
     }

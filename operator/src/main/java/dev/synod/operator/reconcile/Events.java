@@ -3,6 +3,7 @@ package dev.synod.operator.reconcile;
 import dev.synod.crd.CoordinationCluster;
 import dev.synod.operator.model.Names;
 import dev.synod.operator.model.PodNames;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.MicroTime;
 import io.fabric8.kubernetes.api.model.ObjectReferenceBuilder;
 import io.fabric8.kubernetes.api.model.events.v1.Event;
@@ -23,18 +24,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends events about a cluster's object. The same event is not sent again within ten minutes, and later
+ * Sends events about a cluster or a pod. The same event is not sent again within ten minutes, and later
  * increases its count, so a lasting failure is one event. If the API server refuses an event, this is logged
  * and delays nothing. Any thread.
  */
-final class ClusterEvents {
+public final class Events {
     /** A note may have 1,024 bytes. */
     private static final int NOTE_MAX = 1_000;
     private static final Duration QUIET = Duration.ofMinutes(10);
     private static final int REMEMBERED_MAX = 4_096;
     private static final DateTimeFormatter MICROS =
             DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSS'Z'").withZone(ZoneOffset.UTC);
-    private static final Logger LOG = LoggerFactory.getLogger(ClusterEvents.class);
+    private static final Logger LOG = LoggerFactory.getLogger(Events.class);
 
     private final KubernetesClient client;
     private final InstantSource clock;
@@ -42,31 +43,34 @@ final class ClusterEvents {
     private final Map<String, Instant> sent = new ConcurrentHashMap<>();
 
     /**
+     * Creates a sender.
+     *
      * @param instance name of this operator's pod
      */
-    ClusterEvents(KubernetesClient client, InstantSource clock, String instance) {
+    public Events(KubernetesClient client, InstantSource clock, String instance) {
         this.client = client;
         this.clock = clock;
         this.instance = instance;
     }
 
     /** Reports a change. */
-    void normal(CoordinationCluster cluster, String reason, String action, String note) {
-        send(cluster, "Normal", reason, action, note);
+    public void normal(HasMetadata object, String reason, String action, String note) {
+        send(object, "Normal", reason, action, note);
     }
 
     /** Reports a problem. */
-    void warning(CoordinationCluster cluster, String reason, String action, String note) {
-        send(cluster, "Warning", reason, action, note);
+    public void warning(HasMetadata object, String reason, String action, String note) {
+        send(object, "Warning", reason, action, note);
     }
 
-    private void send(CoordinationCluster cluster, String type, String reason, String action, String note) {
-        String text = shortened(PodNames.in(note, Names.of(cluster)));
-        String identity = String.join("\n", cluster.getMetadata().getUid(), type, reason, action, text);
-        String name = cluster.getMetadata().getName() + "."
+    private void send(HasMetadata object, String type, String reason, String action, String note) {
+        String text = shortened(
+                object instanceof CoordinationCluster cluster ? PodNames.in(note, Names.of(cluster)) : note);
+        String identity = String.join("\n", object.getMetadata().getUid(), type, reason, action, text);
+        String name = object.getMetadata().getName() + "."
                 + UUID.nameUUIDFromBytes(identity.getBytes(StandardCharsets.UTF_8)).toString().substring(0,
                         18);
-        String key = cluster.getMetadata().getNamespace() + "/" + name;
+        String key = object.getMetadata().getNamespace() + "/" + name;
         Instant now = clock.instant();
         Instant before = sent.get(key);
         if (before != null && now.isBefore(before.plus(QUIET))) {
@@ -77,27 +81,27 @@ final class ClusterEvents {
         }
         sent.put(key, now);
         try {
-            create(cluster, name, type, reason, action, text, now);
+            create(object, name, type, reason, action, text, now);
         } catch (KubernetesClientException e) {
             LOG.warn("{}/{}: the API server did not accept the event {} ({}): {}",
-                    cluster.getMetadata().getNamespace(),
-                    cluster.getMetadata().getName(), reason, text, e.getMessage());
+                    object.getMetadata().getNamespace(),
+                    object.getMetadata().getName(), reason, text, e.getMessage());
         }
     }
 
-    private void create(CoordinationCluster cluster, String name, String type, String reason, String action,
+    private void create(HasMetadata object, String name, String type, String reason, String action,
             String note, Instant now) {
         Event event = new EventBuilder()
-                .withNewMetadata().withName(name).withNamespace(cluster.getMetadata().getNamespace())
+                .withNewMetadata().withName(name).withNamespace(object.getMetadata().getNamespace())
                 .endMetadata()
                 .withEventTime(new MicroTime(MICROS.format(now)))
                 .withReportingController("synod.dev/operator")
                 .withReportingInstance(instance)
                 .withType(type).withReason(reason).withAction(action).withNote(note)
-                .withRegarding(new ObjectReferenceBuilder().withApiVersion(cluster.getApiVersion())
-                        .withKind(cluster.getKind()).withName(cluster.getMetadata().getName())
-                        .withNamespace(cluster.getMetadata().getNamespace())
-                        .withUid(cluster.getMetadata().getUid()).build())
+                .withRegarding(new ObjectReferenceBuilder().withApiVersion(object.getApiVersion())
+                        .withKind(object.getKind()).withName(object.getMetadata().getName())
+                        .withNamespace(object.getMetadata().getNamespace())
+                        .withUid(object.getMetadata().getUid()).build())
                 .build();
         try {
             client.resource(event).create();
@@ -105,7 +109,7 @@ final class ClusterEvents {
             if (e.getCode() != HttpURLConnection.HTTP_CONFLICT) {
                 throw e;
             }
-            countOneMore(cluster.getMetadata().getNamespace(), name, now);
+            countOneMore(object.getMetadata().getNamespace(), name, now);
         }
     }
 
