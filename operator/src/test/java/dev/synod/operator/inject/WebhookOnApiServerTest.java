@@ -242,6 +242,22 @@ final class WebhookOnApiServerTest {
     }
 
     @Test
+    void aCandidateGetsItsGateAndOneWithAWrongAnnotationIsRefused() {
+        String candidate = "name: p, annotations: {synod.dev/election: web, synod.dev/leader-port: \"%s\"},";
+        ApiServer.Answer accepted = tried(pod("team").replace("name: p,", candidate.formatted("8080")));
+        assertThat(accepted.err()).isEmpty();
+        assertThat(accepted.out()).containsOnlyOnce("--leader-port=8080").containsOnlyOnce("synod-leader")
+                .contains("synod.dev/candidate", "synod-resign");
+
+        String reason = "the annotation synod.dev/leader-port is 'http'; allowed: the number";
+        ApiServer.Answer refused = tried(pod("team").replace("name: p,", candidate.formatted("http")));
+        assertThat(refused.code()).isNotZero();
+        assertThat(refused.err()).contains(reason);
+        assertThat(tried(deployment("team").replace("name: p,", candidate.formatted("http"))).err())
+                .contains("Warning", reason);
+    }
+
+    @Test
     void anAgentGetsTheLastImageThatAllMembersRan() {
         create("CoordinationCluster", "rolling", "{}",
                 Map.of("clusterId", UUID.randomUUID(), "image", "wrong:1"));

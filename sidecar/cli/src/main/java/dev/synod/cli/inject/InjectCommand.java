@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
             """
                     The label synod.dev/inject gives a pod the same agent without this command, and with the \
                     image and the ports of the cluster. Both read the annotations \
-                    synod.dev/wait and synod.dev/agent-* of the pod.""",
+                    of the pod that begin with synod.dev/.""",
             "",
             "The result is written to standard output, for kubectl apply -f -.",
             ""},

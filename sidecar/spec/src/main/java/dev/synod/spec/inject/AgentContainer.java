@@ -42,7 +42,7 @@ final class AgentContainer {
         Fields.put(Fields.createdList(container, "env"), Fields.of("name", "SYNOD_MEMBER_NAME",
                 "valueFrom", Fields.of("fieldRef", Fields.of("fieldPath", "metadata.name"))));
         Fields.put(Fields.createdList(container, "ports"),
-                Fields.of("name", "synod-probes", "containerPort", probes));
+                Fields.of("name", AgentPod.PROBES_PORT, "containerPort", probes));
         writeProbes(container, probes, annotations);
         container.putIfAbsent("resources", Fields.of("requests", Fields.of("cpu", "100m", "memory", "64Mi"),
                 "limits", Fields.of("memory", "256Mi")));

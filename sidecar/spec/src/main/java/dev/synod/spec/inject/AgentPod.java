@@ -16,6 +16,8 @@ public final class AgentPod {
     public static final String INJECT = "synod.dev/inject";
     /** The label of every pod with an agent: the name of its binding or cluster. */
     public static final String AGENT_OF = "synod.dev/agent-of";
+    /** The name of the agent's port for probes. */
+    public static final String PROBES_PORT = "synod-probes";
 
     /** An annotation from the webhook: a digest of the agent as it was written. */
     private static final String INJECTED = "synod.dev/injected";
@@ -128,6 +130,7 @@ public final class AgentPod {
                 "secret", Fields.of("secretName", agent.source().secret())));
         Fields.createdObject(Fields.createdObject(pod, "metadata"), "labels")
                 .put(AGENT_OF, agent.source().name());
+        new Candidacy(pod, sidecar, agent.ports()).write(hasNamespace(sidecar, agent));
         return withoutNamespace ? Optional.of(NO_NAMESPACE) : Optional.empty();
     }
 
@@ -189,6 +192,12 @@ public final class AgentPod {
         if (sources.isEmpty()) {
             container.remove("envFrom");
         }
+    }
+
+    private static boolean hasNamespace(Map<String, Object> container, Agent agent) {
+        return Fields.named(Fields.list(container, "env"), NAMESPACE) != null
+                || Fields.list(container, "envFrom").stream().map(AgentPod::configMap)
+                        .anyMatch(agent.source().configMap()::equals);
     }
 
     private static String configMap(Object source) {
