@@ -5,6 +5,7 @@ import dev.synod.operator.health.OperatorLease;
 import dev.synod.operator.health.PassThreads;
 import dev.synod.operator.health.ProbeServer;
 import dev.synod.operator.inject.Webhook;
+import dev.synod.operator.leader.LeaderLabels;
 import dev.synod.operator.members.MemberAdmin;
 import dev.synod.operator.reconcile.Bindings;
 import dev.synod.operator.reconcile.CoordinationClusterReconciler;
@@ -35,6 +36,7 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,6 +70,7 @@ final class Running {
     private final @Nullable OperatorLease lease;
     private final CoordinationClusterReconciler reconciler;
     private final Bindings bindings;
+    private final LeaderLabels labels;
     private final Phase phase;
     private final @Nullable Webhook webhook;
 
@@ -82,7 +85,7 @@ final class Running {
 
     private Running(KubernetesClient client, MemberAdmin members, Operator operator, ProbeServer probes,
             PrometheusMeterRegistry registry, @Nullable OperatorLease lease,
-            CoordinationClusterReconciler reconciler, Bindings bindings, Phase phase,
+            CoordinationClusterReconciler reconciler, Bindings bindings, LeaderLabels labels, Phase phase,
             @Nullable Webhook webhook) {
         this.client = client;
         this.members = members;
@@ -92,6 +95,7 @@ final class Running {
         this.lease = lease;
         this.reconciler = reconciler;
         this.bindings = bindings;
+        this.labels = labels;
         this.phase = phase;
         this.webhook = webhook;
     }
@@ -132,9 +136,9 @@ final class Running {
             overrider.withExecutorService(passes);
             overrider.withInformerStoppedHandler((informer, why) -> ended(informer, why, phase, end));
         });
+        BooleanSupplier leads = lease == null ? () -> true : lease::holds;
         CoordinationClusterReconciler reconciler = new CoordinationClusterReconciler(client, members,
-                config.settings(), config.pod(), lease == null ? () -> true : lease::holds,
-                InstantSource.system(), new SecureRandom());
+                config.settings(), config.pod(), leads, InstantSource.system(), new SecureRandom());
         operator.register(reconciler, overrider -> watch(overrider, config));
         Webhook.Settings injection = config.webhook();
         Webhook webhook =
@@ -153,9 +157,10 @@ final class Running {
         }
         Bindings bindings = new Bindings(client, config.settings(), webhook != null, config.watched(),
                 reconciler::secretsChecked, InstantSource.system());
-        bindings.start(lease == null ? () -> true : lease::holds);
-        return new Running(client, members, operator, probes, registry, lease, reconciler, bindings, phase,
-                webhook);
+        bindings.start(leads);
+        LeaderLabels labels = LeaderLabels.start(client, config.watched(), config.pod(), leads);
+        return new Running(client, members, operator, probes, registry, lease, reconciler, bindings, labels,
+                phase, webhook);
     }
 
     private static PrometheusMeterRegistry registry() {
@@ -247,6 +252,7 @@ final class Running {
         phase.stopping = true;
         bindings.close();
         operator.stop();
+        labels.close();
         if (lease != null) {
             if (reconciler.isIdle()) { // another operator may become active from now on
                 lease.release();

@@ -31,6 +31,14 @@ final class PackagesTest {
     }
 
     @Test
+    void theRuleForTheLeadersLabelUsesOnlyValues() {
+        classes().that().haveSimpleName("LeaderRule").should().onlyDependOnClassesThat()
+                .resideInAnyPackage("dev.synod.operator.leader", "java.lang..", "java.util",
+                        "java.util.function", "java.util.stream")
+                .check(CLASSES);
+    }
+
+    @Test
     void codeThatDecidesUsesNoClockAndNoRandomness() {
         noClasses().that().resideInAnyPackage(PURE).should().callMethod(Instant.class, "now")
                 .orShould().callMethod(System.class, "currentTimeMillis")

@@ -1,0 +1,66 @@
+package dev.synod.operator.leader;
+
+import dev.synod.spec.inject.AgentPod;
+import dev.synod.spec.inject.Candidacy;
+import io.fabric8.kubernetes.api.model.ContainerPort;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.PodStatus;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * What the operator remembers of a pod.
+ *
+ * @param version its resource version
+ * @param address empty if it cannot be asked: it has not started, has ended, or has no agent
+ * @param port the probe port of its agent
+ * @param labelled whether it has the leader's label
+ */
+record Candidate(Group group, String name, String uid, String version, String address, int port,
+        boolean labelled, boolean ready, boolean terminating) {
+
+    /**
+     * The pods of which one gets the label. They are in one namespace, so that the answers of a tenant change
+     * only its own labels.
+     *
+     * @param source the binding or cluster
+     * @param synodNamespace empty for that of the source
+     */
+    record Group(String namespace, String source, String synodNamespace, String election) {}
+
+    static Candidate of(Pod pod) {
+        ObjectMeta meta = pod.getMetadata();
+        Map<String, String> labels = meta.getLabels();
+        Map<String, String> annotations = meta.getAnnotations();
+        PodStatus status = Objects.requireNonNullElseGet(pod.getStatus(), PodStatus::new);
+        int port = pod.getSpec().getInitContainers().stream().flatMap(it -> it.getPorts().stream())
+                .filter(it -> AgentPod.PROBES_PORT.equals(it.getName()))
+                .mapToInt(ContainerPort::getContainerPort).findFirst().orElse(0);
+        // The address of a pod that has ended, or that uses the network of its node, belongs to others.
+        boolean hasAgent = port > 0 && !Boolean.TRUE.equals(pod.getSpec().getHostNetwork())
+                && !"Succeeded".equals(status.getPhase()) && !"Failed".equals(status.getPhase());
+        return new Candidate(
+                new Group(meta.getNamespace(), labels.getOrDefault(AgentPod.AGENT_OF, ""),
+                        shortened(annotations.getOrDefault(Candidacy.NAMESPACE, "")),
+                        shortened(annotations.getOrDefault(Candidacy.ELECTION, ""))),
+                meta.getName(), meta.getUid(), meta.getResourceVersion(),
+                hasAgent ? Objects.requireNonNullElse(status.getPodIP(), "") : "", port,
+                "true".equals(labels.get(Candidacy.LEADER)),
+                status.getConditions().stream()
+                        .anyMatch(it -> "Ready".equals(it.getType()) && "True".equals(it.getStatus())),
+                pod.isMarkedForDeletion());
+    }
+
+    /** Admission checks only new pods, and an annotation may have 256 KiB. */
+    private static String shortened(String name) {
+        return name.substring(0, Math.min(name.length(), 256));
+    }
+
+    /** The pod with only the fields that identify it in a patch or an event. */
+    Pod reference() {
+        return new PodBuilder().withNewMetadata().withNamespace(group.namespace()).withName(name)
+                .withUid(uid).withResourceVersion(version).endMetadata().build();
+    }
+}

@@ -1,0 +1,251 @@
+package dev.synod.operator.leader;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.synod.operator.act.Patches;
+import dev.synod.operator.leader.Candidate.Group;
+import dev.synod.operator.leader.LeaderRule.Problem;
+import dev.synod.operator.reconcile.Events;
+import dev.synod.operator.reconcile.ExpectedFailures;
+import dev.synod.spec.inject.Candidacy;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies {@link LeaderRule} to all groups ten times a second, while this operator is the active one. Its
+ * thread never waits for a pod or the API server, so no group delays another. Each pod has at most one open
+ * question, and each group at most one open patch.
+ */
+public final class LeaderLabels implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderLabels.class);
+    private static final Duration TICK = Duration.ofMillis(100);
+    private static final Duration ASK_AGAIN = Duration.ofMillis(500);
+    /** If more are due, those that waited longest go first, so all groups slow down equally. */
+    private static final int QUESTIONS_IN_A_TICK_MAX = 50;
+    /** Time for the watch to report a patch. If it takes longer, the repeated patch ends in a conflict. */
+    private static final Duration AFTER_A_PATCH = Duration.ofMillis(100);
+    private static final Duration AFTER_A_FAILURE = Duration.ofSeconds(2);
+    /** Longer than a handover with the default TTL. */
+    private static final Duration WARN_AFTER = Duration.ofSeconds(20);
+    private static final Duration WARN_AGAIN = Duration.ofMinutes(10);
+    private static final int WAITING_EVENTS_MAX = 1_000;
+    private static final String ACTION = "LabelLeader";
+
+    private final List<Candidates> watches;
+    private final BooleanSupplier leads;
+    private final Duration warnAfter;
+    private final Patches patches;
+    private final Events events;
+    private final Executor tasks = task -> Thread.ofVirtual().name("synod-leader").start(task);
+    private final Questions questions = new Questions(tasks);
+    private final ThreadPoolExecutor reports = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(WAITING_EVENTS_MAX),
+            Thread.ofVirtual().name("synod-leader-events").factory(), new ThreadPoolExecutor.DiscardPolicy());
+    private final Set<Group> changing = ConcurrentHashMap.newKeySet();
+    /** By the UID of the pod. Only the thread of the ticks uses it. */
+    private Map<String, Asked> asked = Map.of();
+    private volatile boolean closed;
+
+    /** The questions to one pod. */
+    private final class Asked {
+        private Candidate pod;
+        private Answer answer = Answer.NONE;
+        private @Nullable CompletableFuture<Answer> open;
+        private long dueNanos;
+        private long warnNanos;
+
+        Asked(Candidate pod, long nowNanos) {
+            this.pod = pod;
+            this.dueNanos = nowNanos;
+            this.warnNanos = nowNanos + warnAfter.toNanos();
+        }
+
+        void update(Candidate current) {
+            pod = current;
+            if (open != null && open.isDone()) {
+                answer = open.join();
+                open = null;
+            }
+            if (pod.address().isEmpty()) {
+                answer = Answer.NONE;
+            }
+        }
+
+        void ask(long nowNanos) {
+            open = questions.ask(pod);
+            dueNanos = nowNanos + ASK_AGAIN.toNanos();
+        }
+
+        void warnIfLasting(@Nullable Problem problem, long nowNanos) {
+            if (problem == null) {
+                warnNanos = nowNanos + warnAfter.toNanos();
+            } else if (nowNanos - warnNanos >= 0) {
+                warnNanos = nowNanos + WARN_AGAIN.toNanos();
+                warn(pod, problem);
+            }
+        }
+    }
+
+    private LeaderLabels(KubernetesClient client, Set<String> watched, String instance, BooleanSupplier leads,
+            Duration warnAfter) {
+        this.watches = Candidates.watch(client, watched);
+        this.leads = leads;
+        this.warnAfter = warnAfter;
+        this.patches = new Patches(client);
+        this.events = new Events(client, InstantSource.system(), instance);
+    }
+
+    /**
+     * Starts to watch pods, also in an operator that is not active, so that it can take over at once.
+     *
+     * @param watched namespaces; empty for all
+     * @param instance name of this operator's pod
+     * @param leads whether this operator may act now
+     */
+    public static LeaderLabels start(KubernetesClient client, Set<String> watched, String instance,
+            BooleanSupplier leads) {
+        return start(client, watched, instance, leads, WARN_AFTER);
+    }
+
+    static LeaderLabels start(KubernetesClient client, Set<String> watched, String instance,
+            BooleanSupplier leads, Duration warnAfter) {
+        LeaderLabels labels = new LeaderLabels(client, watched, instance, leads, warnAfter);
+        Thread.ofPlatform().daemon().name("synod-leader-labels").start(labels::run);
+        return labels;
+    }
+
+    private void run() {
+        while (!closed) {
+            if (leads.getAsBoolean()) {
+                tick(System.nanoTime());
+            } else {
+                asked = Map.of(); // these answers are outdated when this operator is active again
+            }
+            pause(TICK);
+        }
+        questions.close();
+    }
+
+    private void tick(long nowNanos) {
+        Map<String, Asked> current = new HashMap<>();
+        Map<Group, List<Asked>> groups = new HashMap<>();
+        for (Candidates watch : watches) {
+            for (Candidate pod : watch.all()) {
+                Asked known = asked.get(pod.uid());
+                Asked each = known == null ? new Asked(pod, nowNanos) : known;
+                each.update(pod);
+                current.put(pod.uid(), each);
+                groups.computeIfAbsent(pod.group(), group -> new ArrayList<>()).add(each);
+            }
+        }
+        asked = current;
+        List<Asked> due = new ArrayList<>();
+        groups.forEach((group, pods) -> due.addAll(decide(group, pods, nowNanos)));
+        due.stream().sorted(Comparator.comparingLong(each -> each.dueNanos - nowNanos))
+                .limit(QUESTIONS_IN_A_TICK_MAX).forEach(each -> each.ask(nowNanos));
+    }
+
+    /** Starts the changes of a group, and returns its pods that are due for a question. */
+    private List<Asked> decide(Group group, List<Asked> pods, long nowNanos) {
+        Map<Candidate, Answer> answers = new HashMap<>();
+        pods.forEach(each -> answers.put(each.pod, each.answer));
+        LeaderRule rule = new LeaderRule(answers);
+        List<Candidate> changes = rule.changes();
+        if (!changes.isEmpty() && changing.add(group)) {
+            tasks.execute(() -> runUntilClosed(() -> {
+                pause(change(changes));
+                changing.remove(group);
+            }));
+        }
+        pods.forEach(each -> each.warnIfLasting(rule.problem(each.pod).orElse(null), nowNanos));
+        return pods.stream()
+                .filter(each -> each.open == null && nowNanos - each.dueNanos >= 0 && rule.asks(each.pod))
+                .toList();
+    }
+
+    /** Stops at the first failure, so that no second pod gets the label. Returns the pause of the group. */
+    private Duration change(List<Candidate> pods) {
+        for (Candidate pod : pods) {
+            if (closed || !leads.getAsBoolean()) {
+                break;
+            }
+            try {
+                changeLabel(pod);
+            } catch (KubernetesClientException e) {
+                if (ExpectedFailures.isConflict(e)) {
+                    break;
+                }
+                warn(pod, new Problem("LabelFailed", "the operator cannot change the label %s: %s"
+                        .formatted(Candidacy.LEADER, ExpectedFailures.message(e))));
+                return AFTER_A_FAILURE;
+            }
+        }
+        return AFTER_A_PATCH;
+    }
+
+    private void changeLabel(Candidate pod) {
+        ObjectNode metadata = JsonNodeFactory.instance.objectNode();
+        metadata.putObject("labels").put(Candidacy.LEADER, pod.labelled() ? null : "true");
+        patches.metadata(pod.reference(), metadata);
+        String note = (pod.labelled()
+                ? "the pod does not lead the election %s, and lost the label %s"
+                : "the pod leads the election %s, and got the label %s")
+                .formatted(pod.group().election(), Candidacy.LEADER);
+        LOG.info("{}/{}: {}", pod.group().namespace(), pod.name(), note);
+        report(() -> events.normal(pod.reference(), pod.labelled() ? "Standby" : "Leading", ACTION, note));
+    }
+
+    private void warn(Candidate pod, Problem problem) {
+        report(() -> events.warning(pod.reference(), problem.reason(), ACTION, problem.note()));
+    }
+
+    private void report(Runnable event) {
+        reports.execute(() -> runUntilClosed(event));
+    }
+
+    /** The client is closed after this object, which fails the requests that are under way. */
+    private void runUntilClosed(Runnable requests) {
+        try {
+            requests.run();
+        } catch (RuntimeException e) {
+            if (!closed) {
+                throw e;
+            }
+        }
+    }
+
+    private static void pause(Duration time) {
+        try {
+            Thread.sleep(time);
+        } catch (InterruptedException e) {
+            throw new IllegalStateException("nothing interrupts the threads that set labels", e);
+        }
+    }
+
+    /** Starts no further patch. One that is under way contains the version of its pod, so it does no harm. */
+    @Override
+    public void close() {
+        closed = true;
+        watches.forEach(Candidates::close);
+        reports.getQueue().clear();
+        reports.shutdown();
+    }
+}
