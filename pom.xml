@@ -216,6 +216,11 @@
             </dependency>
             <dependency>
                 <groupId>dev.synod</groupId>
+                <artifactId>synod-job</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.synod</groupId>
                 <artifactId>synod-simulation</artifactId>
                 <version>${project.version}</version>
             </dependency>

@@ -22,6 +22,7 @@
         <module>member</module>
         <module>agent</module>
         <module>claim</module>
+        <module>job</module>
         <module>api</module>
         <module>spec</module>
         <module>log</module>

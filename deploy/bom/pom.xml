@@ -96,6 +96,11 @@
             </dependency>
             <dependency>
                 <groupId>dev.synod</groupId>
+                <artifactId>synod-job</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.synod</groupId>
                 <artifactId>synod-storage</artifactId>
                 <version>${project.version}</version>
             </dependency>

@@ -29,6 +29,11 @@
             <groupId>dev.synod</groupId>
             <artifactId>synod-agent</artifactId>
         </dependency>
+        <!-- The rules of jobs. -->
+        <dependency>
+            <groupId>dev.synod</groupId>
+            <artifactId>synod-job</artifactId>
+        </dependency>
         <!-- The volume. -->
         <dependency>
             <groupId>dev.synod</groupId>

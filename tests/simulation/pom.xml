@@ -46,6 +46,11 @@
         <!-- Under test. -->
         <dependency>
             <groupId>dev.synod</groupId>
+            <artifactId>synod-job</artifactId>
+        </dependency>
+        <!-- Under test. -->
+        <dependency>
+            <groupId>dev.synod</groupId>
             <artifactId>synod-storage</artifactId>
         </dependency>
         <!-- Reads the command line. -->

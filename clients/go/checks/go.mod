@@ -5,6 +5,7 @@ go 1.24.0
 
 require (
 	github.com/go-co-op/gocron/v2 v2.23.2
+	github.com/robfig/cron/v3 v3.0.1
 	golang.org/x/sys v0.40.0
 	synod.dev/synod.git/clients/go v0.0.0
 )
@@ -12,7 +13,6 @@ require (
 require (
 	github.com/google/uuid v1.6.0 // indirect
 	github.com/jonboulle/clockwork v0.5.0 // indirect
-	github.com/robfig/cron/v3 v3.0.1 // indirect
 	golang.org/x/net v0.49.0 // indirect
 	golang.org/x/text v0.33.0 // indirect
 	google.golang.org/genproto/googleapis/rpc v0.0.0-20260120221211-b8f7ae30c516 // indirect

@@ -152,7 +152,8 @@ public record ClaimCalls(Transport transport, String namespace, long session, St
         return Request.newBuilder().setRequestId(call.requestId()).setAckedBelow(call.ackedBelow()).build();
     }
 
-    private static CallError error(Throwable failure) {
+    /** Returns the error of a call that has failed. */
+    public static CallError error(Throwable failure) {
         ErrorInfo info = ErrorDetails.of(failure, ErrorInfo.class).orElse(ErrorInfo.getDefaultInstance());
         return new CallError(Status.fromThrowable(failure).getCode().name(), info.getReason(),
                 info.getMetadataOrDefault("cause", ""),

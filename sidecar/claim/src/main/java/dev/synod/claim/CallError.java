@@ -58,6 +58,11 @@ public record CallError(String code, String reason, String cause, boolean maybeA
         };
     }
 
+    /** Whether the same call may succeed in a moment. */
+    public boolean isTemporary() {
+        return kind() == Kind.TEMPORARY || kind() == Kind.OVERLOADED || kind() == Kind.CONNECTION_FULL;
+    }
+
     /** Whether the call may have taken effect, or may still do so. */
     boolean hasUnknownOutcome() {
         boolean wasTurnedAway = code.equals("UNAVAILABLE") && !reason.isEmpty(); // by a sidecar, which knows

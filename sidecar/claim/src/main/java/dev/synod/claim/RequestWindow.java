@@ -80,7 +80,7 @@ public final class RequestWindow {
     }
 
     /** Forgets a request, unless it has an id already. */
-    synchronized void cancel(LongConsumer start) {
+    public synchronized void cancel(LongConsumer start) {
         held.removeIf(starter -> starter.start.equals(start));
         withdrawals.removeIf(starter -> starter.start.equals(start));
     }

@@ -14,7 +14,8 @@ public final class ClientUsage {
     public static final List<Long> WAIT_BOUNDS_MILLIS =
             List.of(1L, 10L, 100L, 500L, 1_000L, 5_000L, 30_000L, 300_000L);
 
-    static final String OTHER = "other";
+    /** The name for clients without a name, and for those beyond the limit of a metric. */
+    public static final String OTHER = "other";
 
     private static final int NAME_MAX = 63;
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -61,13 +62,23 @@ public final class ClientUsage {
         for (Label it : session.labels()) {
             label = it.key().equals("client") ? it.value() : label;
         }
-        String text = label == null ? session.identity() : label;
+        return label == null ? nameOf(session.identity()) : orOther(usualStart(label));
+    }
+
+    /** The name of a client that has this identity and no label. */
+    public static String nameOf(String identity) {
+        return orOther(usualStart(identity).replaceFirst(POD_SUFFIX, ""));
+    }
+
+    private static String usualStart(String text) {
         int end = 0;
         while (end < Math.min(text.length(), NAME_MAX) && isUsual(text.charAt(end))) {
             end++;
         }
-        String name =
-                label == null ? text.substring(0, end).replaceFirst(POD_SUFFIX, "") : text.substring(0, end);
+        return text.substring(0, end);
+    }
+
+    private static String orOther(String name) {
         return name.isEmpty() ? OTHER : name;
     }
 

@@ -1,5 +1,6 @@
 package dev.synod.state;
 
+import java.util.List;
 import java.util.TreeMap;
 
 /**
@@ -53,6 +54,10 @@ final class Footprint {
     /** How many namespaces have a lock, an election or a value. */
     int namespaces() {
         return byNamespace.size();
+    }
+
+    List<String> namespaceNames() {
+        return List.copyOf(byNamespace.keySet());
     }
 
     void add(Element element) {

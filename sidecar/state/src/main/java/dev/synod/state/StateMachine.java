@@ -295,6 +295,11 @@ public final class StateMachine {
         return ledger.tally().footprint().namespaces();
     }
 
+    /** The names of those namespaces, sorted. */
+    public List<String> namespaceNames() {
+        return ledger.tally().footprint().namespaceNames();
+    }
+
     /** The part of {@link #bytes()} that is history of values, which compaction can free. */
     public long historyBytes() {
         return versions.historyBytes();

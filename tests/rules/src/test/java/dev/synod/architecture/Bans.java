@@ -2,6 +2,7 @@ package dev.synod.architecture;
 
 import static dev.synod.architecture.Layer.AGENT;
 import static dev.synod.architecture.Layer.CLAIM;
+import static dev.synod.architecture.Layer.JOB;
 import static dev.synod.architecture.Layer.MEMBER;
 import static dev.synod.architecture.Layer.PAGES;
 import static dev.synod.architecture.Layer.PAXOS;
@@ -20,9 +21,9 @@ import java.util.List;
 final class Bans {
 
     private static final EnumSet<Layer> EVERYWHERE =
-            EnumSet.of(PAXOS, PAGES, TREE, STATE, STORAGE, MEMBER, AGENT, CLAIM, SIMULATION);
+            EnumSet.of(PAXOS, PAGES, TREE, STATE, STORAGE, MEMBER, AGENT, CLAIM, JOB, SIMULATION);
     private static final EnumSet<Layer> WHAT_DECIDES =
-            EnumSet.of(PAXOS, PAGES, TREE, STATE, STORAGE, MEMBER, AGENT, CLAIM);
+            EnumSet.of(PAXOS, PAGES, TREE, STATE, STORAGE, MEMBER, AGENT, CLAIM, JOB);
 
     /**
      * The command line of the simulator, and the class that distributes a walk over several threads. They
@@ -51,6 +52,9 @@ final class Bans {
     /** Names a ByteOrder, which is a value. */
     private static final String LITTLE_ENDIAN = "dev\\.synod\\.paxos\\.LittleEndian";
 
+    /** Calculates with dates and time zones, from times that are passed in. */
+    private static final String CALENDAR = "dev\\.synod\\.job\\.(Cron|JobSettings)";
+
     private static final String CLOCK = "time comes in from the edge";
     private static final String THREADS = "one thread, so that a seed is one history";
     private static final String SEEDED = "randomness comes from the run's seeded generator";
@@ -66,7 +70,8 @@ final class Bans {
 
     static final List<Ban> TABLE = List.of(
             // Clocks and threads.
-            Ban.in(EVERYWHERE, "java.time.*", CLOCK).except(ENTRY),
+            Ban.in(EVERYWHERE, "java.time.*", CLOCK).except(ENTRY + "|" + CALENDAR),
+            Ban.in(EnumSet.of(JOB), "java.time.*", CLOCK).of("now", "systemDefault"),
             Ban.in(EVERYWHERE, "java.lang.System", CLOCK).of("nanoTime", "currentTimeMillis").except(ENTRY),
             Ban.in(EVERYWHERE, "java.util.Date", CLOCK),
             Ban.in(EVERYWHERE, "java.util.Timer*", THREADS),
@@ -106,8 +111,8 @@ final class Bans {
             Ban.in(WHAT_DECIDES, "java.util.stream.Collectors", HASHED).of("toSet", "toMap", "groupingBy"),
 
             // The world outside.
-            Ban.in(EnumSet.of(PAXOS, PAGES, TREE, STATE, MEMBER, AGENT, CLAIM), "java.io.*", NO_IO),
-            Ban.in(EnumSet.of(PAXOS, PAGES, TREE, STATE, MEMBER, AGENT, CLAIM), "java.nio.*", NO_IO)
+            Ban.in(EnumSet.of(PAXOS, PAGES, TREE, STATE, MEMBER, AGENT, CLAIM, JOB), "java.io.*", NO_IO),
+            Ban.in(EnumSet.of(PAXOS, PAGES, TREE, STATE, MEMBER, AGENT, CLAIM, JOB), "java.nio.*", NO_IO)
                     .except(LITTLE_ENDIAN),
             Ban.in(EVERYWHERE, "java.net.*", NO_IO).except(MUTANT_COMPILER),
             Ban.in(EnumSet.of(STORAGE), "java.nio.file.*", DISK_PORT).except(REAL_DISK),

@@ -25,10 +25,11 @@ enum Layer {
     AGENT("dev.synod.agent", "dev.synod.paxos", "dev.synod.member", "java.lang..", "java.util",
             "java.util.function", "java.security"), // secrets are compared in constant time
     CLAIM("dev.synod.claim", "java.lang..", "java.util", "java.util.function"),
+    JOB("dev.synod.job", "dev.synod.claim", "java.lang..", "java.util", "java.util.function",
+            "java.util.regex", "java.util.stream", "java.time.."),
     SIMULATION("dev.synod.simulation..", "dev.synod.paxos", "dev.synod.state..",
-            "dev.synod.storage", "dev.synod.member..", "dev.synod.agent", "dev.synod.claim", "java..",
-            "javax.tools", "com.sun.management",
-            "picocli", "com.google.gson");
+            "dev.synod.storage", "dev.synod.member..", "dev.synod.agent", "dev.synod.claim",
+            "dev.synod.job", "java..", "javax.tools", "com.sun.management", "picocli", "com.google.gson");
 
     /** Several tests read the classes of a layer, and importing them takes most of their time. */
     private static final Map<Layer, JavaClasses> IMPORTED = new ConcurrentHashMap<>();

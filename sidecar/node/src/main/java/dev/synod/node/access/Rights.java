@@ -1,5 +1,6 @@
 package dev.synod.node.access;
 
+import dev.synod.job.JobRecord;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -62,10 +63,14 @@ public final class Rights {
         return kept.toArray(String[]::new);
     }
 
-    /** Whether the verb is allowed for a name and for all names with this prefix. */
+    /**
+     * Whether the verb is allowed for a name and for all names with this prefix. The rights for the name of a
+     * job also apply to the key of its record.
+     */
     public boolean allow(Verb verb, String namespace, String name) {
+        int job = name.startsWith(JobRecord.KEY_PREFIX) ? JobRecord.KEY_PREFIX.length() : 0;
         for (String prefix : prefixes[verb.ordinal()]) {
-            if (covers(prefix, namespace, name)) {
+            if (covers(prefix, namespace, name, 0) || job != 0 && covers(prefix, namespace, name, job)) {
                 return true;
             }
         }
@@ -78,7 +83,7 @@ public final class Rights {
      */
     boolean allow(Verb verb, String namespace, String from, String end) {
         for (String prefix : prefixes[verb.ordinal()]) {
-            if (covers(prefix, namespace, from) && covers(prefix, namespace.length() + 1, end)) {
+            if (covers(prefix, namespace, from, 0) && covers(prefix, namespace.length() + 1, end)) {
                 return true;
             }
         }
@@ -90,13 +95,14 @@ public final class Rights {
         return allow(verb, "", "");
     }
 
-    private static boolean covers(String prefix, String namespace, String name) {
+    /** The name begins at the index {@code start}. */
+    private static boolean covers(String prefix, String namespace, String name, int start) {
         int slash = namespace.length();
         int within = prefix.length() - slash - 1;
         return within < 0
                 ? namespace.startsWith(prefix)
                 : prefix.startsWith(namespace) && prefix.charAt(slash) == '/'
-                        && name.regionMatches(0, prefix, slash + 1, within);
+                        && name.regionMatches(start, prefix, slash + 1, within);
     }
 
     /**

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class HoldMemory {
     /** Estimates for the objects of a hold without its request, and of a client without its token. */
     private static final int HOLD_BYTES = 400;
+    private static final int JOB_BYTES = 900;
     private static final int CLIENT_BYTES = 512;
     private static final int FEW_BYTES = 16 << 10;
 
@@ -68,6 +69,8 @@ final class HoldMemory {
 
     /** The bytes that a hold adds to the other holds of its client. */
     private static int bytes(HoldRequest.Hold request, Use others) {
-        return HOLD_BYTES + request.getSerializedSize() + (others.holds == 0 ? others.bytes : 0);
+        // A job also keeps its schedule in the form that it stores.
+        int own = request.hasJob() ? JOB_BYTES + request.getJob().getSchedule().length() : HOLD_BYTES;
+        return own + request.getSerializedSize() + (others.holds == 0 ? others.bytes : 0);
     }
 }

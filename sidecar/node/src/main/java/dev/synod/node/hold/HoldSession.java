@@ -13,8 +13,6 @@ import dev.synod.coordination.v1.HoldRequest;
 import dev.synod.coordination.v1.HoldResponse;
 import dev.synod.coordination.v1.SessionServiceGrpc;
 import dev.synod.coordination.v1.SessionState;
-import dev.synod.member.Answer;
-import dev.synod.member.Failure;
 import dev.synod.node.rpc.Errors;
 import dev.synod.node.rpc.LocalClient;
 import dev.synod.node.rpc.LocalStream;
@@ -184,7 +182,7 @@ final class HoldSession implements LocalStream.Receiver<AttachSessionResponse>, 
         isOpen = true;
         HoldResponse.Builder response = HoldResponse.newBuilder();
         response.getOpenedBuilder().setSessionNumber(attached.getSessionNumber()).setTtl(attached.getTtl())
-                .setSessionId(id);
+                .setSessionId(id).setJobs(true);
         stream.send(response);
         stream.readOn();
     }
@@ -197,7 +195,7 @@ final class HoldSession implements LocalStream.Receiver<AttachSessionResponse>, 
                 || reply.getState() == SessionState.SESSION_STATE_SUSPENDED;
         if (!isGuaranteed && System.nanoTime() - unguaranteedSinceNanos > patienceNanos) {
             // Without this, a client that waits for a lock would never learn that there is no quorum.
-            stream.fail(Errors.failed(new Answer.Failed(Failure.NO_LEADER, false, null, 0)));
+            stream.fail(Hold.noLeader());
             return;
         }
         HoldResponse.Builder response = HoldResponse.newBuilder();

@@ -7,9 +7,15 @@ import dev.synod.coordination.v1.ClaimKind;
 import dev.synod.coordination.v1.ErrorReason;
 import dev.synod.coordination.v1.HoldRequest;
 import dev.synod.coordination.v1.HoldResponse;
+import dev.synod.coordination.v1.JobSpec;
+import dev.synod.job.InvalidJobException;
+import dev.synod.job.JobRecord;
+import dev.synod.job.JobSettings;
 import dev.synod.node.rpc.Errors;
 import dev.synod.node.rpc.LocalClient;
 import dev.synod.state.Limits;
+import dev.synod.state.Reply;
+import dev.synod.state.Validity;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
@@ -18,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +39,10 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
     private static final int VALUE_BYTES_MAX = 4_096;
     /** Leaves space for a suffix in the name of a candidate. */
     private static final int IDENTITY_LENGTH_MAX = 200;
+    /** Clients ping at least every second. */
+    private static final long AWAKE_NANOS = TimeUnit.SECONDS.toNanos(2);
+    /** Each ping visits all jobs, so a flood of pings is not passed on. */
+    private static final long PING_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final HoldService service;
     private final ServerCall<HoldRequest, HoldResponse> call;
@@ -43,6 +54,9 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
     private final Map<Owner, Hold> byOwner = new HashMap<>();
     private @Nullable HoldSession session;
     private long owners;
+    private long heardNanos;
+    private long pingedNanos = System.nanoTime();
+    private boolean hasJobs;
     private boolean reading;
     private boolean halfClosed;
     private boolean over;
@@ -72,6 +86,11 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
         return Objects.requireNonNull(session, "open is the first message");
     }
 
+    /** Whether the client has sent a message recently. */
+    boolean isAwake() {
+        return System.nanoTime() - heardNanos < AWAKE_NANOS;
+    }
+
     // From the client.
 
     /** Continues with the next message of the client, if it can be handled now. */
@@ -90,6 +109,7 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
     @Override
     public void onMessage(HoldRequest request) {
         reading = false;
+        heardNanos = System.nanoTime();
         if (over) {
             return;
         }
@@ -99,9 +119,9 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
         }
         switch (request.getMessageCase()) {
             case OPEN -> open(request.getOpen());
-            case PING -> session().ping(request.getPing());
+            case PING -> ping(request.getPing());
             case HOLD -> hold(request.getHold());
-            case DROP -> drop(request.getDrop().getId());
+            case DROP -> drop(request.getDrop());
             case CLOSE -> close();
             case MESSAGE_NOT_SET ->
                     fail(Errors.malformed("a message of Hold is empty; set ping, hold, drop or close"));
@@ -116,6 +136,18 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
         }
         session = new HoldSession(this, client(""), open, service.patienceNanos());
         session.begin();
+    }
+
+    private void ping(HoldRequest.Ping ping) {
+        session().ping(ping);
+        if (hasJobs && heardNanos - pingedNanos >= PING_NANOS_MIN) {
+            pingedNanos = heardNanos;
+            for (Hold hold : List.copyOf(byOwner.values())) {
+                if (hold instanceof JobHold job) {
+                    job.pinged();
+                }
+            }
+        }
     }
 
     private LocalClient client(String token) {
@@ -133,14 +165,25 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
         HoldRequest.Hold request = stored(received);
         String token = received.getBearerToken();
         StatusRuntimeException refusal = refusal(request, token);
+        JobSettings job = null;
+        try {
+            job = refusal == null && request.hasJob() ? JobHold.settings(request.getJob()) : null;
+        } catch (InvalidJobException e) {
+            refusal = Errors.invalid(ErrorReason.ERROR_REASON_ARGUMENT_INVALID,
+                    List.of(Errors.violation("job", String.valueOf(e.getMessage()))));
+        }
         LocalClient client = refusal == null ? memory.take(request, client(token), token.length()) : null;
         if (client == null) {
             refusal = Objects.requireNonNullElseGet(refusal, Errors::tooManyHolds);
             ended(id, refusal.getStatus(), Hold.reason(refusal));
             return;
         }
-        var hold = new Hold(this, client, request,
-                request.hasLock() ? new Owner(null, "hold-" + ++owners) : candidate(request.getElection()));
+        Owner owner =
+                request.hasElection() ? candidate(request.getElection()) : new Owner(null, "hold-" + ++owners);
+        Hold hold = job == null
+                ? new ClaimHold(this, client, request, owner)
+                : new JobHold(this, client, request, owner, job);
+        hasJobs |= job != null;
         byId.put(id, hold);
         byOwner.put(hold.owner, hold);
         hold.begin();
@@ -152,6 +195,12 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
         HoldRequest.Hold.Builder request = received.toBuilder().clearBearerToken().setUnknownFields(none);
         if (received.hasWait()) {
             request.setWait(received.getWait().toBuilder().setUnknownFields(none));
+        }
+        if (received.hasJob()) {
+            JobSpec.Builder job = request.getJobBuilder().setUnknownFields(none);
+            if (job.hasCatchUp()) {
+                job.getCatchUpBuilder().setUnknownFields(none);
+            }
         }
         return request.build();
     }
@@ -171,7 +220,7 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
         return owner;
     }
 
-    /** The services check the names. */
+    /** The services check the names of locks and elections. */
     private @Nullable StatusRuntimeException refusal(HoldRequest.Hold request, String token) {
         int holdsMax = service.settings().limits().waitsMax();
         if (byOwner.size() >= holdsMax) {
@@ -204,8 +253,26 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
             case ELECTION -> request.getShared() || hasPermits
                     ? invalid("election", "has one leader; remove shared and permits")
                     : null;
-            case JOB, TARGET_NOT_SET -> invalid("hold", "has no name; set lock or election");
+            case JOB -> request.getShared() || hasPermits || !request.getValue().isEmpty()
+                    ? invalid("job", "has one run at a time; remove shared, permits and value")
+                    : refusalOfJobName(request.getJob().getName());
+            case TARGET_NOT_SET -> invalid("hold", "has no name; set lock, election or job");
         };
+    }
+
+    /** The services would name the key of the record, which the client does not know. */
+    private @Nullable StatusRuntimeException refusalOfJobName(String name) {
+        Reply.Refused refused = Validity.name("job", name);
+        if (refused != null) {
+            return Errors.refused(refused);
+        }
+        String namespace = session().namespace().isEmpty() ? "default" : session().namespace();
+        int lengthMax = Limits.NAME_BYTES_MAX - namespace.length() - 1 - JobRecord.KEY_PREFIX.length();
+        return name.length() > lengthMax
+                ? invalid(ErrorReason.ERROR_REASON_NAME_INVALID, "job",
+                        "has a name of %s characters; allowed in this namespace: at most %s"
+                                .formatted(name.length(), lengthMax))
+                : null;
     }
 
     private static StatusRuntimeException tooLarge(String field, int bytes, int bytesMax) {
@@ -221,10 +288,10 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
         return Errors.invalid(reason, List.of(Errors.violation(field, field + " " + text)));
     }
 
-    private void drop(long id) {
-        Hold hold = byId.get(id);
+    private void drop(HoldRequest.Drop drop) {
+        Hold hold = byId.get(drop.getId());
         if (hold != null) {
-            hold.drop();
+            hold.drop(drop);
         }
     }
 
@@ -269,7 +336,7 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
     }
 
     void reattached() {
-        List.copyOf(byOwner.values()).forEach(hold -> hold.claim.reattached());
+        List.copyOf(byOwner.values()).forEach(Hold::reattached);
     }
 
     void send(HoldResponse.Builder response) {
@@ -321,7 +388,7 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
     }
 
     private void stopHolds() {
-        List.copyOf(byOwner.values()).forEach(hold -> hold.claim.stop());
+        List.copyOf(byOwner.values()).forEach(Hold::stop);
         byOwner.values().forEach(memory::giveBack);
         byOwner.clear();
         byId.clear();

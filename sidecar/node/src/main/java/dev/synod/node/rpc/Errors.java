@@ -256,6 +256,12 @@ public final class Errors {
                 .with("current", Long.toString(current)).raise();
     }
 
+    /** A job has changed during each attempt to delete it. */
+    public static StatusRuntimeException jobChanged() {
+        return new Problem(new Row(Status.Code.ABORTED, ErrorReason.ERROR_REASON_REVISION_MISMATCH),
+                "the job changed during each attempt to delete it; stop its clients, or try again").raise();
+    }
+
     /** The sidecar is about to stop. */
     public static StatusRuntimeException draining() {
         return new Problem(new Row(Status.Code.UNAVAILABLE, ErrorReason.ERROR_REASON_DRAINING), """

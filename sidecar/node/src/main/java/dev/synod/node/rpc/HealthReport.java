@@ -2,6 +2,7 @@ package dev.synod.node.rpc;
 
 import dev.synod.coordination.v1.AccessServiceGrpc;
 import dev.synod.coordination.v1.ElectionServiceGrpc;
+import dev.synod.coordination.v1.JobServiceGrpc;
 import dev.synod.coordination.v1.LockServiceGrpc;
 import dev.synod.coordination.v1.OverviewServiceGrpc;
 import dev.synod.coordination.v1.SessionServiceGrpc;
@@ -22,7 +23,7 @@ final class HealthReport {
 
     private static final List<String> NAMES = List.of(READY, SessionServiceGrpc.SERVICE_NAME,
             LockServiceGrpc.SERVICE_NAME, ElectionServiceGrpc.SERVICE_NAME, ValueServiceGrpc.SERVICE_NAME,
-            AccessServiceGrpc.SERVICE_NAME, OverviewServiceGrpc.SERVICE_NAME);
+            AccessServiceGrpc.SERVICE_NAME, OverviewServiceGrpc.SERVICE_NAME, JobServiceGrpc.SERVICE_NAME);
 
     private final HealthStatusManager statuses = new HealthStatusManager();
 

@@ -32,6 +32,7 @@ import dev.synod.coordination.v1.CloseSessionRequest;
 import dev.synod.coordination.v1.CommitRequest;
 import dev.synod.coordination.v1.CompactHistoryRequest;
 import dev.synod.coordination.v1.CreateSessionRequest;
+import dev.synod.coordination.v1.DeleteJobRequest;
 import dev.synod.coordination.v1.DeleteRangeRequest;
 import dev.synod.coordination.v1.DeleteValueRequest;
 import dev.synod.coordination.v1.ElectionServiceGrpc;
@@ -43,8 +44,10 @@ import dev.synod.coordination.v1.GetSessionRequest;
 import dev.synod.coordination.v1.GetValueRequest;
 import dev.synod.coordination.v1.HoldRequest;
 import dev.synod.coordination.v1.HoldServiceGrpc;
+import dev.synod.coordination.v1.JobServiceGrpc;
 import dev.synod.coordination.v1.ListCandidatesRequest;
 import dev.synod.coordination.v1.ListElectionsRequest;
+import dev.synod.coordination.v1.ListJobsRequest;
 import dev.synod.coordination.v1.ListLocksRequest;
 import dev.synod.coordination.v1.ListSessionsRequest;
 import dev.synod.coordination.v1.ListValuesRequest;
@@ -189,6 +192,16 @@ public final class Methods {
                     "`read` for the election",
                     (request, needs) -> needs.name(READ, request.getNamespace(), request.getName())));
 
+    private static final List<Method> JOBS = List.of(
+            method(JobServiceGrpc.getListJobsMethod(), ListJobsRequest.class,
+                    CallKind.READ, READS,
+                    "`read` for the whole prefix",
+                    (request, needs) -> needs.prefix(READ, request.getNamespace(), request.getPrefix())),
+            method(JobServiceGrpc.getDeleteJobMethod(), DeleteJobRequest.class,
+                    COMMAND, NEVER,
+                    "`write` for the job",
+                    (request, needs) -> needs.name(WRITE, request.getNamespace(), request.getName())));
+
     private static final List<Method> VALUES = List.of(
             method(ValueServiceGrpc.getGetValueMethod(), GetValueRequest.class,
                     CallKind.READ, READS,
@@ -241,8 +254,9 @@ public final class Methods {
                     "a known name; each call in the stream needs the rights of its method",
                     (request, needs) -> {}),
             method(HoldServiceGrpc.getHoldMethod(), HoldRequest.class,
-                    CALLS, NEVER,
-                    "a known name; each hold in the stream needs `hold` for its lock or election",
+                    CALLS, NEVER, """
+                            a known name; each hold in the stream needs `hold` for its lock or election, or \
+                            `read`, `write` and `hold` for its job""",
                     (request, needs) -> {}));
 
     /** They show nothing of the state, so they need no rights. */
@@ -255,7 +269,7 @@ public final class Methods {
             .toList();
 
     private static final List<Method> ALL = Stream
-            .of(VALUES, LOCKS, ELECTIONS, SESSIONS, ACCESS, OVERVIEW, CALL_STREAMS, PUBLIC)
+            .of(VALUES, LOCKS, ELECTIONS, JOBS, SESSIONS, ACCESS, OVERVIEW, CALL_STREAMS, PUBLIC)
             .flatMap(List::stream).toList();
 
     private static final Map<String, Method> BY_NAME =

@@ -12,6 +12,7 @@ public final class GrpcFrontEnd implements FrontEnd {
     @Override
     public void atMember(Sidecar sidecar, MemberHost member) {
         sidecar.metrics().ofLoop(() -> ApplicationMetrics.sample(member.loop()), ApplicationMetrics::ofUsage);
+        sidecar.metrics().ofLoop(() -> JobMetrics.sample(member.loop()), JobMetrics::of);
         offer(sidecar);
     }
 

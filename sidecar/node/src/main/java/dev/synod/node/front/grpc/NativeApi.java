@@ -48,6 +48,7 @@ public final class NativeApi implements ServedApi {
         all.add(new LockService(coordinator, calls, backlog).bindService());
         all.add(new ElectionService(coordinator, calls, backlog).bindService());
         all.add(new ValueService(coordinator, calls, backlog).bindService());
+        all.add(new JobService(calls).bindService());
         all.add(new AccessService(settings.access(), calls).bindService());
         all.add(new OverviewService(coordinator, calls, settings, connected).bindService());
         all.add(HoldService.of(all, common, settings, eventLoop));

@@ -58,6 +58,10 @@ final class Overview {
         configuration.observers().forEach(it -> view.addMembers(member(it, connected)));
         view.setMoreLocks(fill(names(state::locks), this::lock, 4 * SHARE_BYTES, view::addLocks));
         view.setMoreElections(fill(names(state::elections), this::election, SHARE_BYTES, view::addElections));
+        List<StoredJobs.Entry> jobs = new ArrayList<>();
+        int unread = new StoredJobs(state).visit(prefixes, ITEMS_MAX, 2 * SHARE_BYTES, jobs::add);
+        view.setMoreJobs(
+                fill(jobs, job -> StoredJobs.view(job, job.name()), 2 * SHARE_BYTES, view::addJobs) || unread > 0);
         view.setSessionsDenied(!withSessions);
         if (withSessions) {
             view.setMoreSessions(fill(state.sessions(), session -> Views.session(session, session.id()),

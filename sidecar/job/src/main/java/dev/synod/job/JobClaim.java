@@ -1,0 +1,406 @@
+package dev.synod.job;
+
+import dev.synod.claim.Backoff;
+import dev.synod.claim.CallError;
+import dev.synod.claim.Claim;
+import dev.synod.claim.ClaimOwner;
+import dev.synod.claim.ClaimSession;
+import dev.synod.claim.RequestWindow;
+import dev.synod.job.JobOwner.Ending;
+import dev.synod.job.Run.Outcome;
+import java.util.ArrayDeque;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The claim of one client to one run of a job. All methods run on the event loop of the session.
+ *
+ * <ol>
+ *   <li>It reads the record, and sleeps until the next planned time, but at most for a minute.
+ *   <li>If the record must change, it queues for the lock of the job. It also does so while another client
+ *   runs, because the next holder of the lock must record a lost run.
+ *   <li>With the lock it reads again, and stores the changes on the condition that the record and the lock
+ *   are unchanged. Only then does it start the run. If none is due, it releases the lock and sleeps.
+ *   <li>After any failed write it reads again, and recognizes its own run by the token.
+ *   <li>When it is dropped, it stores the outcome, and then releases the lock. A run that it has stored but
+ *   not started is given back.
+ * </ol>
+ */
+public final class JobClaim {
+    private static final long MILLISECOND_NANOS = 1_000_000;
+    private static final long REFRESH_NANOS = JobRecord.REFRESH_SECONDS * 1_000 * MILLISECOND_NANOS;
+
+    private enum Phase {
+        /** Reads the record without the lock. */
+        READING,
+        SLEEPING,
+        QUEUED,
+        /** Has the lock, and waits for a sign of life. A frozen client would lose the run. */
+        PAUSED,
+        /** Has the lock, and reads and writes the record. */
+        UPDATING,
+        RUNNING,
+        RELEASING,
+        STOPPED
+    }
+
+    private final ClaimSession session;
+    private final JobOwner owner;
+    private final JobSettings settings;
+    private final String identity;
+    private final long waitNanos;
+    private final long begunNanos;
+    private final Claim lock;
+    private final Backoff backoff = new Backoff();
+    /** The event that is being handled, and those that arrived meanwhile. */
+    private final ArrayDeque<Runnable> events = new ArrayDeque<>(2);
+
+    private Phase phase = Phase.SLEEPING;
+    /** The current calls or timer. */
+    private Step step = new Step();
+    private long nextMillis;
+    private long readNanos;
+    /** The token of the lock; 0 without it. */
+    private long token;
+    /** Whether a write with an unknown outcome could still change the record. */
+    private boolean isUncertain;
+    private boolean hasStarted;
+    private long startedNanos;
+    private long durationMillis;
+    /** What must be stored for its run; null until the claim is to end. */
+    private @Nullable Outcome outcome;
+    private boolean hasReportedEnd;
+
+    /**
+     * Creates a claim that does nothing until {@link #begin}.
+     *
+     * @param waitNanos how long to wait for a run, as in {@link Claim#request}
+     */
+    public JobClaim(ClaimSession session, JobOwner owner, JobSettings settings, String identity,
+            long waitNanos) {
+        this.session = session;
+        this.owner = owner;
+        this.settings = settings;
+        this.identity = identity;
+        this.waitNanos = waitNanos;
+        this.begunNanos = session.nowNanos();
+        this.lock = Claim.toLock(session, new LockEvents());
+    }
+
+    // ---- from the owner and the session -------------------------------------------------------------------
+
+    /** Asks for a run. */
+    public void begin() {
+        handle(() -> enter(Phase.READING));
+    }
+
+    /** The client is alive. The claim looks at the clock only now, so a frozen client claims nothing. */
+    public void pinged() {
+        if (phase == Phase.PAUSED || phase == Phase.SLEEPING && mustRead()) {
+            handle(() -> {
+                if (phase == Phase.PAUSED || phase == Phase.SLEEPING) {
+                    enter(phase == Phase.PAUSED ? Phase.UPDATING : Phase.READING);
+                }
+            });
+        }
+    }
+
+    private boolean mustRead() {
+        return owner.nowMillis() >= nextMillis || session.nowNanos() - readNanos >= REFRESH_NANOS;
+    }
+
+    /** Ends the claim. The outcome is SUCCEEDED, FAILED, LOST or NOT_STARTED, and needs a started run. */
+    public void drop(Outcome how) {
+        handle(() -> {
+            if (outcome != null) {
+                return;
+            }
+            outcome = hasStarted ? how : Outcome.NOT_STARTED;
+            if (phase == Phase.RUNNING) {
+                durationMillis = (session.nowNanos() - startedNanos) / MILLISECOND_NANOS;
+                enter(Phase.UPDATING);
+            } else if (phase != Phase.UPDATING && phase != Phase.READING) {
+                enter(Phase.RELEASING); // a read is finished first, so that the client learns of a denial
+            }
+        });
+    }
+
+    /** The session has reported the loss of a grant of the lock. */
+    public void lost(long ofToken) {
+        handle(() -> {
+            lock.lost(ofToken);
+            if (token <= ofToken) {
+                loseLock();
+            }
+        });
+    }
+
+    /** See {@link Claim#reattached}. */
+    public void reattached() {
+        handle(lock::reattached);
+    }
+
+    /** Stops a claim whose session ends. This stores and releases nothing. */
+    public void stop() {
+        phase = Phase.STOPPED;
+        step.cancel.run(); // it keeps its request id, because no further call of the session should start
+        lock.stop();
+    }
+
+    // ---- phases -------------------------------------------------------------------------------------------
+
+    /** Handles one event at a time, because the owner and its calls may answer before they return. */
+    private void handle(Runnable event) {
+        events.add(event);
+        if (events.size() > 1) {
+            return;
+        }
+        try {
+            for (; !events.isEmpty() && phase != Phase.STOPPED; events.remove()) {
+                events.element().run();
+            }
+        } finally {
+            events.clear();
+        }
+    }
+
+    private void enter(Phase next) {
+        step.end();
+        if (phase == Phase.STOPPED) {
+            return; // the owner has ended the session
+        }
+        step = new Step();
+        phase = next;
+        switch (next) {
+            case READING, UPDATING -> step.read();
+            case SLEEPING -> sleep();
+            case QUEUED -> lock.request(isLimited() ? Math.max(0, leftNanos()) : Claim.UNLIMITED);
+            case RELEASING -> {
+                token = 0;
+                isUncertain = false;
+                lock.withdraw();
+            }
+            case PAUSED, RUNNING, STOPPED -> {}
+        }
+    }
+
+    private boolean isLimited() {
+        return waitNanos != Claim.UNLIMITED;
+    }
+
+    private long leftNanos() {
+        return waitNanos - (session.nowNanos() - begunNanos);
+    }
+
+    private void sleep() {
+        if (isLimited() && leftNanos() <= 0) {
+            end(new Ending.NotDue());
+        } else if (isLimited()) {
+            step.after(leftNanos(), () -> enter(Phase.READING));
+        }
+    }
+
+    private void released() {
+        if (outcome == null) {
+            enter(Phase.SLEEPING);
+            return;
+        }
+        stop();
+        owner.idle();
+        report(new Ending.Dropped());
+    }
+
+    private void loseLock() {
+        if (token != 0 && hasStarted) {
+            end(new Ending.Lost());
+        } else if (token != 0) {
+            nextMillis = 0;
+            enter(Phase.RELEASING);
+        }
+    }
+
+    private void end(Ending ending) {
+        report(ending);
+        enter(Phase.RELEASING);
+    }
+
+    private void report(Ending ending) {
+        if (outcome == null) {
+            outcome = hasStarted ? Outcome.LOST : Outcome.NOT_STARTED;
+        }
+        if (!hasReportedEnd) {
+            hasReportedEnd = true;
+            owner.ended(ending);
+        }
+    }
+
+    // ---- the record ---------------------------------------------------------------------------------------
+
+    private void found(JobOwner.Value value) {
+        JobRecord record = value.revision() == 0 ? JobRecord.NONE : JobRecord.parse(value.text());
+        if (record == null) {
+            end(new Ending.Invalid());
+            return;
+        }
+        JobRecord wanted = outcome == null
+                ? record.planned(
+                        new JobRecord.Client(settings, identity, token, owner.nowMillis(), isLimited()))
+                : record.ended(token, outcome, durationMillis);
+        if (wanted.equals(record) && !isUncertain) {
+            current(record);
+        } else if (phase == Phase.READING) {
+            enter(Phase.QUEUED);
+        } else {
+            step.write(wanted, value.revision()); // the new revision also stops an earlier write
+        }
+    }
+
+    /** The cluster has this record, and it needs no change. */
+    private void current(JobRecord record) {
+        backoff.reset();
+        nextMillis = record.next() * 1_000;
+        readNanos = session.nowNanos();
+        Run run = record.runningWith(token);
+        if (phase == Phase.READING) {
+            enter(outcome == null ? Phase.SLEEPING : Phase.RELEASING);
+        } else if (run == null) {
+            enter(Phase.RELEASING);
+        } else if (outcome != null) {
+            enter(Phase.UPDATING); // it was dropped during the write
+        } else {
+            enter(Phase.RUNNING);
+            hasStarted = true;
+            startedNanos = session.nowNanos();
+            owner.started(run);
+        }
+    }
+
+    private void failed(CallError error) {
+        if (error.reason().equals("FENCING_TOKEN_STALE")) {
+            loseLock();
+        } else if (!error.isTemporary() && !error.reason().equals("REVISION_MISMATCH")) {
+            end(new Ending.Failed(error));
+        } else {
+            if (isLimited() && !hasStarted && leftNanos() < -session.callNanos() / 5 * 2) {
+                report(new Ending.Unanswered());
+            }
+            if (outcome != null && phase == Phase.READING) {
+                enter(Phase.RELEASING);
+                return;
+            }
+            step.end();
+            step = new Step();
+            step.after(backoff.nanos(session.random()), () -> enter(phase));
+        }
+    }
+
+    /** A timer, or a read and the write after it. Their results are ignored when the step has ended. */
+    private final class Step {
+        private Runnable cancel = () -> {};
+        private long requestId;
+
+        /** The read has a request id too, which limits the number of records in the memory. */
+        void read() {
+            LongConsumer start = id -> session.execute(() -> handle(() -> {
+                if (step != this) {
+                    session.window().end(id);
+                    return;
+                }
+                requestId = id;
+                cancel = owner.read(value -> ifCurrent(() -> found(value)), this::fail);
+            }));
+            cancel = () -> session.window().cancel(start);
+            session.window().begin(RequestWindow.Kind.SHORT, start);
+        }
+
+        void write(JobRecord record, long revision) {
+            isUncertain = true;
+            cancel = owner.write(
+                    new JobOwner.Write(record.text(), revision, token, requestId,
+                            session.window().ackedBelow(requestId)),
+                    () -> ifCurrent(() -> {
+                        isUncertain = false;
+                        current(record);
+                    }), this::fail);
+        }
+
+        void after(long nanos, Runnable task) {
+            cancel = session.schedule(nanos, () -> ifCurrent(task));
+        }
+
+        void end() {
+            cancel.run();
+            if (requestId != 0) {
+                session.window().end(requestId);
+            }
+        }
+
+        private void fail(CallError error) {
+            ifCurrent(() -> failed(error));
+        }
+
+        private void ifCurrent(Runnable result) {
+            handle(() -> {
+                if (step == this) {
+                    result.run();
+                }
+            });
+        }
+    }
+
+    private final class LockEvents implements ClaimOwner {
+        @Override
+        public Runnable send(Claim.Call call) {
+            return owner.send(call);
+        }
+
+        @Override
+        public void granted(long granted) {
+            in(Phase.QUEUED, () -> {
+                token = granted;
+                enter(owner.isAwake() ? Phase.UPDATING : Phase.PAUSED);
+            });
+        }
+
+        @Override
+        public void lost(String cause) {
+            handle(JobClaim.this::loseLock);
+        }
+
+        @Override
+        public void busy() {
+            in(Phase.QUEUED, () -> end(new Ending.NotDue()));
+        }
+
+        @Override
+        public void unanswered(@Nullable CallError last) {
+            in(Phase.QUEUED, () -> end(new Ending.Unanswered()));
+        }
+
+        @Override
+        public void refused(CallError error) {
+            handle(() -> {
+                if (phase == Phase.RUNNING) {
+                    owner.unconfirmed(error);
+                } else if (phase == Phase.QUEUED && error.reason().equals("LOCK_WAIT_TIMEOUT")) {
+                    end(new Ending.NotDue());
+                } else if (phase != Phase.RELEASING) {
+                    end(new Ending.Failed(error));
+                }
+            });
+        }
+
+        @Override
+        public void idle() {
+            in(Phase.RELEASING, JobClaim.this::released);
+        }
+
+        private void in(Phase expected, Runnable event) {
+            handle(() -> {
+                if (phase == expected) {
+                    event.run();
+                }
+            });
+        }
+    }
+}

@@ -1,0 +1,407 @@
+package dev.synod.job;
+
+import static dev.synod.job.Replicas.SECOND_NANOS;
+import static dev.synod.job.Replicas.START;
+import static dev.synod.job.Replicas.UNKNOWN_OUTCOME;
+import static dev.synod.job.Replicas.settings;
+import static dev.synod.job.Run.Outcome.FAILED;
+import static dev.synod.job.Run.Outcome.LOST;
+import static dev.synod.job.Run.Outcome.MISSED;
+import static dev.synod.job.Run.Outcome.NOT_STARTED;
+import static dev.synod.job.Run.Outcome.RUNNING;
+import static dev.synod.job.Run.Outcome.SUCCEEDED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.synod.claim.CallError;
+import dev.synod.job.JobOwner.Ending;
+import dev.synod.job.JobRecord.State;
+import dev.synod.job.Replicas.Replica;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class JobClaimTest {
+    private static final String EACH_MINUTE = "* * * * *";
+
+    private final Replicas job = new Replicas();
+
+    private List<Run.Outcome> outcomes() {
+        return job.record().runs().stream().map(Run::outcome).toList().reversed();
+    }
+
+    private State state() {
+        return job.record().state(job.now);
+    }
+
+    /** A run takes twelve steps, from its first read to the release of the lock. */
+    static IntStream steps() {
+        return IntStream.rangeClosed(0, 14);
+    }
+
+    /** Makes the first time due, and lets its clients take some steps. */
+    private void beginRun(int steps) {
+        job.pass(59);
+        job.tick();
+        for (int i = 0; i < steps; i++) {
+            job.step();
+        }
+    }
+
+    @Test
+    void noTimeStartsTwiceWhileClocksDifferByMinutesAndJumpBack() {
+        List<Replica> replicas = List.of(job.add(EACH_MINUTE).loop(), job.add(EACH_MINUTE).loop(),
+                job.add(EACH_MINUTE).loop());
+        for (int round = 0; round < 30; round++) {
+            for (int i = 0; i < replicas.size(); i++) {
+                replicas.get(i).skewSeconds = ((round + i) % 3 - 1) * (round % 4) * 80L;
+            }
+            job.pass(100);
+        }
+
+        assertThat(job.started()).hasSizeGreaterThan(20).doesNotHaveDuplicates().isSorted();
+    }
+
+    @ParameterizedTest
+    @MethodSource("steps")
+    void aTimeStartsOnceOrIsLostIfItsClientIsKilledAfterAnyStep(int steps) {
+        Replica killed = job.add(EACH_MINUTE).loop();
+        beginRun(steps);
+
+        killed.kill();
+        job.add(EACH_MINUTE).loop();
+        job.pass(5);
+
+        assertThat(job.starts).hasSizeLessThan(2);
+        assertThat(outcomes()).singleElement().isIn(job.starts.isEmpty() ? LOST : SUCCEEDED, LOST);
+        assertThat(job.isLocked()).isFalse();
+    }
+
+    @ParameterizedTest
+    @MethodSource("steps")
+    void anotherClientRunsATimeWhoseCancellationCrossesAnyStep(int steps) {
+        Replica cancelled = job.add(EACH_MINUTE).hold();
+        beginRun(steps);
+
+        cancelled.claim().drop(NOT_STARTED);
+        job.add(EACH_MINUTE).loop();
+        job.pass(5);
+
+        assertThat(cancelled.endings).containsExactly(new Ending.Dropped());
+        assertThat(outcomes()).containsExactly(SUCCEEDED);
+        assertThat(job.record().runs().getFirst().identity()).isEqualTo("web-1");
+    }
+
+    @Test
+    void anOutcomeWithoutAStartedRunGivesTheTimeBack() {
+        Replica early = job.add(EACH_MINUTE).hold();
+        beginRun(7); // the write has been applied
+        assertThat(outcomes()).containsExactly(RUNNING);
+
+        early.claim().drop(SUCCEEDED);
+        job.settle();
+
+        assertThat(job.starts).isEmpty();
+        assertThat(job.record().next()).isEqualTo(START + 60);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aWriteWithAnUnknownOutcomeStartsItsRunOnce(boolean wasApplied) {
+        job.add(EACH_MINUTE).loop();
+        job.pass(59);
+        job.nextWrite = apply -> {
+            if (wasApplied) {
+                apply.run();
+            }
+            return UNKNOWN_OUTCOME;
+        };
+
+        job.pass(5);
+
+        assertThat(job.started()).containsExactly(60L);
+        assertThat(outcomes()).containsExactly(SUCCEEDED);
+    }
+
+    @Test
+    void aLateWriteOfACancelledClaimLosesNoRun() {
+        Replica cancelled = job.add(EACH_MINUTE).hold();
+        job.pass(59);
+        List<Runnable> late = new ArrayList<>();
+        job.nextWrite = apply -> {
+            late.add(apply);
+            return UNKNOWN_OUTCOME;
+        };
+        job.pass(1);
+
+        cancelled.claim().drop(NOT_STARTED);
+        job.tick();
+        job.step(); // the read finds no run
+        late.getFirst().run();
+        job.pass(3);
+
+        assertThat(cancelled.endings).containsExactly(new Ending.Dropped());
+        assertThat(outcomes()).isEmpty();
+        assertThat(job.record().next()).isEqualTo(START + 60);
+    }
+
+    @Test
+    void theEndOfADropIsReportedOnlyWhenTheOutcomeIsStored() {
+        Replica replica = job.add(EACH_MINUTE).hold();
+        job.pass(67);
+
+        replica.claim().drop(FAILED);
+        while (replica.endings.isEmpty()) {
+            assertThat(job.step()).isTrue();
+        }
+        replica.kill();
+
+        assertThat(outcomes()).containsExactly(FAILED);
+        assertThat(job.record().runs().getFirst().durationMillis()).isEqualTo(7_000);
+        assertThat(state()).isEqualTo(State.FAILED);
+    }
+
+    @Test
+    void aNewJobIgnoresPastTimes() {
+        job.now += 30;
+        job.add(EACH_MINUTE).loop();
+
+        job.pass(30);
+
+        assertThat(job.started()).containsExactly(60L);
+        assertThat(outcomes()).containsExactly(SUCCEEDED);
+    }
+
+    @Test
+    void theFirstHoldWithALimitRunsTheLatestTimeAndTheSecondDoesNot() {
+        job.now += 30;
+        job.add(EACH_MINUTE).hold(0);
+        Replica second = job.add(EACH_MINUTE).hold(0);
+
+        job.settle();
+
+        assertThat(job.started()).containsExactly(0L);
+        assertThat(second.endings).containsExactly(new Ending.NotDue());
+    }
+
+    @Test
+    void aHoldWithALimitGetsATimeThatBecomesDueAtItsEnd() {
+        job.add(EACH_MINUTE).loop();
+        job.pass(1);
+        job.now += 57;
+        Replica early = job.add(EACH_MINUTE).hold(2 * SECOND_NANOS);
+
+        job.pass(2);
+
+        assertThat(job.starts).map(Run::identity).containsExactly("web-1");
+        assertThat(early.endings).isEmpty();
+    }
+
+    @Test
+    void afterAnOutageTheLatestTimeRunsAndTheOthersAreMissed() {
+        Replica first = job.add(EACH_MINUTE).loop();
+        job.pass(61);
+        first.kill();
+        job.pass(600);
+        assertThat(state()).isEqualTo(State.OVERDUE);
+
+        job.add(EACH_MINUTE).loop();
+        job.settle();
+
+        assertThat(job.started()).containsExactly(60L, 660L);
+        assertThat(job.record().runs().get(1)).isEqualTo(Run.missed(START + 120, START + 600));
+        assertThat(state()).isEqualTo(State.OK);
+    }
+
+    @Test
+    void timesThatAreOlderThanTheCatchUpAreMissedInOneEntry() {
+        for (int i = 0; i < 3; i++) {
+            job.now = START + 60L * i + 11;
+            job.add(settings(EACH_MINUTE, 10, 1)).hold(0);
+            job.settle();
+        }
+
+        assertThat(job.starts).isEmpty();
+        assertThat(job.record().runs()).containsExactly(Run.missed(START + 60, START + 120));
+        assertThat(state()).isEqualTo(State.MISSED);
+    }
+
+    @Test
+    void aLostRunIsRepeatedAsOftenAsAllowed() {
+        for (int i = 0; i < 3; i++) {
+            Replica replica = job.add(settings("@hourly", 3_600, 2)).hold(0);
+            job.pass(10);
+            replica.kill();
+            job.settle();
+        }
+
+        assertThat(job.started()).containsExactly(0L, 0L);
+        assertThat(job.starts).map(Run::attempt).containsExactly(1, 2);
+        assertThat(job.starts.getLast().token()).isGreaterThan(job.starts.getFirst().token());
+        assertThat(state()).isEqualTo(State.LOST);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void neitherAFailedRunNorAnOldLostOneIsRepeated(boolean hasFailed) {
+        Replica first = job.add(settings("@hourly", 60, 3)).hold(0);
+        job.pass(hasFailed ? 1 : 61);
+        first.claim().drop(hasFailed ? FAILED : LOST);
+
+        job.add(settings("@hourly", 60, 3)).loop();
+        job.pass(5);
+
+        assertThat(job.starts).hasSize(1);
+    }
+
+    @Test
+    void twoSchedulesBothApplyAndRaiseNoAlert() {
+        Replica old = job.add("*/10 * * * *").loop();
+        job.pass(1_300);
+        job.add("5,35 * * * *").loop();
+
+        for (int second = 1_300; second < 7_200; second++) {
+            if (second == 2_990) {
+                old.kill();
+            }
+            job.pass(1);
+            assertThat(state()).isEqualTo(State.OK);
+        }
+
+        assertThat(job.started()).containsExactly(600L, 1_200L, 1_800L, 2_100L, 2_400L, 3_900L, 5_700L);
+        assertThat(outcomes()).containsOnly(SUCCEEDED);
+    }
+
+    @Test
+    void theEarlierTimesOfANewScheduleAreNotMissed() {
+        Replica old = job.add("@daily").loop();
+        job.pass(1);
+        old.kill();
+        job.now += 5 * 3_600;
+
+        job.add("0 2 * * *").loop();
+        job.pass(120);
+
+        assertThat(outcomes()).isEmpty();
+        assertThat(job.record().next()).isEqualTo(START + 26 * 3_600);
+    }
+
+    @Test
+    void aHungRunBecomesOverdueAndBreakingItsLockFreesTheJob() {
+        Replica hung = job.add(EACH_MINUTE).hold();
+        job.pass(60);
+        job.add(EACH_MINUTE).loop();
+        job.pass(200);
+        assertThat(state()).isEqualTo(State.OVERDUE);
+
+        job.breakLock();
+        job.settle();
+
+        assertThat(hung.endings).containsExactly(new Ending.Lost());
+        assertThat(outcomes()).containsExactly(LOST, MISSED, SUCCEEDED);
+        assertThat(state()).isEqualTo(State.OK);
+    }
+
+    @Test
+    void aFrozenClientClaimsNothingEvenIfItIsGrantedTheLock() {
+        Replica slow = job.add(EACH_MINUTE).hold();
+        job.pass(60);
+        Replica frozen = job.add(EACH_MINUTE).loop();
+        job.pass(70);
+        frozen.isFrozen = true;
+
+        slow.claim().drop(SUCCEEDED);
+        job.pass(5);
+        assertThat(job.started()).containsExactly(60L);
+
+        frozen.isFrozen = false;
+        job.pass(1);
+        assertThat(job.started()).containsExactly(60L, 120L);
+    }
+
+    @Test
+    void aRefusedWriteEndsTheClaimWithoutARun() {
+        var full = new CallError("RESOURCE_EXHAUSTED", "STATE_QUOTA", "", false, null);
+        job.nextWrite = apply -> full;
+
+        Replica replica = job.add(EACH_MINUTE).hold(0);
+        job.settle();
+
+        assertThat(replica.endings).containsExactly(new Ending.Failed(full));
+        assertThat(job.starts).isEmpty();
+        assertThat(job.isLocked()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"", "mine", "synod-job 2\n@daily\tUTC\t3600\t1\tweb\t0\t0", "synod-job 1\n",
+                    "synod-job 1\n@daily\tUTC\t3600\t1\tweb\t0\t999999999999",
+                    "synod-job 1\n@daily\tUTC\t3600\t1\tweb\t0\t0\nOVER\t0\t0\t0\t0\t0\t0\tweb"})
+    void aForeignValueEndsTheClaimAndStays(String text) {
+        job.store(text);
+
+        Replica replica = job.add(EACH_MINUTE).hold(0);
+        job.settle();
+
+        assertThat(replica.endings).containsExactly(new Ending.Invalid());
+        assertThat(job.value.text()).isEqualTo(text);
+    }
+
+    @Test
+    void aRecordOfThisReleaseIsReadAlsoWithFurtherFields() {
+        String job1 = "synod-job 1\n@daily\tUTC\t3600\t2\tweb-1\t86400\t172800";
+        String run = "\nFAILED\t86400\t0\t1\t17\t86400250\t31\tweb 0";
+        var record = new JobRecord(new JobSettings.Stored("@daily", "UTC", 3_600, 2), "web-1", 86_400, 172_800,
+                List.of(new Run(FAILED, 86_400, 0, 1, 17, 86_400_250, 31, "web 0")));
+
+        assertThat(record.text()).isEqualTo(job1 + run);
+        assertThat(JobRecord.parse(job1 + "\tmore" + run + "\tmore")).isEqualTo(record);
+    }
+
+    @ParameterizedTest
+    @MethodSource("steps")
+    void deletingAJobAfterAnyStepStartsNoTimeTwice(int steps) {
+        job.add(EACH_MINUTE).loop();
+        beginRun(steps);
+
+        job.delete();
+        Replica slow = job.add(EACH_MINUTE);
+        slow.skewSeconds = -100;
+        slow.loop();
+        job.add(EACH_MINUTE).hold(0);
+        job.pass(50);
+
+        assertThat(job.started()).doesNotHaveDuplicates();
+        assertThat(job.record().exists()).isTrue();
+    }
+
+    @Test
+    void aClockFarAheadBlocksTheJobUntilItIsDeleted() {
+        Replica wrong = job.add(EACH_MINUTE).loop();
+        job.pass(1);
+        wrong.skewSeconds = 86_400;
+        job.pass(1);
+        wrong.skewSeconds = 0;
+        job.pass(120);
+        assertThat(job.started()).containsExactly(86_400L);
+        assertThat(state()).isEqualTo(State.AHEAD);
+
+        job.delete();
+        job.pass(120);
+
+        assertThat(job.started()).containsExactly(86_400L, 240L);
+    }
+
+    @Test
+    void nothingRemainsOfADeletedJobWhoseTimesAreTooOldToRun() {
+        job.add(EACH_MINUTE).loop();
+        job.pass(1_000);
+
+        assertThat(job.record().runs()).hasSize(10);
+        assertThat(job.record().deleted(job.now + 3_600)).isNotNull();
+        assertThat(job.record().deleted(job.now + 4_000)).isNull();
+    }
+}

@@ -1,0 +1,304 @@
+package dev.synod.job;
+
+import dev.synod.claim.CallError;
+import dev.synod.claim.Claim;
+import dev.synod.claim.ClaimSession;
+import dev.synod.claim.RequestWindow;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The clients of one job, and its lock and value. Requests and responses travel one step at a time. */
+final class Replicas {
+    static final long SECOND_NANOS = 1_000_000_000;
+    static final long START = Instant.parse("2030-01-01T00:00:00Z").getEpochSecond();
+    static final CallError UNKNOWN_OUTCOME = new CallError("UNAVAILABLE", "NO_LEADER", "", true, null);
+
+    /** The runs that clients were told to start. */
+    final List<Run> starts = new ArrayList<>();
+    JobOwner.Value value = new JobOwner.Value("", 0);
+    long now = START;
+    /** Replaces the handling of the next write. It gets the action that applies the write. */
+    @Nullable Fault nextWrite;
+
+    private final List<Replica> all = new ArrayList<>();
+    private final ArrayDeque<Runnable> steps = new ArrayDeque<>();
+    private final List<Waiter> queue = new ArrayList<>();
+    private final List<Timer> timers = new ArrayList<>();
+    private long revision;
+    private long token;
+
+    interface Fault {
+        CallError strike(Runnable apply);
+    }
+
+    private record Waiter(Replica replica, Claim.Call call) {}
+
+    private record Timer(long atNanos, Runnable task) {}
+
+    static JobSettings settings(String schedule, long catchUpSeconds, int attempts) {
+        try {
+            return JobSettings.of(schedule, "", catchUpSeconds, attempts);
+        } catch (InvalidJobException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    Replica add(String schedule) {
+        return add(settings(schedule, JobSettings.DEFAULT_CATCH_UP, 1));
+    }
+
+    Replica add(JobSettings settings) {
+        all.add(new Replica("web-" + all.size(), settings));
+        return all.getLast();
+    }
+
+    JobRecord record() {
+        return Objects.requireNonNull(JobRecord.parse(value.text())).heldWith(token);
+    }
+
+    /** The planned times of the starts, in seconds after the beginning of the test. */
+    List<Long> started() {
+        return starts.stream().map(run -> run.planned() - START).toList();
+    }
+
+    boolean isLocked() {
+        return !queue.isEmpty();
+    }
+
+    void store(String text) {
+        value = new JobOwner.Value(text, ++revision);
+    }
+
+    void delete() {
+        JobRecord rest = record().deleted(now);
+        value = rest == null ? new JobOwner.Value("", 0) : new JobOwner.Value(rest.text(), ++revision);
+    }
+
+    void breakLock() {
+        long broken = token;
+        Replica holder = queue.getFirst().replica;
+        leave(holder);
+        holder.claim().lost(broken);
+    }
+
+    /** Returns false if nothing was under way. */
+    boolean step() {
+        Runnable next = steps.poll();
+        if (next != null) {
+            next.run();
+        }
+        return next != null;
+    }
+
+    void settle() {
+        while (step()) {
+            // until nothing is under way
+        }
+    }
+
+    /** Lets one second pass, and the clients ping. */
+    void tick() {
+        now++;
+        List<Timer> due = timers.stream().filter(timer -> timer.atNanos <= now * SECOND_NANOS).toList();
+        timers.removeAll(due);
+        due.forEach(timer -> timer.task.run());
+        all.stream().filter(replica -> replica.claim != null && !replica.isFrozen)
+                .forEach(replica -> replica.claim().pinged());
+    }
+
+    void pass(long seconds) {
+        settle();
+        for (long i = 0; i < seconds; i++) {
+            tick();
+            settle();
+        }
+    }
+
+    private void leave(Replica replica) {
+        boolean held = isLocked() && queue.getFirst().replica == replica;
+        queue.removeIf(waiter -> waiter.replica == replica);
+        if (held) {
+            grant();
+        }
+    }
+
+    private void grant() {
+        token = isLocked() ? ++revision : 0;
+        if (isLocked()) {
+            Claim.Call call = queue.getFirst().call;
+            long granted = token;
+            steps.add(() -> call.answered(granted));
+        }
+    }
+
+    final class Replica implements JobOwner, ClaimSession {
+        final List<Ending> endings = new ArrayList<>();
+        long skewSeconds;
+        boolean isFrozen;
+        private final String identity;
+        private final JobSettings settings;
+        private final RequestWindow window = new RequestWindow(8);
+        private @Nullable JobClaim claim;
+        private boolean loops;
+
+        private Replica(String identity, JobSettings settings) {
+            this.identity = identity;
+            this.settings = settings;
+        }
+
+        JobClaim claim() {
+            return Objects.requireNonNull(claim);
+        }
+
+        Replica hold(long waitNanos) {
+            claim = new JobClaim(this, this, settings, identity, waitNanos);
+            claim.begin();
+            return this;
+        }
+
+        /** Asks for one run. */
+        Replica hold() {
+            return hold(Claim.UNLIMITED);
+        }
+
+        /** Asks for runs again and again, and finishes each at once. */
+        Replica loop() {
+            loops = true;
+            return hold();
+        }
+
+        /** The session ends. Its calls that are under way still arrive. */
+        void kill() {
+            claim().stop();
+            steps.add(() -> leave(this));
+        }
+
+        @Override
+        public Runnable send(Claim.Call call) {
+            steps.add(() -> {
+                if (call.step() != Claim.Step.ACQUIRE) {
+                    leave(this);
+                    steps.add(() -> call.answered(0));
+                } else if (isLocked() && call.waitNanos() == 0) {
+                    steps.add(() -> call.answered(0));
+                } else {
+                    queue.add(new Waiter(this, call));
+                    if (queue.size() == 1) {
+                        grant();
+                    }
+                }
+            });
+            return () -> {};
+        }
+
+        @Override
+        public Runnable read(Consumer<Value> answered, Consumer<CallError> failed) {
+            steps.add(() -> {
+                Value read = value;
+                steps.add(() -> answered.accept(read));
+            });
+            return () -> {};
+        }
+
+        @Override
+        public Runnable write(Write write, Runnable stored, Consumer<CallError> failed) {
+            Fault fault = nextWrite;
+            nextWrite = null;
+            steps.add(() -> {
+                CallError error = fault == null ? apply(write) : fault.strike(() -> apply(write));
+                steps.add(error == null ? stored : () -> failed.accept(error));
+            });
+            return () -> {};
+        }
+
+        private @Nullable CallError apply(Write write) {
+            if (write.token() != token || write.revision() != value.revision()) {
+                return new CallError("ABORTED",
+                        write.token() != token ? "FENCING_TOKEN_STALE" : "REVISION_MISMATCH", "", false, null);
+            }
+            store(write.text());
+            return null;
+        }
+
+        @Override
+        public long nowMillis() {
+            return (now + skewSeconds) * 1_000;
+        }
+
+        @Override
+        public boolean isAwake() {
+            return !isFrozen;
+        }
+
+        @Override
+        public void started(Run run) {
+            starts.add(run);
+            if (loops) {
+                claim().drop(Run.Outcome.SUCCEEDED);
+            }
+        }
+
+        @Override
+        public void unconfirmed(CallError error) {
+            throw new AssertionError(error);
+        }
+
+        @Override
+        public void ended(Ending ending) {
+            endings.add(ending);
+            if (loops) {
+                hold();
+            }
+        }
+
+        @Override
+        public void idle() {}
+
+        @Override
+        public RequestWindow window() {
+            return window;
+        }
+
+        @Override
+        public long callNanos() {
+            return 5 * SECOND_NANOS;
+        }
+
+        @Override
+        public long ttlNanos() {
+            return 10 * SECOND_NANOS;
+        }
+
+        @Override
+        public boolean acceptsGrants() {
+            return true;
+        }
+
+        @Override
+        public void giveUp(CallError refusal) {
+            throw new AssertionError(refusal);
+        }
+
+        @Override
+        public long nowNanos() {
+            return now * SECOND_NANOS;
+        }
+
+        @Override
+        public long random() {
+            return 0;
+        }
+
+        @Override
+        public Runnable schedule(long delayNanos, Runnable task) {
+            var timer = new Timer(nowNanos() + delayNanos, task);
+            timers.add(timer);
+            return () -> timers.remove(timer);
+        }
+    }
+}

@@ -1,0 +1,163 @@
+package dev.synod.node.hold;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Timestamp;
+import dev.synod.api.ClaimCalls;
+import dev.synod.claim.CallError;
+import dev.synod.claim.Claim;
+import dev.synod.coordination.v1.AttachSessionResponse;
+import dev.synod.coordination.v1.ClaimKind;
+import dev.synod.coordination.v1.GetValueRequest;
+import dev.synod.coordination.v1.HoldRequest;
+import dev.synod.coordination.v1.HoldResponse;
+import dev.synod.coordination.v1.JobSpec;
+import dev.synod.coordination.v1.LockMode;
+import dev.synod.coordination.v1.PutValueRequest;
+import dev.synod.coordination.v1.ValueServiceGrpc;
+import dev.synod.job.InvalidJobException;
+import dev.synod.job.JobClaim;
+import dev.synod.job.JobOwner;
+import dev.synod.job.JobRecord;
+import dev.synod.job.JobSettings;
+import dev.synod.job.Run;
+import dev.synod.node.rpc.LocalClient;
+import io.grpc.Status;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** The hold of a job: passes the client's messages to a {@link JobClaim}, and answers them. */
+final class JobHold extends Hold implements JobOwner {
+    private final JobClaim claim;
+    private AttachSessionResponse.ClaimLost loss = AttachSessionResponse.ClaimLost.getDefaultInstance();
+
+    JobHold(HoldStream stream, LocalClient client, HoldRequest.Hold request, HoldStream.Owner owner,
+            JobSettings settings) {
+        super(stream, client, request, owner);
+        this.claim = new JobClaim(stream.session(), this, settings, stream.session().identity(), waitNanos());
+    }
+
+    static JobSettings settings(JobSpec job) throws InvalidJobException {
+        return JobSettings.of(job.getSchedule(), job.getZone(),
+                job.hasCatchUp() ? job.getCatchUp().getSeconds() : JobSettings.DEFAULT_CATCH_UP,
+                job.getAttempts());
+    }
+
+    private String name() {
+        return request.getJob().getName();
+    }
+
+    // From the stream.
+
+    @Override
+    void begin() {
+        claim.begin();
+    }
+
+    void pinged() {
+        claim.pinged();
+    }
+
+    @Override
+    void drop(HoldRequest.Drop drop) {
+        claim.drop(switch (drop.getOutcome()) {
+            case JOB_OUTCOME_SUCCEEDED -> Run.Outcome.SUCCEEDED;
+            case JOB_OUTCOME_FAILED -> Run.Outcome.FAILED;
+            case JOB_OUTCOME_NOT_STARTED -> Run.Outcome.NOT_STARTED;
+            default -> Run.Outcome.LOST;
+        });
+    }
+
+    @Override
+    void noticed(AttachSessionResponse.ClaimLost notice) {
+        loss = notice;
+        claim.lost(notice.getFencingToken());
+    }
+
+    @Override
+    void reattached() {
+        claim.reattached();
+    }
+
+    @Override
+    void stop() {
+        claim.stop();
+    }
+
+    // From the claim.
+
+    @Override
+    public Runnable send(Claim.Call call) {
+        return calls(name()).sendForLock(call, LockMode.LOCK_MODE_EXCLUSIVE, 0);
+    }
+
+    @Override
+    public Runnable read(Consumer<Value> answered, Consumer<CallError> failed) {
+        var get = GetValueRequest.newBuilder().setNamespace(stream.session().namespace())
+                .setKey(JobRecord.KEY_PREFIX + name());
+        return call(ValueServiceGrpc.getGetValueMethod(), get.build(), false,
+                found -> answered.accept(new Value(found.getValue().getValue().toStringUtf8(),
+                        found.getValue().getModRevision())),
+                failure -> failed.accept(ClaimCalls.error(failure)));
+    }
+
+    @Override
+    public Runnable write(Write write, Runnable stored, Consumer<CallError> failed) {
+        var put = PutValueRequest.newBuilder().setNamespace(stream.session().namespace())
+                .setSessionId(stream.session().id()).setKey(JobRecord.KEY_PREFIX + name())
+                .setValue(ByteString.copyFromUtf8(write.text())).setIfModRevision(write.revision());
+        put.getRequestBuilder().setRequestId(write.requestId()).setAckedBelow(write.ackedBelow());
+        put.addFencesBuilder().setKind(ClaimKind.CLAIM_KIND_LOCK).setName(name())
+                .setFencingToken(write.token());
+        return call(ValueServiceGrpc.getPutValueMethod(), put.build(), false, response -> stored.run(),
+                failure -> failed.accept(ClaimCalls.error(failure)));
+    }
+
+    @Override
+    public long nowMillis() {
+        return System.currentTimeMillis();
+    }
+
+    @Override
+    public boolean isAwake() {
+        return stream.isAwake();
+    }
+
+    @Override
+    public void started(Run run) {
+        HoldResponse.Builder response = HoldResponse.newBuilder();
+        response.getGrantedBuilder().setId(request.getId()).setFencingToken(run.token())
+                .setPlanned(Timestamp.newBuilder().setSeconds(run.planned())).setAttempt(run.attempt());
+        stream.send(response);
+    }
+
+    /** The client may rely on the grant without having read its end. */
+    @Override
+    public void unconfirmed(CallError error) {
+        stream.fail(exception(error));
+    }
+
+    @Override
+    public void ended(Ending ending) {
+        long id = request.getId();
+        switch (ending) {
+            case Ending.Dropped _ -> stream.ended(id, Status.OK, "DROPPED");
+            case Ending.NotDue _ -> stream.ended(id, Status.DEADLINE_EXCEEDED.withDescription(
+                    "no run of the job %s was due within %s ms, or another client has it"
+                            .formatted(name(), TimeUnit.NANOSECONDS.toMillis(waitNanos()))),
+                    "JOB_NOT_DUE");
+            case Ending.Invalid _ -> stream.ended(id, Status.FAILED_PRECONDITION.withDescription("""
+                    the job %s cannot run, because the value %s%s is not the record of a job; remove it with \
+                    "synodctl job delete\"""".formatted(name(), JobRecord.KEY_PREFIX, name())),
+                    "JOB_RECORD_INVALID");
+            case Ending.Lost _ ->
+                    sendLoss("the lock of the job " + name(), loss.getCause(), loss.getReason());
+            case Ending.Unanswered _ -> sendEnd(noLeader());
+            case Ending.Failed failed -> sendEnd(exception(failed.error()));
+        }
+    }
+
+    @Override
+    public void idle() {
+        stream.forget(this);
+    }
+}
