@@ -13,6 +13,7 @@ import dev.synod.cli.demo.DemoCommand;
 import dev.synod.cli.dev.DevCommand;
 import dev.synod.cli.election.ElectionCommand;
 import dev.synod.cli.inject.InjectCommand;
+import dev.synod.cli.job.JobCommand;
 import dev.synod.cli.lock.LockCommand;
 import dev.synod.cli.overview.FeedCommand;
 import dev.synod.cli.overview.UiCommand;
@@ -32,10 +33,10 @@ import picocli.CommandLine.Spec;
 /** The top-level command. */
 @Command(name = "synodctl",
         description = """
-                Use and administer Synod clusters: locks, leader elections, values, members and backups.""",
-        subcommands = {LockCommand.class, ElectionCommand.class, KvCommand.class, SessionCommand.class,
-            ZkCommand.class, ZooKeeperCommand.class, WhoamiCommand.class, CanCommand.class,
-            StatusCommand.class, MembersCommand.class, UiCommand.class, FeedCommand.class,
+                Use and administer Synod clusters: locks, elections, jobs, values, members and backups.""",
+        subcommands = {LockCommand.class, ElectionCommand.class, JobCommand.class, KvCommand.class,
+            SessionCommand.class, ZkCommand.class, ZooKeeperCommand.class, WhoamiCommand.class,
+            CanCommand.class, StatusCommand.class, MembersCommand.class, UiCommand.class, FeedCommand.class,
             WaitCommand.class, BackupCommand.class,
             UpgradeCommand.class, VolumeCommand.class, DevCommand.class, InjectCommand.class,
             DemoCommand.class,

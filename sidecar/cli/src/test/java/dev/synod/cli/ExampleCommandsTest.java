@@ -40,7 +40,7 @@ final class ExampleCommandsTest {
     void everyCallOfAnExampleIsUnderstood() throws IOException {
         Path folder = Path.of(Objects.requireNonNull(System.getProperty("synod.tree")), "deploy/examples");
         int tried = 0;
-        try (Stream<Path> files = Files.list(folder)) {
+        try (Stream<Path> files = Files.walk(folder)) {
             for (Path file : files.filter(each -> each.toString().endsWith(".yaml")).toList()) {
                 for (Object document : new Load(LoadSettings.builder().build())
                         .loadAllFromString(Files.readString(file))) {

@@ -54,7 +54,8 @@ final class ModuleDependenciesTest {
                     "io.grpc",
                     "io.netty", "com.google", "org.slf4j", "javax", "jdk.net", "com.sun.management"),
             // These commands are ordinary clients: they do not use the code of a member.
-            ofClientCommands("lock"), ofClientCommands("election"), ofClientCommands("session"));
+            ofClientCommands("lock"), ofClientCommands("election"), ofClientCommands("session"),
+            ofClientCommands("job"));
 
     private static SourceImports imports = new SourceImports();
 

@@ -39,6 +39,7 @@ public final class GuardedChild {
     private final Supplier<Duration> guaranteedFor;
     private @Nullable ToBeEnded running;
     private boolean stopped;
+    private boolean started;
 
     /**
      * The reason why a guarantee ended, for messages. It comes from the lock or leadership itself, because
@@ -94,6 +95,7 @@ public final class GuardedChild {
      */
     public OptionalInt run(ReleaseOnExit exit) throws InterruptedException {
         ProcessFamily family = exit.begin(() -> ProcessFamily.start(command, variables));
+        started = true;
         Process child = family.command();
         runs(family::end);
         try {
@@ -112,6 +114,11 @@ public final class GuardedChild {
             throw new InterruptedException("this process was asked to end");
         }
         return isStopped() ? OptionalInt.empty() : OptionalInt.of(child.exitValue());
+    }
+
+    /** Whether {@link #run} has started the command, also if it then failed. Call it on the same thread. */
+    public boolean hasStarted() {
+        return started;
     }
 
     /** Waits for processes that the command left in the background, because they also need the guarantee. */

@@ -55,7 +55,20 @@ public final class ReleaseOnExit implements AutoCloseable {
         releases = all;
     }
 
-    synchronized boolean isAsked() {
+    /**
+     * Reports that the thread waits for a lock again after a command, so that it must be interrupted.
+     *
+     * @throws InterruptedException if this process was asked to end
+     */
+    public synchronized void waitsAgain() throws InterruptedException {
+        releases = false;
+        if (asked) {
+            throw new InterruptedException("this process was asked to end");
+        }
+    }
+
+    /** Whether this process was asked to end. */
+    public synchronized boolean isAsked() {
         return asked;
     }
 

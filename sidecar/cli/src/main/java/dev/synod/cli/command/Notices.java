@@ -3,6 +3,9 @@ package dev.synod.cli.command;
 import dev.synod.admin.output.Printable;
 import java.io.PrintWriter;
 import java.util.function.Consumer;
+import java.util.logging.Handler;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Model.CommandSpec;
@@ -14,6 +17,33 @@ public final class Notices {
     /** Prints messages for the user while a command runs. */
     public static Consumer<String> of(CommandSpec command) {
         return message -> say(command.commandLine().getErr(), message);
+    }
+
+    /** Prints the warnings of the client until it is closed, for example that a sidecar does not answer. */
+    public static final class OfClient extends Handler implements AutoCloseable {
+        private final Logger logger = Logger.getLogger("dev.synod.client");
+        private final Consumer<String> notices;
+
+        /** Starts to print them. */
+        public OfClient(CommandSpec command) {
+            notices = of(command);
+            logger.addHandler(this);
+        }
+
+        @Override
+        public void publish(LogRecord warning) {
+            notices.accept(warning.getMessage());
+        }
+
+        @Override
+        public void flush() {
+            // each message is flushed
+        }
+
+        @Override
+        public void close() {
+            logger.removeHandler(this);
+        }
     }
 
     /** Passes on the prompt of another program, which may not end its line. */

@@ -6,17 +6,21 @@ import dev.synod.admin.output.Format;
 import dev.synod.admin.output.OutputOption;
 import dev.synod.admin.output.Tree;
 import dev.synod.cli.command.Notices;
+import dev.synod.cli.job.JobViews;
 import dev.synod.cli.overview.OverviewSource;
 import dev.synod.cli.overview.OverviewViews;
 import dev.synod.cli.overview.PageOptions;
 import dev.synod.coordination.v1.GetOverviewResponse;
 import dev.synod.coordination.v1.GetOverviewResponse.Entry;
+import dev.synod.coordination.v1.Job;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -42,11 +46,11 @@ public abstract class OverviewCommand implements Callable<Integer> {
         return ExitStatus.OK.status();
     }
 
-    final void print(OutputOption output, GetOverviewResponse overview, String kind, String holder,
-            List<Entry> entries, boolean more, String none) {
-        output.print(new Tree().with(kind + "s", OverviewViews.trees(entries)).with("more", more)
+    final void print(OutputOption output, GetOverviewResponse overview, String kind, List<?> entries,
+            Supplier<String> table, boolean more, String none) {
+        output.print(new Tree().with(kind + "s", entries).with("more", more)
                 .with("revision", overview.getRevision()).with("confirmed", overview.getConfirmed()),
-                () -> entries.isEmpty() ? "" : OverviewViews.table(entries, kind, holder));
+                () -> entries.isEmpty() ? "" : table.get());
         if (entries.isEmpty() && output.format() == Format.TABLE) {
             Notices.of(spec).accept(prefix.isEmpty()
                     ? none
@@ -75,7 +79,9 @@ public abstract class OverviewCommand implements Callable<Integer> {
         @Override
         void show(OverviewSource source) {
             GetOverviewResponse overview = source.read();
-            print(output, overview, "lock", "holder", overview.getLocksList(), overview.getMoreLocks(),
+            List<Entry> locks = overview.getLocksList();
+            print(output, overview, "lock", OverviewViews.trees(locks),
+                    () -> OverviewViews.table(locks, "lock", "holder"), overview.getMoreLocks(),
                     "no lock is held");
         }
     }
@@ -91,14 +97,44 @@ public abstract class OverviewCommand implements Callable<Integer> {
         @Override
         void show(OverviewSource source) {
             GetOverviewResponse overview = source.read();
-            print(output, overview, "election", "leader", overview.getElectionsList(),
-                    overview.getMoreElections(), "there is no election");
+            List<Entry> elections = overview.getElectionsList();
+            print(output, overview, "election", OverviewViews.trees(elections),
+                    () -> OverviewViews.table(elections, "election", "leader"), overview.getMoreElections(),
+                    "there is no election");
+        }
+    }
+
+    /** Lists jobs. */
+    @Command(name = "jobs",
+            description = "List the jobs of all Synod namespaces, with their next time and last runs.",
+            footer = {"", "Examples:",
+                "  kubectl synod jobs",
+                "  kubectl synod jobs default/billing/report --runs 10"})
+    public static final class Jobs extends OverviewCommand {
+        @Mixin private OutputOption output = new OutputOption();
+
+        // spotless:off
+        @Option(names = "--runs", paramLabel = "N", defaultValue = "1",
+                description = "Show the last N runs of each job, of ten at most; default ${DEFAULT-VALUE}.")
+        private int runsMax;
+        // spotless:on
+
+        @Override
+        void show(OverviewSource source) {
+            if (runsMax < 1) {
+                throw new CommandException(ExitStatus.USAGE,
+                        "--runs is %s; allowed: 1 or more".formatted(runsMax));
+            }
+            GetOverviewResponse overview = source.read();
+            List<Job> jobs = overview.getJobsList();
+            print(output, overview, "job", jobs.stream().map(job -> JobViews.tree(job).fields()).toList(),
+                    () -> OverviewViews.jobTable(jobs, runsMax), overview.getMoreJobs(), "there is no job");
         }
     }
 
     /** Serves the live page. */
     @Command(name = "ui",
-            description = {"Serve a live page with the members, locks, elections and sessions.",
+            description = {"Serve a live page with the members, jobs, locks, elections and sessions.",
                 "",
                 "The page is read-only, and only this machine can reach it.",
                 ""},

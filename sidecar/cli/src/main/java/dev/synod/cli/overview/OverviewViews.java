@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import dev.synod.admin.output.Table;
 import dev.synod.admin.output.Tree;
 import dev.synod.cli.command.Spans;
+import dev.synod.cli.job.JobViews;
 import dev.synod.cli.sidecar.Claims;
 import dev.synod.coordination.v1.Claimant;
 import dev.synod.coordination.v1.GetOverviewResponse;
@@ -13,6 +14,7 @@ import dev.synod.coordination.v1.GetOverviewResponse.Entry;
 import dev.synod.coordination.v1.GetOverviewResponse.Grant;
 import dev.synod.coordination.v1.GetOverviewResponse.Handover;
 import dev.synod.coordination.v1.GetOverviewResponse.Member;
+import dev.synod.coordination.v1.Job;
 import dev.synod.coordination.v1.LockMode;
 import dev.synod.coordination.v1.Session;
 import java.time.Duration;
@@ -41,6 +43,18 @@ public final class OverviewViews {
             if (others > 0) {
                 table.row(namespace, name, "and " + others + " more", "", "", "", queue(entry));
             }
+        }
+        return table.toString();
+    }
+
+    /** The table of jobs, with one row for each of their last runs. */
+    public static String jobTable(List<Job> jobs, int runsMax) {
+        Table table = new Table(JobViews.columns("synod-namespace", "job"));
+        for (Job job : jobs) {
+            String name = job.getSpec().getName();
+            int slash = name.indexOf('/');
+            JobViews.addRows(table, List.of(name.substring(0, Math.max(0, slash)), name.substring(slash + 1)),
+                    job, runsMax);
         }
         return table.toString();
     }
@@ -92,6 +106,8 @@ public final class OverviewViews {
                 .with("moreLocks", overview.getMoreLocks())
                 .with("elections", trees(overview.getElectionsList()))
                 .with("moreElections", overview.getMoreElections())
+                .with("jobs", each(overview.getJobsList(), JobViews::tree))
+                .with("moreJobs", overview.getMoreJobs())
                 .with("sessions", each(overview.getSessionsList(), OverviewViews::session))
                 .with("moreSessions", overview.getMoreSessions())
                 .with("sessionsDenied", overview.getSessionsDenied())
@@ -130,16 +146,11 @@ public final class OverviewViews {
     private static Tree handover(Handover handover) {
         return aged(new Tree()
                 .with("name", handover.getName())
-                .with("kind", word(handover.getKind(), "CLAIM_KIND_"))
+                .with("kind", Claims.word(handover.getKind(), "CLAIM_KIND_"))
                 .with("previous", handover.hasPrevious() ? client(handover.getPrevious()).fields() : null)
-                .with("cause", word(handover.getCause(), "CAUSE_"))
+                .with("cause", Claims.word(handover.getCause(), "CAUSE_"))
                 .with("next", handover.hasNext() ? client(handover.getNext()).fields() : null)
                 .with("fencingToken", handover.getFencingToken()), handover.getAge());
-    }
-
-    /** A member of a later release may send a value that this release does not know. */
-    private static String word(Enum<?> value, String prefix) {
-        return value.name().startsWith(prefix) ? Claims.word(value, prefix) : "unknown";
     }
 
     private static Tree client(Claimant claimant) {

@@ -37,8 +37,13 @@ public final class Claims {
                 .fields();
     }
 
-    /** The name of an enum constant without its prefix, in lower case and with dashes. */
+    /**
+     * The name of an enum constant without its prefix, in lower case and with dashes. A member of a later
+     * release may send a constant that this release does not know.
+     */
     public static String word(Enum<?> value, String prefix) {
-        return value.name().substring(prefix.length()).toLowerCase(Locale.ROOT).replace('_', '-');
+        return value.name().startsWith(prefix)
+                ? value.name().substring(prefix.length()).toLowerCase(Locale.ROOT).replace('_', '-')
+                : "unknown";
     }
 }

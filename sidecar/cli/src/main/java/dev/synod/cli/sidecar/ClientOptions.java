@@ -36,6 +36,27 @@ public final class ClientOptions {
 
     /** Opens a session. */
     public Coordination connect(SidecarOptions sidecar) {
+        try {
+            return checked(builder(sidecar)::connect);
+        } catch (CoordinationException e) {
+            if (e.status() != Status.Code.DEADLINE_EXCEEDED && e.status() != Status.Code.UNAVAILABLE) {
+                throw e;
+            }
+            throw new CommandException(ExitStatus.UNAVAILABLE, CallFailure.isAnswered(e)
+                    ? "no session could be opened at %s within %s: %s; use --timeout to wait longer"
+                            .formatted(sidecar.endpoint(), Spans.text(sidecar.timeout()), e.getMessage())
+                    : Unanswered.ofSidecar(sidecar.endpoint())
+                            .silent("tried for " + Spans.text(sidecar.timeout())),
+                    e);
+        }
+    }
+
+    /** Creates a client for jobs, which open their own sessions. */
+    public Coordination withoutSession(SidecarOptions sidecar) {
+        return checked(builder(sidecar).withoutSession()::connectLazily);
+    }
+
+    private Coordination.Builder builder(SidecarOptions sidecar) {
         sidecar.open().close(); // rejects an invalid endpoint or token file
         Coordination.Builder builder = Coordination.builder()
                 .endpoint(sidecar.endpoint())
@@ -50,19 +71,7 @@ public final class ClientOptions {
         if (identity != null) {
             builder.identity(identity);
         }
-        try {
-            return checked(builder::connect);
-        } catch (CoordinationException e) {
-            if (e.status() != Status.Code.DEADLINE_EXCEEDED && e.status() != Status.Code.UNAVAILABLE) {
-                throw e;
-            }
-            throw new CommandException(ExitStatus.UNAVAILABLE, CallFailure.isAnswered(e)
-                    ? "no session could be opened at %s within %s: %s; use --timeout to wait longer"
-                            .formatted(sidecar.endpoint(), Spans.text(sidecar.timeout()), e.getMessage())
-                    : Unanswered.ofSidecar(sidecar.endpoint())
-                            .silent("tried for " + Spans.text(sidecar.timeout())),
-                    e);
-        }
+        return builder;
     }
 
     /**

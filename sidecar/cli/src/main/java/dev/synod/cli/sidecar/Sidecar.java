@@ -8,6 +8,8 @@ import dev.synod.coordination.v1.AccessServiceGrpc;
 import dev.synod.coordination.v1.AccessServiceGrpc.AccessServiceBlockingStub;
 import dev.synod.coordination.v1.ElectionServiceGrpc;
 import dev.synod.coordination.v1.ElectionServiceGrpc.ElectionServiceBlockingStub;
+import dev.synod.coordination.v1.JobServiceGrpc;
+import dev.synod.coordination.v1.JobServiceGrpc.JobServiceBlockingStub;
 import dev.synod.coordination.v1.LockServiceGrpc;
 import dev.synod.coordination.v1.LockServiceGrpc.LockServiceBlockingStub;
 import dev.synod.coordination.v1.OverviewServiceGrpc;
@@ -165,6 +167,11 @@ public final class Sidecar implements AutoCloseable {
     /** The election service, with the same timeout. */
     public ElectionServiceBlockingStub elections() {
         return within(ElectionServiceGrpc.newBlockingStub(channel()));
+    }
+
+    /** The job service, with the same timeout. */
+    public JobServiceBlockingStub jobs() {
+        return within(JobServiceGrpc.newBlockingStub(channel()));
     }
 
     /** The value service, with the same timeout. */

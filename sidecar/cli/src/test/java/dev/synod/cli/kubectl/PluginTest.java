@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.synod.cli.Run;
 import dev.synod.coordination.v1.Claimant;
 import dev.synod.coordination.v1.GetOverviewResponse;
+import dev.synod.coordination.v1.JobOutcome;
+import dev.synod.coordination.v1.JobState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -92,6 +94,12 @@ final class PluginTest {
                 .addQueue(Claimant.newBuilder().setIdentity("web").putLabels("synod.dev/namespace", "sales"))
                 .addHoldersBuilder().setClaimant(hostile).setFencingToken(42).getAgeBuilder()
                 .setAtLeast(true).getDurationBuilder().setSeconds(180);
+        var job = overview.addJobsBuilder().setState(JobState.JOB_STATE_LOST);
+        job.getSpecBuilder().setName("team/billing/report").setSchedule("@hourly").setZone("UTC");
+        job.getNextBuilder().setSeconds(7_200);
+        job.addRunsBuilder().setOutcome(JobOutcome.JOB_OUTCOME_LOST).setIdentity(hostile.getIdentity())
+                .getPlannedBuilder().setSeconds(3_600);
+        job.addRunsBuilder().setOutcomeValue(99).setIdentity("web-1").getDurationBuilder().setSeconds(4);
         write("exec---stdin", "[ $3 = %s ] || { echo gone >&2; exit 1; }; while read -r _; do echo %s; done"
                 .formatted(pod, Base64.getEncoder().encodeToString(overview.build().toByteArray())));
     }
@@ -221,6 +229,21 @@ final class PluginTest {
         assertThat(run("locks", "-o", "json").out()).contains("\"pod\": \"a\\u001b[2J\\u009b\\nb\"",
                 "\"pod\": \"web\"", "\"kubernetesNamespace\": \"sales\"");
         assertThat(run("locks", "-o", "yaml").out()).doesNotContain("\033", "\u009B");
+    }
+
+    @Test
+    void jobsAreListedWithTheirLastRuns() throws IOException {
+        feed("orders-2", true);
+
+        assertThat(run("jobs").out()).hasLineCount(2).containsIgnoringWhitespaces("""
+                SYNOD-NAMESPACE JOB SCHEDULE STATE NEXT LAST OUTCOME POD DURATION
+                team billing/report @hourly lost 1970-01-01T02:00:00Z 1970-01-01T01:00:00Z lost a?[2J??b -
+                """);
+        assertThat(run("jobs", "--runs", "10").out()).hasLineCount(3)
+                .containsPattern("unknown +web-1 +4.0 s");
+        assertThat(run("jobs", "-o", "json").out()).contains("\"name\": \"team/billing/report\"",
+                "\"durationMillis\": 4000");
+        assertThat(run("jobs", "--runs", "0").status()).isEqualTo(64);
     }
 
     @Test

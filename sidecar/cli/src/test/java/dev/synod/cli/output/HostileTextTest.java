@@ -46,12 +46,13 @@ final class HostileTextTest {
             "kv txn --get a",
             "kv watch a --count 2", "session list", "session ls", "whoami", "can read a",
             "session close 1", "status", "members", "upgrade",
-            "upgrade --finish", "wait --for leader", "backup -f -");
+            "upgrade --finish", "wait --for leader", "backup -f -", "job list", "job show a",
+            "job delete a");
 
     /** Commands that need a session, which this server does not support: they print its error. */
     private static final List<String> HOLDING =
             List.of("lock run a -- true", "lock a -- true", "election run a -- true", "elect a -- true",
-                    "demo --rounds 1");
+                    "demo --rounds 1", "job run a --schedule @daily -- true");
 
     static final List<String> REFUSED = Stream.concat(ASKING.stream(), HOLDING.stream()).toList();
 
@@ -98,6 +99,24 @@ final class HostileTextTest {
         try (HostileSidecar sidecar = new HostileSidecar(HOSTILE, false)) {
             assertThat(shown(sidecar, "kv get a")).doesNotContainPattern(STEERS).endsWith("\nroot grüße\n");
             assertThat(Run.of("kv", "get", "a", "--endpoint", sidecar.address()).out()).isEqualTo(HOSTILE);
+        }
+    }
+
+    @Test
+    void theSettingsAndRunsOfAJobCannotControlTheTerminal() throws IOException {
+        try (HostileSidecar sidecar = new HostileSidecar(HOSTILE, false)) {
+            assertThat(Run.of("job", "show", HOSTILE, "--endpoint", sidecar.address()).out())
+                    .contains("PLANNED").doesNotContainPattern(STEERS).doesNotContainPattern("(?m)^root");
+        }
+    }
+
+    @Test
+    void aSidecarWithoutJobsIsReportedAsTooOld() throws IOException {
+        try (HostileSidecar sidecar = new HostileSidecar(HOSTILE, true)) {
+            Run run = Run.of("job", "run", "a", "--schedule", "@daily", "--endpoint", sidecar.address(), "--",
+                    "true");
+            assertThat(run.status()).isEqualTo(69);
+            assertThat(run.err()).contains("too old for jobs");
         }
     }
 

@@ -118,7 +118,12 @@ final class ManyTeamsScenario extends InstalledScenario {
             assertThat(type(log)).doesNotContain("FAULT");
         }
 
-        new PluginSteps(terminal(), cluster).showTheTeams(STAYING, REMOVED);
+        List<String> job = new Page(Terminal.TREE.resolve("docs/use/jobs.md")).commandsAfter("## Try it");
+        type(job.getFirst());
+        PluginSteps plugin = new PluginSteps(terminal(), cluster);
+        plugin.showTheTeams(STAYING, REMOVED);
+        plugin.showTheJob(STAYING, "billing/report", "report");
+        job.subList(1, job.size()).forEach(this::type);
 
         List<String> rights = page.commandsAfter("## Check the rights");
         type(rights.get(0));

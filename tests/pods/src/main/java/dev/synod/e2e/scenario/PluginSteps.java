@@ -56,6 +56,12 @@ record PluginSteps(Terminal terminal, ClusterUnderTest cluster) {
                 "(?m)^default +common/stock +" + worker + " .* 1: (?!\\1/)" + worker + "$");
     }
 
+    /** Waits for two successful runs of a job by the pods of a Deployment. */
+    void showTheJob(String team, String job, String deployment) {
+        String row = "default +%s .* ok .* succeeded +%s-\\S+ +[0-9.]+ m?s\n".formatted(job, deployment);
+        awaitOutput("kubectl synod jobs --runs 10 -n " + team, "(%s(?s:.*)){2}".formatted(row));
+    }
+
     /** Repeats a command, because the workload does not hold its locks all the time. */
     private void awaitOutput(String line, String... patterns) {
         Waiting.until("the expected output of " + line, PATIENCE, () -> {

@@ -1,0 +1,41 @@
+# A Deployment whose replicas share a scheduled job (docs/use/jobs.md). It needs platform.yaml and billing.yaml. The
+# rule for the prefix billing/ also covers the job.
+#
+#   kubectl -n billing logs -l app=report -c app --prefix
+#   kubectl -n billing exec deployment/report -c app -- synodctl job show billing/report
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: report
+  namespace: billing
+spec:
+  replicas: 2
+  selector:
+    matchLabels:
+      app: report
+  template:
+    metadata:
+      labels:
+        app: report
+        synod.dev/inject: shared
+    spec:
+      securityContext:
+        runAsNonRoot: true
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+        - name: app
+          image: synod/sidecar:0.4.0-SNAPSHOT # replace this by the image of your application, with synodctl
+          command: [synodctl, job, run, billing/report, --schedule, "@every 5s", --]
+          args: [synodctl, kv, put, billing/reported, "yes"]
+          resources:
+            requests:
+              cpu: 50m
+              memory: 128Mi
+            limits:
+              memory: 256Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]

@@ -1,0 +1,24 @@
+package dev.synod.cli.job;
+
+import dev.synod.admin.output.Output;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/** The commands for scheduled jobs. */
+@Command(name = "job",
+        description = "Run a command on a schedule, on one replica; list, show and delete jobs.",
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = {JobRunCommand.class, JobList.class, JobShow.class, JobDelete.class},
+        footer = {"", "Examples:",
+            "  synodctl job run report --schedule '0 3 * * *' -- ./report.sh",
+            "  synodctl job list",
+            "  synodctl job show report"})
+public final class JobCommand implements Runnable {
+    @Spec CommandSpec spec = CommandSpec.create();
+
+    @Override
+    public void run() {
+        Output.help(spec);
+    }
+}

@@ -1,0 +1,213 @@
+package dev.synod.cli.job;
+
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
+import dev.synod.admin.failure.Unanswered;
+import dev.synod.cli.child.GuardedChild;
+import dev.synod.cli.child.ReleaseOnExit;
+import dev.synod.cli.child.UserCommand;
+import dev.synod.cli.command.Notices;
+import dev.synod.cli.command.Spans;
+import dev.synod.cli.sidecar.ClientOptions;
+import dev.synod.cli.sidecar.SidecarOptions;
+import dev.synod.client.Coordination;
+import dev.synod.client.CoordinationException;
+import dev.synod.client.Job;
+import dev.synod.client.Run;
+import dev.synod.client.Run.Outcome;
+import dev.synod.coordination.v1.ErrorReason;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Runs a command for each planned time of a job that this client gets. */
+@Command(name = "run",
+        customSynopsis = "synodctl job run [OPTION]... NAME --schedule SCHEDULE -- COMMAND [ARGUMENT]...",
+        description = {"Run a command at planned times, on one of all replicas.",
+            "",
+            """
+                    Start this in every replica. Each planned time starts at most once, and runs do not \
+                    overlap. The command finds the name of the job in SYNOD_JOB_NAME, the planned time in \
+                    SYNOD_PLANNED_TIME (such as 2027-01-04T03:00:00Z), the number of the attempt in \
+                    SYNOD_JOB_ATTEMPT, and the fencing token in SYNOD_FENCING_TOKEN. A run succeeds if the \
+                    command exits with 0. After any run, synodctl waits for the next one.""",
+            "",
+            """
+                    A run holds the lock NAME until the command and all processes that it started have \
+                    ended. If the lock cannot be renewed in time, they are asked to end (TERM), and killed \
+                    (KILL) before another run can start. The run is then recorded as lost.""",
+            ""},
+        exitCodeListHeading = "Exit status:%n",
+        exitCodeList = {
+            "any:with --once, the exit status of the command, or 0 if no run was due",
+            "64:the schedule or another setting is invalid, or the command cannot be started",
+            "69:no sidecar answers at the start; with --once, also if the cluster has no quorum",
+            "76:with --once, the run was lost, and the command was stopped"},
+        footer = {"", "Examples:",
+            "  synodctl job run report --schedule '0 3 * * *' --zone Europe/Berlin -- ./report.sh",
+            "  synodctl job run sync --schedule '@every 5m' --attempts 3 -- ./sync.sh",
+            "  synodctl job run report --schedule @daily --once -- ./report.sh       # in a CronJob"})
+final class JobRunCommand implements Callable<Integer> {
+    private static final long POLL_MILLIS = 20;
+
+    @Spec CommandSpec spec = CommandSpec.create();
+
+    @Mixin private SidecarOptions options = new SidecarOptions();
+
+    @Mixin private ClientOptions client = new ClientOptions();
+
+    // spotless:off
+    @Parameters(index = "0", paramLabel = "NAME", description = "The name of the job.")
+    private String name = "";
+
+    @Parameters(index = "1..*", arity = "0..*", paramLabel = "COMMAND",
+            description = "The command to run and its arguments, after --.")
+    private List<String> command = new ArrayList<>();
+
+    @Option(names = "--schedule", paramLabel = "SCHEDULE", required = true,
+            description = """
+                    The five fields of a CronJob, such as '0 3 * * *'; a word such as @daily; or an \
+                    interval, such as '@every 5m'.""")
+    private String schedule = "";
+
+    @Option(names = "--zone", paramLabel = "ZONE",
+            description = "The time zone of the schedule, such as Europe/Berlin; default UTC.")
+    private String zone = "";
+
+    @Option(names = "--catch-up", paramLabel = "DURATION", converter = Spans.class,
+            description = """
+                    How late a run may start; an older time is recorded as missed. Default 1h, or the length \
+                    of the interval.""")
+    private @Nullable Duration catchUp;
+
+    @Option(names = "--attempts", paramLabel = "N", defaultValue = "1",
+            description = """
+                    Start a planned time up to N times if its runs are lost; default ${DEFAULT-VALUE}. A \
+                    failed run is not repeated.""")
+    private int attempts;
+
+    @Option(names = "--once",
+            description = "Run the command only if a planned time is due now, and then exit.")
+    private boolean once;
+    // spotless:on
+
+    @Override
+    public Integer call() throws InterruptedException {
+        if (command.isEmpty()) {
+            throw new CommandException(ExitStatus.USAGE, """
+                    there is no command to run: write it after --, as in synodctl job run %s --schedule \
+                    @daily -- ./job.sh; see synodctl job run --help"""
+                    .formatted(name));
+        }
+        UserCommand.check(command); // now, and not at the first planned time
+        try (ReleaseOnExit exit = new ReleaseOnExit();
+                Notices.OfClient _ = new Notices.OfClient(spec);
+                Coordination coordination = client.withoutSession(options)) {
+            Job job = ClientOptions.checked(() -> job(coordination));
+            while (true) {
+                Optional<Run> due = next(job);
+                if (due.isEmpty()) {
+                    say("no run of the job %s is due, or another client has it".formatted(name));
+                    return ExitStatus.OK.status();
+                }
+                OptionalInt status = perform(due.get(), exit);
+                if (once && status.isPresent()) {
+                    return status.getAsInt();
+                }
+                exit.waitsAgain();
+            }
+        }
+    }
+
+    private Job job(Coordination coordination) {
+        Job job = coordination.job(name, schedule).zone(zone).attempts(attempts);
+        return catchUp == null ? job : job.catchUp(catchUp);
+    }
+
+    private Optional<Run> next(Job job) throws InterruptedException {
+        try {
+            return once ? job.dueRun() : Optional.of(job.awaitRun());
+        } catch (CoordinationException e) {
+            if (e.reason() == ErrorReason.ERROR_REASON_SIDECAR_UNAVAILABLE) {
+                throw new CommandException(ExitStatus.UNAVAILABLE, Unanswered.ofSidecar(options.endpoint())
+                        .silent("tried for " + Spans.text(options.timeout())), e);
+            }
+            throw e.status() == Status.Code.UNIMPLEMENTED // the sidecar is too old
+                    ? new CommandException(ExitStatus.UNAVAILABLE, String.valueOf(e.getMessage()), e)
+                    : e;
+        }
+    }
+
+    /**
+     * Runs the command, and records the outcome.
+     *
+     * @return the exit status for {@code --once}; empty if the command was not started
+     */
+    private OptionalInt perform(Run run, ReleaseOnExit exit) throws InterruptedException {
+        GuardedChild child = new GuardedChild(command, Map.of(
+                "SYNOD_JOB_NAME", name,
+                "SYNOD_PLANNED_TIME", run.planned().toString(),
+                "SYNOD_JOB_ATTEMPT", Integer.toString(run.attempt()),
+                "SYNOD_FENCING_TOKEN", run.fencingToken().toString()), client.ttl(), run::guaranteedFor,
+                this::say);
+        run.onLost(loss -> child.checkGuarantee());
+        Outcome outcome = Outcome.LOST;
+        try {
+            if (!isGuaranteed(run)) {
+                return OptionalInt.empty();
+            }
+            say("%s starts, with the token %s".formatted(run, run.fencingToken()));
+            OptionalInt status = child.run(exit);
+            if (status.isEmpty()) {
+                say("%s was lost, and the command was stopped: %s"
+                        .formatted(run, GuardedChild.whyEnded(run::ensureHeld)));
+                return OptionalInt.of(ExitStatus.LOST.status());
+            }
+            if (status.getAsInt() == 0) {
+                outcome = Outcome.SUCCEEDED;
+                say(run + " has succeeded");
+            } else if (exit.isAsked()) { // as in a rollout; --attempts repeats the run
+                say(run + " was lost, because synodctl was asked to end");
+            } else {
+                outcome = Outcome.FAILED;
+                say("%s has failed with the exit status %s".formatted(run, status.getAsInt()));
+            }
+            return status;
+        } finally {
+            // NOT_STARTED for a command that has started would let its planned time start twice.
+            if (!run.end(child.hasStarted() ? outcome : Outcome.NOT_STARTED) && outcome != Outcome.LOST) {
+                say("the cluster has not confirmed this outcome, and may record the run as lost");
+            }
+        }
+    }
+
+    /**
+     * Waits until the guarantee has been renewed, or the run is lost. On the rest of an old guarantee, the
+     * command would be stopped at once, and its planned time would be used up.
+     */
+    private boolean isGuaranteed(Run run) throws InterruptedException {
+        while (run.guaranteedFor().compareTo(client.ttl().dividedBy(2)) <= 0) {
+            if (!run.isHeld()) {
+                return false;
+            }
+            Thread.sleep(POLL_MILLIS);
+        }
+        return true;
+    }
+
+    private void say(String message) {
+        Notices.of(spec).accept(message);
+    }
+}

@@ -1,0 +1,48 @@
+package dev.synod.cli.job;
+
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
+import dev.synod.admin.output.OutputOption;
+import dev.synod.cli.sidecar.Sidecar;
+import dev.synod.cli.sidecar.SidecarOptions;
+import dev.synod.coordination.v1.Job;
+import dev.synod.coordination.v1.ListJobsRequest;
+import dev.synod.coordination.v1.ListJobsResponse;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** Shows one job. */
+@Command(name = "show",
+        description = "Show the settings and the state of a job, and its last ten runs.",
+        exitCodeListHeading = "Exit status:%n",
+        exitCodeList = {"0:the job exists", "1:there is no such job"},
+        footer = {"", "Examples:",
+            "  synodctl job show report",
+            "  synodctl job show report -o json"})
+final class JobShow implements Callable<Integer> {
+    @Mixin private SidecarOptions options = new SidecarOptions();
+
+    @Mixin private OutputOption output = new OutputOption();
+
+    // spotless:off
+    @Parameters(paramLabel = "NAME", description = "The name of the job.")
+    private String name = "";
+    // spotless:on
+
+    @Override
+    public Integer call() {
+        ListJobsResponse response;
+        try (Sidecar sidecar = options.open()) {
+            response = sidecar.jobs().listJobs(ListJobsRequest.newBuilder()
+                    .setNamespace(options.namespace()).setPrefix(name).setPageSize(1).build());
+        }
+        Job job = response.getJobsList().stream().filter(each -> each.getSpec().getName().equals(name))
+                .findAny().orElseThrow(() -> new CommandException(ExitStatus.NO,
+                        "there is no job %s in the namespace %s; see synodctl job list"
+                                .formatted(name, options.namespace())));
+        output.print(JobViews.tree(job).with("revision", response.getRevision()), () -> JobViews.text(job));
+        return ExitStatus.OK.status();
+    }
+}

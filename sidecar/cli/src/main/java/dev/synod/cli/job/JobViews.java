@@ -1,0 +1,125 @@
+package dev.synod.cli.job;
+
+import com.google.protobuf.Timestamp;
+import dev.synod.admin.output.Printable;
+import dev.synod.admin.output.Table;
+import dev.synod.admin.output.Tree;
+import dev.synod.cli.command.Spans;
+import dev.synod.cli.sidecar.Claims;
+import dev.synod.coordination.v1.Job;
+import dev.synod.coordination.v1.JobRun;
+import dev.synod.coordination.v1.JobSpec;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Shows jobs as text, and as trees for JSON, YAML and the live page. All times are in UTC. */
+public final class JobViews {
+    private JobViews() {}
+
+    /** The columns for {@link #addRows}, after those that name a job. */
+    public static String[] columns(String... names) {
+        return Stream.concat(Stream.of(names),
+                Stream.of("schedule", "state", "next", "last", "outcome", "pod", "duration"))
+                .toArray(String[]::new);
+    }
+
+    /** Adds a row for each of the last runs of a job, and one row if it has none. */
+    public static void addRows(Table table, List<String> names, Job job, int runsMax) {
+        List<String> cells = new ArrayList<>(names);
+        cells.addAll(List.of(schedule(job.getSpec()), state(job), job.hasNext() ? time(job.getNext()) : ""));
+        if (job.getRunsCount() == 0) {
+            table.row(Stream.concat(cells.stream(), Stream.of("", "", "", "")).toArray());
+        }
+        job.getRunsList().stream().limit(runsMax).forEach(run -> table.row(Stream.concat(cells.stream(),
+                Stream.of(time(run.getPlanned()), outcome(run), run.getIdentity(), duration(run)))
+                .toArray()));
+    }
+
+    /** The settings and the state of a job, and a table of its runs. */
+    static String text(Job job) {
+        JobSpec spec = job.getSpec();
+        String state = "job       %s\nstate     %s%s\n"
+                .formatted(Printable.line(spec.getName()), state(job), advice(job));
+        if (!job.hasNext()) {
+            return state;
+        }
+        Table runs = new Table("planned", "outcome", "pod", "started", "duration", "attempt", "token");
+        for (JobRun run : job.getRunsList()) {
+            if (run.hasStarted()) {
+                runs.row(time(run.getPlanned()), outcome(run), run.getIdentity(), time(run.getStarted()),
+                        duration(run), run.getAttempt(), run.getFencingToken());
+            } else {
+                String last = run.getLastMissed().equals(run.getPlanned())
+                        ? ""
+                        : " until " + time(run.getLastMissed());
+                runs.row(time(run.getPlanned()), outcome(run) + last, "", "", "", "", "");
+            }
+        }
+        return state + "schedule  %s\nnext      %s\ncatch-up  %s\nattempts  %s\n\n%s".formatted(
+                Printable.line(schedule(spec)), time(job.getNext()), Spans.rough(span(spec.getCatchUp())),
+                spec.getAttempts(), job.getRunsCount() == 0 ? "the job has not run yet\n" : runs);
+    }
+
+    private static String advice(Job job) {
+        return switch (job.getState()) {
+            case JOB_STATE_OVERDUE -> ": no replica waits for the job, or a run does not end";
+            case JOB_STATE_AHEAD -> ": a wrong clock has used a future time; correct it, and delete the job";
+            case JOB_STATE_INVALID -> ": the stored value is not the record of a job; delete the job";
+            default -> "";
+        };
+    }
+
+    /** A job with its runs, the newest first. */
+    public static Tree tree(Job job) {
+        JobSpec spec = job.getSpec();
+        return new Tree()
+                .with("name", spec.getName())
+                .with("schedule", spec.getSchedule())
+                .with("zone", spec.getZone())
+                .with("catchUpMillis", span(spec.getCatchUp()).toMillis())
+                .with("attempts", spec.getAttempts())
+                .with("state", state(job))
+                .with("next", job.hasNext() ? time(job.getNext()) : null)
+                .with("runs", job.getRunsList().stream().map(run -> tree(run).fields()).toList());
+    }
+
+    private static Tree tree(JobRun run) {
+        return new Tree()
+                .with("planned", time(run.getPlanned()))
+                .with("lastMissed", run.hasLastMissed() ? time(run.getLastMissed()) : null)
+                .with("outcome", outcome(run))
+                .with("identity", run.getIdentity())
+                .with("started", run.hasStarted() ? time(run.getStarted()) : null)
+                .with("durationMillis", run.hasDuration() ? span(run.getDuration()).toMillis() : null)
+                .with("attempt", run.getAttempt())
+                .with("fencingToken", run.getFencingToken());
+    }
+
+    private static String schedule(JobSpec spec) {
+        boolean isUtc = spec.getZone().isEmpty() || spec.getZone().equals("UTC");
+        return spec.getSchedule() + (isUtc ? "" : " (" + spec.getZone() + ")");
+    }
+
+    private static String state(Job job) {
+        return Claims.word(job.getState(), "JOB_STATE_");
+    }
+
+    private static String outcome(JobRun run) {
+        return Claims.word(run.getOutcome(), "JOB_OUTCOME_");
+    }
+
+    private static String duration(JobRun run) {
+        return run.hasDuration() ? Spans.rough(span(run.getDuration())) : "";
+    }
+
+    private static String time(Timestamp time) {
+        return Instant.ofEpochSecond(time.getSeconds()).toString();
+    }
+
+    private static Duration span(com.google.protobuf.Duration span) {
+        return Duration.ofSeconds(span.getSeconds(), span.getNanos());
+    }
+}

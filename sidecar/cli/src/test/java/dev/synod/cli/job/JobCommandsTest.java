@@ -1,0 +1,320 @@
+package dev.synod.cli.job;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.synod.cli.Main;
+import dev.synod.cli.Run;
+import dev.synod.node.AgentNode;
+import dev.synod.node.LoopbackMember;
+import dev.synod.node.core.Halt;
+import dev.synod.node.core.StartException;
+import dev.synod.node.settings.Setting;
+import dev.synod.testkit.link.LinkProxy;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Runs and shows jobs, through an agent unless a test names the member. */
+@Tag("whole")
+@Timeout(180)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Execution(ExecutionMode.CONCURRENT)
+final class JobCommandsTest {
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    /** With {@code --once}, one time of this schedule is due, and the next one is months away. */
+    private static final String RARELY = "@every 8000h";
+    private static final String OFTEN = "@every 2s";
+
+    @TempDir static Path folder;
+
+    private final List<String> halts = new CopyOnWriteArrayList<>();
+    private final Halt halt = (code, message, cause) -> halts.add(message);
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private LoopbackMember member;
+    private AgentNode agent;
+
+    /** What a command found in its environment, and the id of a process that it started. */
+    private record Start(Instant planned, int attempt, long token, long process) {}
+
+    @BeforeAll
+    void start() throws StartException {
+        member = LoopbackMember.alone(LoopbackMember.settings(folder.resolve("volume"), "member", "127.0.0.1")
+                .with(Setting.NATIVE_SOCKET, folder.resolve("member").toString()), halt);
+        agent = startAgent("agent");
+    }
+
+    private AgentNode startAgent(String name) throws StartException {
+        return AgentNode.start(LoopbackMember.settings(folder.resolve("unused"), name, "127.0.0.1")
+                .with(Setting.FORM, "agent").with(Setting.MEMBERS, member.address(Setting.LISTEN_PEERS))
+                .with(Setting.NATIVE_SOCKET, folder.resolve(name).toString()), halt);
+    }
+
+    @AfterAll
+    void stop() {
+        threads.shutdownNow();
+        threads.close();
+        agent.close();
+        member.close();
+        assertThat(halts).isEmpty();
+    }
+
+    private static String socket(String sidecar) {
+        return "unix://" + folder.resolve(sidecar);
+    }
+
+    private static Run ask(String line) {
+        return Run.of((Object[]) (line + " --endpoint " + socket("agent")).split(" ", -1));
+    }
+
+    private static List<String> line(String endpoint, String job, String schedule, String options,
+            String... command) {
+        List<String> words = new ArrayList<>(List.of("job", "run", job, "--schedule", schedule, "--timeout",
+                "60s", "--endpoint", endpoint));
+        words.addAll(List.of((options + " --").split(" ", -1)));
+        words.addAll(List.of(command));
+        return words;
+    }
+
+    /** Runs a script, in which {@code note PROCESS} records a {@link Start}. */
+    private static List<String> script(String endpoint, String job, String schedule, String options,
+            String script) {
+        return line(endpoint, job, schedule, options, "sh", "-c", """
+                note() {
+                    echo $SYNOD_PLANNED_TIME $SYNOD_JOB_ATTEMPT $SYNOD_FENCING_TOKEN $1 \
+                        >>%s/$SYNOD_JOB_NAME.log
+                }
+                %s""".formatted(folder, script));
+    }
+
+    private static Run run(List<String> line) {
+        return Run.of(line.toArray());
+    }
+
+    private static Run once(String job, String options, String script) {
+        return run(script(socket("agent"), job, RARELY, "--once " + options, script));
+    }
+
+    private static List<Start> starts(String job) throws IOException {
+        Path log = folder.resolve(job + ".log");
+        return !Files.exists(log)
+                ? List.of()
+                : Files.readAllLines(log).stream().map(line -> line.split(" ", -1))
+                        .map(words -> new Start(Instant.parse(words[0]), Integer.parseInt(words[1]),
+                                Long.parseLong(words[2]), Long.parseLong(words[3])))
+                        .toList();
+    }
+
+    private static List<Start> awaitStarts(String job, int count) {
+        return await().atMost(PATIENCE).until(() -> starts(job), starts -> starts.size() >= count);
+    }
+
+    /** In a container without an init process, an orphan stays a zombie, which has no command. */
+    private static boolean runs(Start start) {
+        return ProcessHandle.of(start.process).flatMap(process -> process.info().command()).isPresent();
+    }
+
+    @Test
+    void replicasStartEachTimeOnceAndContinueAfterFailures() throws IOException {
+        List<Future<Run>> replicas = List.of("member", "agent").stream()
+                .map(sidecar -> threads.submit(() -> run(script(socket(sidecar), "shared", OFTEN,
+                        "--identity pod-" + sidecar, "note $$; exit 3"))))
+                .toList();
+
+        List<Start> starts = awaitStarts("shared", 3);
+
+        assertThat(replicas).noneMatch(Future::isDone);
+        replicas.forEach(replica -> assertThat(replica.cancel(true)).isTrue());
+        assertThat(starts).extracting(Start::planned).isSorted().doesNotHaveDuplicates()
+                .allMatch(planned -> planned.getEpochSecond() % 2 == 0);
+        assertThat(starts).extracting(Start::token).isSorted().doesNotHaveDuplicates();
+        assertThat(ask("job show shared").out()).containsPattern(
+                "(?m)^%s +failed +pod-(member|agent) .* 1 +%s$".formatted(starts.getFirst().planned,
+                        starts.getFirst().token));
+    }
+
+    @Test
+    void onceExitsWithTheStatusOfTheCommandAndThenFindsNothingDue() throws IOException {
+        Run first = once("once", "--attempts 3", "note $$; exit 7");
+        Run second = once("once", "--attempts 3", "note $$; exit 7");
+
+        assertThat(first.status()).as(first.err()).isEqualTo(7);
+        assertThat(first.err()).contains("has failed with the exit status 7");
+        assertThat(second.status()).isZero();
+        assertThat(second.err()).contains("no run of the job once is due");
+        assertThat(starts("once")).hasSize(1);
+    }
+
+    @Test
+    void aJobIsListedShownAndDeleted() {
+        Run run = run(line(socket("agent"), "team/report", "0 3 1 jan *",
+                "--once --zone Europe/Berlin --catch-up 8784h --attempts 2 --identity web-0", "true"));
+        assertThat(run.status()).as(run.err()).isZero();
+
+        String planned = "\\d{4}-01-01T02:00:00Z";
+        assertThat(ask("job list team/").out()).hasLineCount(2).containsPattern(
+                "team/report +0 3 1 jan \\* \\(Europe/Berlin\\) +ok +%s +%s +succeeded +web-0 +\\S+ m?s"
+                        .formatted(planned, planned));
+        assertThat(ask("job show team/report").out()).contains("state     ok", "catch-up  366 d",
+                "attempts  2");
+        assertThat(ask("job show team/report -o json").out()).contains("\"outcome\": \"succeeded\"",
+                "\"identity\": \"web-0\"", "\"lastMissed\": null");
+        assertThat(ask("job list team/ -o yaml").out()).contains("zone: Europe/Berlin");
+        assertThat(ask("job show team/rep").status()).isEqualTo(1);
+        assertThat(ask("job show team/report -n other").status()).isEqualTo(1);
+
+        assertThat(ask("job delete team/report").status()).isZero();
+        assertThat(ask("job delete team/report").status()).isEqualTo(1);
+        assertThat(ask("job list team/").out()).hasLineCount(1);
+    }
+
+    @Test
+    void aForeignValueIsShownAsInvalid() {
+        assertThat(ask("kv put synod-jobs/foreign text").status()).isZero();
+
+        assertThat(ask("job list foreign").out()).containsPattern("foreign +- +invalid +-");
+        assertThat(ask("job show foreign").out()).contains("delete the job");
+        assertThat(once("foreign", "--attempts 1", "exit 0").status()).isEqualTo(1);
+    }
+
+    @Test
+    void aBrokenRunIsKilledAndRepeatedWithAGreaterToken() throws Exception {
+        Future<Run> first = threads.submit(() -> once("broken", "--attempts 2", "sleep 600 & note $!; wait"));
+        Start start = awaitStarts("broken", 1).getFirst();
+        assertThat(ask("job list broken").out()).contains("running");
+
+        assertThat(ask("lock break broken --reason stuck").status()).isZero();
+
+        assertThat(first.get().status()).isEqualTo(76);
+        assertThat(first.get().err()).contains("was lost, and the command was stopped", "stuck");
+        assertThat(runs(start)).isFalse();
+        assertThat(once("broken", "--attempts 2", "note $$").status()).isZero();
+        Start again = starts("broken").getLast();
+        assertThat(again.planned).isEqualTo(start.planned);
+        assertThat(again.attempt).isEqualTo(2);
+        assertThat(again.token).isGreaterThan(start.token);
+    }
+
+    @Test
+    void aCommandThatIgnoresTermIsKilledBeforeAnotherReplicaRepeatsItsRun() throws Exception {
+        try (LinkProxy proxy = new LinkProxy(agent.ports().ofNative())) {
+            Future<Run> first = threads.submit(() -> run(script("127.0.0.1:" + proxy.port(), "cut", RARELY,
+                    "--once --attempts 2 --ttl 4s", "trap '' TERM; note $$; exec sleep 600")));
+            Start start = awaitStarts("cut", 1).getFirst();
+
+            proxy.drop(LinkProxy.Ends.NONE);
+
+            Run next = await().atMost(PATIENCE).until(
+                    () -> once("cut", "--attempts 2", "kill -0 " + start.process + " 2>&- && exit 9; exit 8"),
+                    ended -> ended.status() != 0);
+            assertThat(next.status()).as(next.err()).isEqualTo(8);
+            proxy.heal();
+            assertThat(first.get().status()).isEqualTo(76);
+        }
+    }
+
+    @Test
+    void theLoopStopsItsCommandAndContinuesWhenItsAgentIsRestarted() throws Exception {
+        Thread loop = Thread.ofPlatform().daemon().unstarted(() -> run(
+                script(socket("restarted"), "restart", OFTEN, "--ttl 10s", "sleep 600 & note $!; wait")));
+        Start start;
+        try (AgentNode _ = startAgent("restarted")) {
+            loop.start();
+            start = awaitStarts("restart", 1).getFirst();
+        }
+        await().atMost(PATIENCE).until(() -> !runs(start));
+
+        try (AgentNode _ = startAgent("restarted")) {
+            assertThat(awaitStarts("restart", 2).getLast().planned).isAfter(start.planned);
+            assertThat(ask("job show restart").out()).containsPattern("(?m)^" + start.planned + " +lost ");
+            loop.interrupt();
+            loop.join();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"143, lost", "0, succeeded"})
+    void termEndsTheCommandAndRecordsItsOutcome(int status, String outcome) throws Exception {
+        String job = "term-" + status;
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC", "-cp", System.getProperty("java.class.path"), Main.class.getName()));
+        command.addAll(script(socket("agent"), job, OFTEN, "--ttl 1m",
+                "trap 'exit %s' TERM; sleep 600 & note $!; wait".formatted(status)));
+        Process replica = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+        try {
+            Start start = awaitStarts(job, 1).getFirst();
+
+            replica.destroy();
+
+            assertThat(replica.waitFor()).isEqualTo(143);
+            assertThat(runs(start)).isFalse();
+            assertThat(starts(job)).hasSize(1);
+            await().atMost(PATIENCE).untilAsserted(() -> assertThat(ask("job show " + job).out())
+                    .containsPattern("(?m)^%s +%s ".formatted(start.planned, outcome)));
+        } finally {
+            replica.destroyForcibly();
+        }
+    }
+
+    @Test
+    void aMissingProgramIsReportedBeforeAnyTimeIsDue() {
+        for (String program : List.of("no-such-program", "./no-such-program", folder.toString())) {
+            Run run = run(line(socket("agent"), "missing", RARELY, "--attempts 1", program));
+
+            assertThat(run.status()).isEqualTo(64);
+            assertThat(run.err()).contains("'" + program + "' is not an executable file");
+        }
+    }
+
+    @Test
+    void aCommandThatCannotStartLeavesItsTimeToAnotherReplica() throws IOException {
+        Path program = Files.writeString(folder.resolve("program"), "#!/no/such/shell\n");
+        Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
+
+        Run run = run(line(socket("agent"), "unstarted", RARELY, "--once", program.toString()));
+
+        assertThat(run.status()).isEqualTo(64);
+        assertThat(run.err()).contains("the command cannot be run");
+        assertThat(once("unstarted", "--attempts 1", "exit 7").status()).isEqualTo(7);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a, 0 0 3 * * *, --attempts 1, five", "a, @daily, --zone Mars/Olympus, Mars/Olympus",
+        "a, @daily, --attempts 101, 101", "a, @daily, --catch-up 1s, catch", "a:b, @daily, --once, a:b"})
+    void anInvalidSettingIsAnErrorOfUsage(String job, String schedule, String options, String named) {
+        Run run = run(line(socket("agent"), job, schedule, options, "true"));
+
+        assertThat(run.status()).as(run.err()).isEqualTo(64);
+        assertThat(run.err()).contains(named);
+    }
+
+    @Test
+    void aSidecarThatHasNeverAnsweredIsReported() {
+        Run run = Run.of("job", "run", "a", "--schedule", RARELY, "--timeout", "200ms", "--endpoint",
+                "127.0.0.1:" + Run.freePort(), "--", "true");
+
+        assertThat(run.status()).isEqualTo(69);
+        assertThat(run.err()).contains("does not answer", "--endpoint");
+    }
+}
