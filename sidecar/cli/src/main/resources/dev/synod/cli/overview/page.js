@@ -1,5 +1,5 @@
 // The live page. Clients choose the names that it shows, so all of them become text nodes, and never markup.
-// OverviewViews.java writes these types.
+// OverviewViews.java and JobViews.java write these types.
 
 /**
  * @typedef {{ pod: string, kubernetesNamespace: string, identity: string, sessionId: number,
@@ -14,15 +14,19 @@
  * @typedef {{ sessionId: number, identity: string, ttlMillis: number, labels: Record<string, string> }} Session
  * @typedef {Aged & { name: string, kind: string, previous: Client | null, cause: string, next: Client | null,
  *   fencingToken: number }} Handover
+ * @typedef {{ planned: string, lastMissed: string | null, outcome: string, identity: string, started: string | null,
+ *   durationMillis: number | null, attempt: number, fencingToken: number }} Run
+ * @typedef {{ name: string, schedule: string, zone: string, state: string, next: string | null, runs: Run[] }} Job
  * @typedef {{ clusterName: string, revision: number, confirmed: boolean, members: Member[], locks: Entry[],
  *   moreLocks: boolean, elections: Entry[], moreElections: boolean, sessions: Session[], moreSessions: boolean,
- *   sessionsDenied: boolean, handovers: Handover[] }} Overview
+ *   sessionsDenied: boolean, handovers: Handover[], jobs: Job[], moreJobs: boolean }} Overview
  */
 
 const REFRESH_MS = 1000;
 const PATIENCE_MS = 10_000;
 const ROWS_FOLDED = 12;
 const WAITERS_NAMED = 3;
+const RUNS_SHOWN = 3;
 const NAMESPACE_LABEL = "synod.dev/namespace";
 
 /** @type {Record<string, string>} */
@@ -35,6 +39,11 @@ const CAUSES = {
   "session-closed": "closed its session",
   "session-expired": "lost it, because its session expired",
 };
+
+/** Other outcomes of runs and states of jobs are red. @type {Record<string, string>} */
+const COLOURS = { succeeded: "green", running: "blue", missed: "amber" };
+const CLOCK = new Intl.DateTimeFormat("en-GB", {
+  day: "numeric", month: "short", hour: "2-digit", minute: "2-digit", second: "2-digit" });
 
 /** @type {Overview | undefined} */
 let overview;
@@ -138,6 +147,50 @@ function entryRow(entry) {
       ...(entry.queueLength > named.length ? [rest] : [])));
 }
 
+/** A time in the zone of the browser. @param {string} time */
+function moment(time) {
+  const node = element("div", "", CLOCK.format(new Date(time)));
+  node.title = time;
+  return node;
+}
+
+const badge = (/** @type {string} */ word) => element("span", `chip ${COLOURS[word] ?? "red"}`, word);
+
+/** @param {Run} run */
+function outcome(run) {
+  const node = element("div", "", badge(run.outcome), ...(run.attempt > 1 ? [` #${run.attempt}`] : []));
+  node.title = run.lastMissed
+    ? `all times from ${run.planned} to ${run.lastMissed}`
+    : `attempt ${run.attempt}, started ${run.started}, token ${run.fencingToken}`;
+  return node;
+}
+
+/** @param {Run} run */
+function runTime({ durationMillis }) {
+  if (durationMillis === null) return "–";
+  return durationMillis < 1000 ? `${durationMillis} ms` : duration(durationMillis);
+}
+
+/** @param {string} time */
+function distance(time) {
+  const millis = Date.parse(time) - Date.now();
+  return millis < 0 ? `due for ${duration(-millis)}` : `in ${duration(millis)}`;
+}
+
+/** @param {Job} job */
+function jobRow(job) {
+  const runs = job.runs.slice(0, RUNS_SHOWN);
+  return element("tr", "",
+    element("td", "", element("div", "", name(job.name), ...(job.state === "ok" ? [] : [" ", badge(job.state)])),
+      element("div", "faint", job.schedule, ["", "UTC"].includes(job.zone) ? "" : ` (${job.zone})`)),
+    element("td", "", ...(job.next ? [moment(job.next), element("div", "faint", distance(job.next))] : [])),
+    element("td", "faint", ...(runs.length ? runs.map((run) => moment(run.planned)) : ["none yet"])),
+    element("td", "", ...runs.map(outcome)),
+    element("td", "", ...runs.map((run) =>
+      Object.assign(element("div", "", run.identity || "–"), { title: printable(run.identity) }))),
+    element("td", "", ...runs.map((run) => element("div", "", runTime(run)))));
+}
+
 /** @param {Session} session @param {Map<number, number>} holds @param {Map<number, number>} waits */
 function sessionRow({ sessionId, identity, ttlMillis, labels }, holds, waits) {
   const { [NAMESPACE_LABEL]: namespace, ...own } = labels;
@@ -149,14 +202,15 @@ function sessionRow({ sessionId, identity, ttlMillis, labels }, holds, waits) {
     element("td", "", ...Object.entries(own).map(([key, value]) => element("span", "chip", `${key}=${value}`))));
 }
 
+const isLoss = (/** @type {Handover} */ { cause }) => cause === "session-expired" || cause === "broken";
+
 /** @param {Handover} handover */
 function handoverItem(handover) {
   const { previous, next, cause } = handover;
   const steps = [];
   if (previous) steps.push(`${podName(previous)} ${CAUSES[cause] ?? "lost it"}`);
   if (next) steps.push(`${podName(next)} ${handover.kind === "lock" ? "acquired it" : "was elected"}`);
-  const lost = cause === "session-expired" || cause === "broken";
-  const colour = lost ? "red" : handover.kind === "election" ? "blue" : next ? "green" : "faint";
+  const colour = isLoss(handover) ? "red" : handover.kind === "election" ? "blue" : next ? "green" : "faint";
   const item = element("li", "", element("span", `dot ${colour}`), name(handover.name),
     element("span", "when faint", `${age(handover)} ago`), element("span", "what faint", steps.join("; ")));
   item.title = `${handover.kind}, token ${handover.fencingToken}`;
@@ -230,6 +284,12 @@ function show() {
   write("#revision", `revision ${revision}`);
   const answering = members.find((member) => member.answering);
   update(find("#members"), members.map((member) => memberCard(member, answering)));
+  section("jobs", overview.jobs.toSorted((one, other) => Number(one.state === "ok") - Number(other.state === "ok")), {
+    words: (job) => [job.name, job.state, ...job.runs.map((run) => run.identity)],
+    row: jobRow,
+    empty: "There is no job.",
+    more: overview.moreJobs,
+  });
   entrySection("locks", locks, overview.moreLocks, "No lock is held.", revision);
   entrySection("elections", elections, overview.moreElections, "No election has a candidate.", revision);
   const holds = countBySession([...locks, ...elections].flatMap((entry) => entry.holders));
@@ -242,7 +302,9 @@ function show() {
     empty: overview.sessionsDenied ? "This client needs the right to administer to see them." : "No session is open.",
     more: overview.moreSessions,
   });
-  section("handovers", overview.handovers, {
+  // All replicas of a job take its lock at each planned time, which would hide the other handovers.
+  const jobs = new Set(overview.jobs.map((job) => job.name));
+  section("handovers", overview.handovers.filter((it) => it.kind !== "lock" || !jobs.has(it.name) || isLoss(it)), {
     words: (handover) => [handover.name, handover.cause, wordsOf(handover.previous), wordsOf(handover.next)],
     row: handoverItem,
     empty: "The answering member has seen none.",
