@@ -191,6 +191,7 @@ final class Application implements ClaimSession {
         Long sent = sentNanos.remove(sequence);
         if (sent != null) {
             guaranteedUntilNanos = Math.max(guaranteedUntilNanos, sent + nanos);
+            workers.forEach(worker -> worker.gate().guaranteed());
             oracle.relies(this);
         }
     }

@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares what applications were told with the chosen log: no session ends within its guarantee, no two
- * workers rely on one grant at the same time (P2), no claim stays without its worker, a write takes effect at
- * most once, and an error without {@code maybe_applied} means that it never does.
+ * workers rely on one grant at the same time (P2), no gate forwards after its grant, no claim stays without
+ * its worker, a write takes effect at most once, and an error without {@code maybe_applied} means that it
+ * never does.
  */
 final class PromiseOracle implements Oracle {
     /** The lock, the election, and the key that all applications write, each time with a unique tag. */
@@ -106,6 +107,9 @@ final class PromiseOracle implements Oracle {
             throw new Violation("P2", holder + " relies on token " + holder.heldToken() + " while " + rival
                     + " relies on token " + rival.heldToken());
         }
+        if (rival != holder && rival.domain() == holder.domain() && rival.gate().forwards()) {
+            throw new Violation("gate", "the gate of " + rival + " forwards while " + holder + " leads");
+        }
     }
 
     /**
@@ -148,6 +152,10 @@ final class PromiseOracle implements Oracle {
         if (ended.contains(application.session()) && application.reliesForNanos() > 0) {
             throw new Violation("early-end", "session " + application.session() + " has ended, but "
                     + application.pod() + " relies on it for " + application.reliesForNanos() + " ns more");
+        }
+        if (ended.contains(application.session())
+                && application.workers().stream().anyMatch(worker -> worker.gate().forwards())) {
+            throw new Violation("gate", "the gate of " + application.pod() + " forwards after its session");
         }
     }
 

@@ -31,6 +31,7 @@ final class Worker implements ClaimOwner {
     private final Domain domain;
     private final Claimant claimant;
     private final Claim claim;
+    private final GateModel gate;
     private boolean isWaiting;
     private boolean isIdle = true;
     private long requests;
@@ -44,6 +45,7 @@ final class Worker implements ClaimOwner {
         this.claimant = new Claimant(application.session(), name);
         this.claim =
                 domain == Domain.LOCK ? Claim.toLock(application, this) : Claim.toLead(application, this);
+        this.gate = new GateModel(application);
         workLater();
     }
 
@@ -78,6 +80,11 @@ final class Worker implements ClaimOwner {
         return application.reliesForNanos() > 0 ? token : 0;
     }
 
+    /** It stays closed unless this worker is a candidate. */
+    GateModel gate() {
+        return gate;
+    }
+
     void reattached() {
         claim.reattached();
     }
@@ -101,6 +108,7 @@ final class Worker implements ClaimOwner {
             isWaiting = true;
             isIdle = false;
             requests++;
+            gate.campaigns(domain == Domain.ELECTION);
             long limitNanos = pods.random().chance(0.3) ? 0 : pods.random().below(2_000 * MILLISECOND_NANOS);
             claim.request(pods.random().chance(0.5) ? Claim.UNLIMITED : limitNanos);
         }
@@ -110,6 +118,7 @@ final class Worker implements ClaimOwner {
     private void withdraw() {
         token = 0;
         isWaiting = false;
+        gate.campaigns(false);
         claim.withdraw();
     }
 
@@ -160,6 +169,7 @@ final class Worker implements ClaimOwner {
         }
         token = granted;
         isWaiting = false;
+        gate.granted();
         oracle.relies(application);
         if (pods.outside().isHealed()) {
             withdraw();

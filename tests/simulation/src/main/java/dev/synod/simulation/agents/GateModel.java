@@ -1,0 +1,54 @@
+package dev.synod.simulation.agents;
+
+import dev.synod.agent.Candidate;
+import dev.synod.member.Moment;
+
+/**
+ * A gate with the production {@link Candidate}, which follows the campaigns of a {@link Worker}. Its checks
+ * succeed while the worker wants to lead. It has no timers, so it learns nothing while its pod is paused or
+ * isolated, and its permit must end by itself.
+ */
+final class GateModel {
+    private static final int CHECKS = 3;
+
+    private final Application application;
+    private final Candidate candidate;
+
+    GateModel(Application application) {
+        this.application = application;
+        this.candidate = new Candidate(application.ttlNanos());
+    }
+
+    /** The worker begins or ends a campaign. */
+    void campaigns(boolean wanted) {
+        for (int i = 0; i < CHECKS; i++) {
+            candidate.checked(wanted);
+        }
+        if (candidate.advance(now()) == Candidate.Step.LEAVE) {
+            candidate.left();
+        }
+        guaranteed();
+    }
+
+    void granted() {
+        candidate.granted();
+        guaranteed();
+    }
+
+    /** Passes on the present guarantee of the application. */
+    void guaranteed() {
+        candidate.guaranteed(now(), application.reliesForNanos(), now());
+        if (!candidate.isOutside() && candidate.advance(now()) == Candidate.Step.LEAVE) {
+            candidate.left();
+        }
+    }
+
+    /** Whether a write would pass at this moment. */
+    boolean forwards() {
+        return application.pod().isAlive() && candidate.permit().allows(now());
+    }
+
+    private Moment now() {
+        return new Moment(application.nowNanos(), Moment.UNKNOWN);
+    }
+}
