@@ -13,6 +13,7 @@ import dev.synod.node.settings.Settings;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
@@ -26,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -44,7 +46,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * waits, so that each handover is a deliberate one.
  */
 @Tag("whole")
-@Timeout(300)
+@Timeout(420)
 @Execution(ExecutionMode.CONCURRENT)
 final class LeaderGateTest {
     private static final String LOOPBACK = "127.0.0.1";
@@ -60,7 +62,8 @@ final class LeaderGateTest {
 
     private record Pod(AgentNode agent, GatedApplication application) {
         InetSocketAddress gate() {
-            return new InetSocketAddress(LOOPBACK, agent.ports().port(Setting.LISTEN_GATE));
+            return new InetSocketAddress(InetAddress.ofLiteral(LOOPBACK),
+                    agent.ports().port(Setting.LISTEN_GATE));
         }
     }
 
@@ -289,6 +292,48 @@ final class LeaderGateTest {
         awaitState(a, "unavailable");
         pause.end();
         awaitState(a, "standby");
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aPausedProcessDoesNotForwardWhatArrivedDuringThePause() throws Exception {
+        startCluster(1, Map.of());
+        GatedApplication application = own(new GatedApplication("a", LOOPBACK));
+        // No other test has this address, so its port is free.
+        String host = "127.1.%s.%s".formatted(ThreadLocalRandom.current().nextInt(256),
+                ThreadLocalRandom.current().nextInt(1, 255));
+        Process process = new ProcessBuilder(ProcessHandle.current().info().command().orElseThrow(),
+                "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", System.getProperty("java.class.path"),
+                Main.class.getName(), "--form=agent", "--insecure-peers", "--member-name=a", "--pod-uid=a",
+                "--members=127.0.0.1:" + cluster.nodes.getFirst().ports().ofPeers(), "--election=" + ELECTION,
+                "--listen-peers=127.0.0.1:0", "--listen-admin=127.0.0.1:0", "--listen-native=127.0.0.1:0",
+                "--listen-http=127.0.0.1:0", "--listen-probes=127.0.0.1:0", "--listen-gate=" + host + ":7405",
+                "--pod-address=127.0.0.1", "--leader-ttl=3s", "--leader-port=" + application.port())
+                .redirectErrorStream(true).redirectOutput(folder.resolve("log").toFile()).start();
+        started.add(() -> process.destroyForcibly().waitFor());
+        // Without an AOT cache, the start alone can take a minute on a busy machine.
+        await().atMost(Cluster.PATIENCE.multipliedBy(3))
+                .untilAsserted(() -> assertThat(folder.resolve("log")).content().contains("started in"));
+        Socket open = connect(new InetSocketAddress(InetAddress.ofLiteral(host), 7_405), "a");
+
+        signal(process, "STOP");
+        connect(successor(0).gate(), "b");
+
+        assertThatThrownBy(() -> {
+            try {
+                send(open, "late");
+            } finally {
+                signal(process, "CONT");
+            }
+            open.getInputStream().read();
+        }).isInstanceOf(SocketException.class);
+        await().until(() -> application.clients.get() == 0);
+        assertThat(application.lines).doesNotContain("late");
+    }
+
+    private static void signal(Process process, String name) throws Exception {
+        assertThat(new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid()).start().waitFor())
+                .isZero();
     }
 
     @Test
