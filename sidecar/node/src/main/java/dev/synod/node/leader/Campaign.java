@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Campaigns for the application of this pod, and opens the gate while it leads. It connects a
@@ -32,6 +33,8 @@ public final class Campaign implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Campaign.class);
     /** How long a stopping pod waits until the cluster has confirmed its resignation. */
     private static final Duration RESIGN_TIME_MAX = Duration.ofSeconds(3);
+    /** As long as Linux waits for a client after a server has closed. */
+    private static final Duration HALF_CLOSED_TIME = Duration.ofMinutes(1);
     private static final long PING_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
     private static final int PINGS_PER_TTL = 10;
     /** Each connection has two sockets, and half of the open files remain for the API. */
@@ -61,7 +64,7 @@ public final class Campaign implements AutoCloseable {
         this.candidate = new Candidate(settings.duration(Setting.LEADER_TTL).toNanos());
         this.gate = new TcpGate(address, LeaderSettings.application(settings),
                 OpenFiles.connections(settings.count(Setting.GATE_CONNECTIONS), OPEN_FILES_PART),
-                () -> permit.allows(now()));
+                HALF_CLOSED_TIME, () -> permit.allows(now()));
         var check = new ApplicationCheck(LeaderSettings.application(settings),
                 settings.text(Setting.LEADER_CHECK));
         Thread.Builder threads = Thread.ofPlatform().daemon();
@@ -155,7 +158,9 @@ public final class Campaign implements AutoCloseable {
 
     private void checked(@Nullable String problem) {
         if (problem != null && wasPassing) {
-            LOG.warn("the application fails its check, and cannot lead until it passes: {}", problem);
+            // The agent starts before the application, so a failure is normal at first.
+            LOG.atLevel(standing() == Standing.UNHEALTHY ? Level.INFO : Level.WARN)
+                    .log("the application fails its check, and cannot lead until it passes: {}", problem);
         } else if (problem == null && !wasPassing) {
             LOG.info("the application passes its check");
         }

@@ -37,6 +37,7 @@ final class GateConnection {
     private final Side client = new Side();
     private final Side application = new Side();
     private @Nullable SocketChannel opened;
+    private boolean wasActive;
 
     private static final class Side {
         @Nullable SelectionKey key;
@@ -101,6 +102,7 @@ final class GateConnection {
      * @param buffer shared by all connections
      */
     boolean serve(SelectionKey key, ByteBuffer buffer) {
+        wasActive = true;
         Side ready = key == client.key ? client : application;
         try {
             if (key.isConnectable()) {
@@ -152,6 +154,24 @@ final class GateConnection {
         client.await(application);
         application.await(client);
         return true;
+    }
+
+    /**
+     * Closes the connection, and returns true, if the application has ended and nothing has happened since
+     * the previous call. Otherwise clients that never close would keep their places forever.
+     */
+    boolean closeIfAbandoned() {
+        boolean isAbandoned = application.hasEnded && !wasActive;
+        wasActive = false;
+        if (isAbandoned) {
+            try {
+                accepted.setOption(StandardSocketOptions.SO_LINGER, -1).close(); // it may still read the rest
+            } catch (IOException e) {
+                LOG.debug("the gate cannot close a connection in order: {}", e.toString());
+            }
+            reset();
+        }
+        return isAbandoned;
     }
 
     private boolean fail(IOException cause) {

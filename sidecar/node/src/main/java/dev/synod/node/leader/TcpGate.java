@@ -12,6 +12,7 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.Queue;
 import java.util.Set;
@@ -38,6 +39,7 @@ final class TcpGate {
 
     private final InetSocketAddress application;
     private final int connectionsMax;
+    private final long sweepNanos;
     private final BooleanSupplier mayForward;
     private final Selector selector = Selector.open();
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(GateConnection.READ_BYTES);
@@ -51,12 +53,14 @@ final class TcpGate {
     /**
      * Opens the port. Connections wait until a thread calls {@link #run}.
      *
+     * @param sweep how long a client may at least stay silent after the application has closed its side
      * @param mayForward called before each write
      */
-    TcpGate(InetSocketAddress address, InetSocketAddress application, int connectionsMax,
+    TcpGate(InetSocketAddress address, InetSocketAddress application, int connectionsMax, Duration sweep,
             BooleanSupplier mayForward) throws IOException {
         this.application = application;
         this.connectionsMax = connectionsMax;
+        this.sweepNanos = sweep.toNanos();
         this.mayForward = mayForward;
         try {
             // Accepted sockets inherit it, and need it before their handshake.
@@ -99,6 +103,7 @@ final class TcpGate {
 
     /** Serves all connections until the gate is stopped. */
     void run() {
+        long sweptNanos = System.nanoTime();
         try (server; selector) {
             while (!isStopped) {
                 CompletableFuture<Void> asked = resets.poll();
@@ -106,6 +111,10 @@ final class TcpGate {
                     reset();
                 } else {
                     selector.select(this::serve, connections.isEmpty() ? 0 : LOOK_MILLIS);
+                }
+                if (System.nanoTime() - sweptNanos >= sweepNanos) {
+                    sweptNanos = System.nanoTime();
+                    connections.removeIf(GateConnection::closeIfAbandoned);
                 }
                 count.setRelease(connections.size());
                 if (asked != null) {

@@ -9,6 +9,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -33,8 +34,12 @@ final class TcpGateTest {
     void start() throws IOException {
         application = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
         application.setSoTimeout(PATIENCE_MILLIS);
+        open(Duration.ofHours(1));
+    }
+
+    private void open(Duration sweep) throws IOException {
         gate = new TcpGate(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                (InetSocketAddress) application.getLocalSocketAddress(), 2, leads::get);
+                (InetSocketAddress) application.getLocalSocketAddress(), 2, sweep, leads::get);
         thread = Thread.ofPlatform().start(gate::run);
     }
 
@@ -119,6 +124,25 @@ final class TcpGateTest {
 
         assertRefused();
         assertPasses(client, server);
+    }
+
+    @Test
+    void aSilentClientLosesItsPlaceOnlyAfterTheApplicationHasEnded() throws Exception {
+        gate.stop();
+        thread.join();
+        open(Duration.ofMillis(1));
+        Socket idle = connect();
+        Socket idleServer = accept();
+        Socket client = connect();
+        Socket server = accept();
+        server.getOutputStream().write(1);
+
+        server.shutdownOutput();
+
+        assertReset(server);
+        assertThat(client.getInputStream().readAllBytes()).containsExactly(1);
+        assertPasses(idle, idleServer);
+        assertPasses(connect(), accept());
     }
 
     @Test
