@@ -13,9 +13,9 @@ record Interval(long seconds) implements Schedule {
         Matcher part = PART.matcher(text);
         for (int at = 0; at < text.length(); at = part.end()) {
             if (!part.region(at, text.length()).lookingAt()) {
-                throw new InvalidJobException("""
-                        the interval "%s" is not a duration; use the units h, m and s, as in "@every 1h30m\""""
-                        .formatted(text));
+                throw new InvalidJobException(
+                        "the interval \"%s\" is invalid; use the units h, m and s, as in 1h30m"
+                                .formatted(text));
             }
             millis += Double.parseDouble(part.group(1)) * switch (part.group(2)) {
                 case "h" -> 3_600_000;

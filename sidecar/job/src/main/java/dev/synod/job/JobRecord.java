@@ -99,7 +99,8 @@ public record JobRecord(JobSettings.Stored settings, String writer, long mark, l
         List<Run> all = new ArrayList<>(heldWith(client.token).runs);
         long latest = schedule.latest(mark, now);
         boolean isKnown = settings.schedule().equals(own.schedule()) && settings.zone().equals(own.zone());
-        boolean isDue = latest > mark && latest >= oldest && (exists() || client.runsPastTime);
+        boolean isNew = !exists() && mark == 0; // a client may have waited for a job that was deleted
+        boolean isDue = latest > mark && latest >= oldest && (!isNew || client.runsPastTime);
         long lastMissed = isDue ? schedule.latest(mark, latest - 1) : latest;
         if (isKnown && lastMissed > mark) { // the times before a schedule was set were never planned
             boolean continues = !all.isEmpty() && all.getFirst().outcome() == Outcome.MISSED;

@@ -338,8 +338,8 @@ final class JobClaimTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"", "mine", "synod-job 2\n@daily\tUTC\t3600\t1\tweb\t0\t0", "synod-job 1\n",
-                    "synod-job 1\n@daily\tUTC\t3600\t1\tweb\t0\t999999999999",
-                    "synod-job 1\n@daily\tUTC\t3600\t1\tweb\t0\t0\nOVER\t0\t0\t0\t0\t0\t0\tweb"})
+                "synod-job 1\n@daily\tUTC\t3600\t1\tweb\t0\t999999999999",
+                "synod-job 1\n@daily\tUTC\t3600\t1\tweb\t0\t0\nOVER\t0\t0\t0\t0\t0\t0\tweb"})
     void aForeignValueEndsTheClaimAndStays(String text) {
         job.store(text);
 
@@ -354,8 +354,9 @@ final class JobClaimTest {
     void aRecordOfThisReleaseIsReadAlsoWithFurtherFields() {
         String job1 = "synod-job 1\n@daily\tUTC\t3600\t2\tweb-1\t86400\t172800";
         String run = "\nFAILED\t86400\t0\t1\t17\t86400250\t31\tweb 0";
-        var record = new JobRecord(new JobSettings.Stored("@daily", "UTC", 3_600, 2), "web-1", 86_400, 172_800,
-                List.of(new Run(FAILED, 86_400, 0, 1, 17, 86_400_250, 31, "web 0")));
+        var record =
+                new JobRecord(new JobSettings.Stored("@daily", "UTC", 3_600, 2), "web-1", 86_400, 172_800,
+                        List.of(new Run(FAILED, 86_400, 0, 1, 17, 86_400_250, 31, "web 0")));
 
         assertThat(record.text()).isEqualTo(job1 + run);
         assertThat(JobRecord.parse(job1 + "\tmore" + run + "\tmore")).isEqualTo(record);
@@ -376,6 +377,17 @@ final class JobClaimTest {
 
         assertThat(job.started()).doesNotHaveDuplicates();
         assertThat(job.record().exists()).isTrue();
+    }
+
+    @Test
+    void aWaitingClientSkipsNoTimeOfADeletedJob() {
+        job.add(EACH_MINUTE).loop();
+        job.pass(90);
+
+        job.delete();
+        job.pass(30);
+
+        assertThat(job.started()).containsExactly(60L, 120L);
     }
 
     @Test

@@ -219,7 +219,8 @@ final class Replicas {
         private @Nullable CallError apply(Write write) {
             if (write.token() != token || write.revision() != value.revision()) {
                 return new CallError("ABORTED",
-                        write.token() != token ? "FENCING_TOKEN_STALE" : "REVISION_MISMATCH", "", false, null);
+                        write.token() != token ? "FENCING_TOKEN_STALE" : "REVISION_MISMATCH", "", false,
+                        null);
             }
             store(write.text());
             return null;

@@ -46,15 +46,16 @@ final class ScheduleTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            30 2 * * *     | Europe/Berlin | 2027-03-27T12:00Z | 2027-03-28T03:00+02:00 2027-03-29T02:30+02:00
-            */15 2,3 * * * | Europe/Berlin | 2027-03-27T12:00Z | 2027-03-28T03:00+02:00 2027-03-28T03:15+02:00
-            30 2 * * *     | Europe/Berlin | 2027-10-30T12:00Z | 2027-10-31T02:30+02:00 2027-11-01T02:30+01:00
-            30 2 * * *     | Europe/Berlin | 2027-10-31T01:10Z | 2027-11-01T02:30+01:00
-            0 2,3 * * *    | Europe/Berlin | 2027-10-30T12:00Z | 2027-10-31T02:00+02:00 2027-10-31T03:00+01:00
-            @daily         | America/Havana | 2027-03-13T12:00Z | 2027-03-14T01:00-04:00 2027-03-15T00:00-04:00
-            0 12 * * *     | Pacific/Apia  | 2011-12-29T23:00Z | 2011-12-31T00:00+14:00 2011-12-31T12:00+14:00
-            """)
+    @CsvSource(delimiter = '|',
+            textBlock = """
+                    30 2 * * *|Europe/Rome|2027-03-27T12:00Z|2027-03-28T03:00+02:00 2027-03-29T02:30+02:00
+                    */15 2,3 * * *|Europe/Rome|2027-03-27T12:00Z|2027-03-28T03:00+02:00 2027-03-28T03:15+02:00
+                    30 2 * * *|Europe/Rome|2027-10-30T12:00Z|2027-10-31T02:30+02:00 2027-11-01T02:30+01:00
+                    30 2 * * *|Europe/Rome|2027-10-31T01:10Z|2027-11-01T02:30+01:00
+                    0 2,3 * * *|Europe/Rome|2027-10-30T12:00Z|2027-10-31T02:00+02:00 2027-10-31T03:00+01:00
+                    @daily|Cuba|2027-03-13T12:00Z|2027-03-14T01:00-04:00 2027-03-15T00:00-04:00
+                    0 12 * * *|Pacific/Apia|2011-12-29T23:00Z|2011-12-31T00:00+14:00 2011-12-31T12:00+14:00
+                    """)
     void aFixedTimeRunsOnceAlsoIfItIsSkippedOrRepeated(String text, String zone, String after, String times)
             throws InvalidJobException {
         assertTimes(schedule(text, zone), after, times);
@@ -72,23 +73,24 @@ final class ScheduleTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            0 0 3 * * *       | ''      | has 6 fields, but needs five
-            0 0 30 feb *      | ''      | never runs
-            @daily            | Berlin  | the time zone "Berlin" is unknown
-            @daily            | +02:00  | the time zone "+02:00" is unknown
-            TZ=UTC 0 3 * * *  | ''      | set the zone separately
-            0 3 * * 7         | ''      | day of week "7" of the schedule is invalid; allowed: 0 to 6 or SUN to
-            0 22-2 * * *      | ''      | use two ranges
-            */0 * * * *       | ''      | invalid step
-            @reboot           | ''      | is unknown; use five fields
-            @every 1s         | ''      | from 2s
-            @every 2.5s       | ''      | whole seconds
-            @every 99999999999999999999h | '' | to 8784h
-            @every 1d         | ''      | use the units h, m and s
-            ' '               | ''      | has no schedule
-            0 3 * * ä         | ''      | unusual character
-            """)
+    @CsvSource(delimiter = '|',
+            textBlock = """
+                    0 0 3 * * *|''|has 6 fields, but needs five
+                    0 0 30 feb *|''|never runs
+                    @daily|Berlin|the time zone "Berlin" is unknown
+                    @daily|+02:00|the time zone "+02:00" is unknown
+                    TZ=UTC 0 3 * * *|''|set the zone separately
+                    0 3 * * 7|''|"7" of the schedule is invalid; allowed: 0 to 6 or SUN to SAT
+                    0 22-2 * * *|''|use two ranges
+                    */0 * * * *|''|invalid step
+                    @reboot|''|is unknown; use five fields
+                    @every 1s|''|from 2s
+                    @every 2.5s|''|whole seconds
+                    @every 99999999999999999999h|''|to 8784h
+                    @every 1d|''|use the units h, m and s
+                    ' '|''|has no schedule
+                    0 3 * * ä|''|unusual character
+                    """)
     void anInvalidScheduleIsRefusedWithItsCause(String text, String zone, String cause) {
         assertThatThrownBy(() -> schedule(text, zone)).isInstanceOf(InvalidJobException.class)
                 .hasMessageContaining(cause);

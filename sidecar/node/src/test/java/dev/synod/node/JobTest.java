@@ -168,7 +168,8 @@ final class JobTest {
         for (int i = 0; i < runs.size(); i++) {
             assertThat(Instant.ofEpochSecond(listed.get(i).getPlanned().getSeconds()))
                     .isEqualTo(runs.get(i).get("planned").getAsString());
-            assertThat(listed.get(i).getFencingToken()).isEqualTo(runs.get(i).get("fencingToken").getAsLong());
+            assertThat(listed.get(i).getFencingToken())
+                    .isEqualTo(runs.get(i).get("fencingToken").getAsLong());
             assertThat(listed.get(i).getIdentity()).isEqualTo("web-0");
         }
         assertThat(job.getNext().getSeconds()).isEqualTo(listed.getLast().getPlanned().getSeconds() + 2);
@@ -234,7 +235,8 @@ final class JobTest {
         JsonObject second = awaitRun(waiting);
         assertThat(second.get("planned")).isEqualTo(first.get("planned"));
         assertThat(second.get("attempt").getAsInt()).isEqualTo(2);
-        assertThat(second.get("fencingToken").getAsLong()).isGreaterThan(first.get("fencingToken").getAsLong());
+        assertThat(second.get("fencingToken").getAsLong())
+                .isGreaterThan(first.get("fencingToken").getAsLong());
     }
 
     @Test

@@ -99,7 +99,8 @@ final class ClaimHold extends Hold implements ClaimOwner {
     @Override
     public void unanswered(@Nullable CallError last) {
         boolean isShown =
-                last != null && (last.code().equals("UNAVAILABLE") || last.code().equals("RESOURCE_EXHAUSTED"));
+                last != null
+                        && (last.code().equals("UNAVAILABLE") || last.code().equals("RESOURCE_EXHAUSTED"));
         end(() -> sendEnd(last != null && isShown ? exception(last) : noLeader()));
     }
 

@@ -179,7 +179,9 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
             return;
         }
         Owner owner =
-                request.hasElection() ? candidate(request.getElection()) : new Owner(null, "hold-" + ++owners);
+                request.hasElection()
+                        ? candidate(request.getElection())
+                        : new Owner(null, "hold-" + ++owners);
         Hold hold = job == null
                 ? new ClaimHold(this, client, request, owner)
                 : new JobHold(this, client, request, owner, job);

@@ -45,7 +45,8 @@ final class JobService extends JobServiceGrpc.JobServiceImplBase {
             String listed = "jobs " + range;
             KeyRange rest = fields.rest(range, fields.page(request.getPageToken(), listed));
             fields.check();
-            return calls.read(Consistency.linearizable(), state -> page(state, namespace, rest, size, listed));
+            return calls.read(Consistency.linearizable(),
+                    state -> page(state, namespace, rest, size, listed));
         });
     }
 

@@ -61,7 +61,8 @@ final class Overview {
         List<StoredJobs.Entry> jobs = new ArrayList<>();
         int unread = new StoredJobs(state).visit(prefixes, ITEMS_MAX, 2 * SHARE_BYTES, jobs::add);
         view.setMoreJobs(
-                fill(jobs, job -> StoredJobs.view(job, job.name()), 2 * SHARE_BYTES, view::addJobs) || unread > 0);
+                fill(jobs, job -> StoredJobs.view(job, job.name()), 2 * SHARE_BYTES, view::addJobs)
+                        || unread > 0);
         view.setSessionsDenied(!withSessions);
         if (withSessions) {
             view.setMoreSessions(fill(state.sessions(), session -> Views.session(session, session.id()),
