@@ -80,7 +80,7 @@ public final class AgentsSubject implements Subject {
         List<String> effects = new ArrayList<>(Pods.faults());
         effects.addAll(List.of(AgentProcess.READS_GENERATION, AgentProcess.ENDS_SESSION, AgentProcess.GRANTS,
                 AgentProcess.ADMITS_EFFECT, Application.MOVES, Application.ATTACHED_AGAIN,
-                PromiseOracle.DENIED, Application.GIVES_UP));
+                PromiseOracle.DENIED, Application.GIVES_UP, JobWorker.STARTS, JobWorker.GIVES_BACK));
         effects.addAll(Worker.effects());
         return effects;
     }

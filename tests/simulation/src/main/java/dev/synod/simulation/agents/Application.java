@@ -51,6 +51,7 @@ final class Application implements ClaimSession {
     private final List<Worker> workers = new ArrayList<>();
     /** The receivers of the open calls. */
     private final TreeMap<Long, Consumer<Frame>> calls = new TreeMap<>();
+    private @Nullable JobWorker job;
     private @Nullable Socket socket;
     private long lastId;
     private long session;
@@ -184,6 +185,9 @@ final class Application implements ClaimSession {
         }
         if (message instanceof SessionMessage.Attached) {
             workers.forEach(Worker::reattached);
+            if (job != null) {
+                job.reattached();
+            }
         }
     }
 
@@ -253,6 +257,7 @@ final class Application implements ClaimSession {
             for (Domain domain : List.of(Domain.LOCK, Domain.LOCK, Domain.ELECTION)) {
                 workers.add(new Worker(pods, this, oracle, domain, "worker-" + workers.size()));
             }
+            job = pods.knobs().isOn(Knob.JOBS) ? new JobWorker(pods, this, oracle.job()) : null;
             return;
         }
         if (session == 0) {

@@ -31,6 +31,7 @@ final class PromiseOracle implements Oracle {
     static final String DENIED = "write denied";
 
     private final ChosenLog chosen;
+    private final JobOracle job = new JobOracle();
     /** The applications that were given a guarantee, until their sessions end. */
     private final TreeMap<Long, Application> bySession = new TreeMap<>();
     private final TreeSet<Long> ended = new TreeSet<>();
@@ -47,6 +48,10 @@ final class PromiseOracle implements Oracle {
         this.chosen = chosen;
     }
 
+    JobOracle job() {
+        return job;
+    }
+
     @Override
     public void begin(WorldFacts world) {
         facts = world;
@@ -61,6 +66,7 @@ final class PromiseOracle implements Oracle {
     @Override
     public void atEnd(History history) {
         follow();
+        job.atEnd();
     }
 
     private void follow() {
@@ -80,6 +86,8 @@ final class PromiseOracle implements Oracle {
             if (application != null) {
                 checkSession(application);
             }
+        } else if (event instanceof StateEvent.ValuePut put && put.value().key().equals(JobOracle.KEY)) {
+            job.stored(put.value());
         } else if (event instanceof StateEvent.ValuePut put && put.value().key().equals(NAME)) {
             String tag = new String(put.value().value().array(), StandardCharsets.UTF_8);
             if (!written.add(tag)) {
@@ -141,7 +149,8 @@ final class PromiseOracle implements Oracle {
     @Nullable
     String remainingGrant() {
         StateMachine replay = Objects.requireNonNull(state);
-        var holders = replay.lock(NAME).holders();
+        var ofJob = replay.lock(JobOracle.NAME).holders();
+        var holders = ofJob.isEmpty() ? replay.lock(NAME).holders() : ofJob;
         var leader = replay.election(NAME).leader();
         return holders.isEmpty() && leader == null
                 ? null

@@ -125,12 +125,18 @@ final class Worker implements ClaimOwner {
     @Override
     public Runnable send(Claim.Call call) {
         pods.count(effect(call.step()));
+        return send(application, call, domain, PromiseOracle.NAME, claimant);
+    }
+
+    /** Sends a call of a claim to the lock or election with this name. */
+    static Runnable send(Application application, Claim.Call call, Domain domain, String name,
+            Claimant claimant) {
         if (application.isDenied()) {
             call.failed(DENIED);
             return () -> {};
         }
         long checked = call.token();
-        return application.call(command(call), call.waitNanos(), frame -> {
+        return application.call(command(call, domain, name, claimant), call.waitNanos(), frame -> {
             if (frame instanceof Frame.End end) {
                 call.failed(end.error()); // the claim ignores the end of a call that was answered
             } else if (frame instanceof Frame.Answer answer) {
@@ -145,9 +151,8 @@ final class Worker implements ClaimOwner {
     }
 
     /** The model has no reads of locks, so an empty transaction with a fence checks a token. */
-    private Command command(Claim.Call call) {
+    private static Command command(Claim.Call call, Domain domain, String name, Claimant claimant) {
         var request = new Request(claimant.session(), call.requestId(), call.ackedBelow());
-        String name = PromiseOracle.NAME;
         String owner = claimant.owner();
         return switch (call.step()) {
             case ACQUIRE ->

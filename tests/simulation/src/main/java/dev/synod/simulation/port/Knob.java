@@ -179,6 +179,10 @@ public enum Knob {
 
     /** Faults of applications, agents and their connections per minute. Only for subjects with agents. */
     POD_FAULTS("podFaults", Unit.RATE, (r, k) -> Draw.logarithmic(r, 30_000, 240_000)),
+    /** Whether the applications behind agents also share a job. */
+    JOBS("jobs", Unit.SWITCH, (r, k) -> r.chance(0.4) ? 1 : 0),
+    /** How far the time of day of the client of a job may be wrong. */
+    JOB_SKEW("jobSkew", Unit.DURATION, (r, k) -> Draw.milliseconds(r, 100, 180_000)),
 
     /** The share of places named by {@link Machine#buggify} that are enabled. */
     FAILPOINTS("failpoints", Unit.CHANCE, (r, k) -> 250_000),
