@@ -150,3 +150,24 @@ groups:
         annotations:
           summary: "The client {{ $labels.client }} has held a lock of {{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} for {{ $value | humanizeDuration }}."
           runbook_url: docs/operate/alerts.md#synodlockheldtoolong
+      - alert: SynodJobFailed
+        expr: max by (namespace, synod_dev_cluster, client) (synod_jobs{state="failed"}) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The last run of a job of the client {{ $labels.client }} in {{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} has failed."
+          runbook_url: docs/operate/alerts.md#synodjobfailed
+      - alert: SynodJobLost
+        expr: max by (namespace, synod_dev_cluster, client) (synod_jobs{state="lost"}) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The last run of a job of the client {{ $labels.client }} in {{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} was interrupted."
+          runbook_url: docs/operate/alerts.md#synodjoblost
+      - alert: SynodJobOverdue
+        expr: max by (namespace, synod_dev_cluster, client, state) (synod_jobs{state=~"overdue|missed|ahead|invalid|uncounted"}) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "A job of the client {{ $labels.client }} in {{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} may not run on time: it is {{ $labels.state }}."
+          runbook_url: docs/operate/alerts.md#synodjoboverdue

@@ -102,3 +102,23 @@ SynodLockHeldTooLong:
   silent:
     # While the leader changes, two members may report the same grant.
     - ['synod_locks_oldest_grant_seconds{MEMBER, client="billing"} 3600', 'synod_locks_oldest_grant_seconds{PEER, client="billing"} 3600']
+SynodJobFailed:
+  fires:
+    - ['synod_jobs{MEMBER, client="billing", state="failed"} 1', 'synod_jobs{MEMBER, client="billing", state="ok"} 7']
+  silent:
+    - ['synod_jobs{MEMBER, client="billing", state="ok"} 7', 'synod_jobs{MEMBER, client="billing", state="lost"} 1']
+SynodJobLost:
+  fires:
+    - ['synod_jobs{MEMBER, client="billing", state="lost"} 1', 'synod_jobs{PEER, client="billing", state="lost"} 1']
+  silent:
+    - ['synod_jobs{MEMBER, client="billing", state="failed"} 1']
+SynodJobOverdue:
+  fires:
+    # All replicas are gone, so only the members have series.
+    - ['synod_jobs{MEMBER, client="billing", state="overdue"} 1', 'synod_sessions_open{MEMBER, client="billing"} 0']
+    - ['synod_jobs{MEMBER, client="billing", state="missed"} 1']
+    - ['synod_jobs{MEMBER, client="billing", state="ahead"} 1']
+    - ['synod_jobs{MEMBER, client="other", state="invalid"} 1']
+    - ['synod_jobs{MEMBER, client="other", state="uncounted"} 20']
+  silent:
+    - ['synod_jobs{MEMBER, client="billing", state="ok"} 7', 'synod_jobs{MEMBER, client="other", state="uncounted"} 0']
