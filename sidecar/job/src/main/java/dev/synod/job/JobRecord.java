@@ -18,8 +18,11 @@ import org.jspecify.annotations.Nullable;
  * @param runs the newest first; only that one can be running
  */
 public record JobRecord(JobSettings.Stored settings, String writer, long mark, long next, List<Run> runs) {
-    /** The key of a record is this prefix and the name of its job. */
-    public static final String KEY_PREFIX = "synod-jobs/";
+    /**
+     * The key of a record is this prefix and the name of its job. The underscore keeps an access rule for a
+     * prefix such as {@code s} from covering the records of all teams.
+     */
+    public static final String KEY_PREFIX = "_synod-job/";
 
     /** Stands for a key that does not exist. */
     public static final JobRecord NONE = withoutJob(0, 0);

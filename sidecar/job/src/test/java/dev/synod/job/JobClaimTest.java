@@ -57,7 +57,7 @@ final class JobClaimTest {
                 job.add(EACH_MINUTE).loop());
         for (int round = 0; round < 30; round++) {
             for (int i = 0; i < replicas.size(); i++) {
-                replicas.get(i).skewSeconds = ((round + i) % 3 - 1) * (round % 4) * 80L;
+                replicas.get(i).skewSeconds = 80L * ((round + i) % 3 - 1) * (round % 4);
             }
             job.pass(100);
         }

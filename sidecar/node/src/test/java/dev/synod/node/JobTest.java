@@ -258,7 +258,7 @@ final class JobTest {
     @Test
     void aForeignValueStopsItsJobUntilItIsDeleted() throws Exception {
         HoldLines client = connect().open("web");
-        put(sidecar.channel, "synod-jobs/report", ByteString.copyFromUtf8("mine"));
+        put(sidecar.channel, "_synod-job/report", ByteString.copyFromUtf8("mine"));
 
         once(client, "report");
 
@@ -339,9 +339,9 @@ final class JobTest {
         assertThat(client.ended(1)).startsWith("PERMISSION_DENIED");
         List<Runnable> denied = List.of(() -> list(billing, ListJobsRequest.newBuilder()),
                 () -> delete(billing, "sales/report"),
-                () -> put(billing, "synod-jobs/sales/report", ByteString.EMPTY),
+                () -> put(billing, "_synod-job/sales/report", ByteString.EMPTY),
                 () -> ValueServiceGrpc.newBlockingStub(billing)
-                        .getValue(GetValueRequest.newBuilder().setKey("synod-jobs/sales/report").build()));
+                        .getValue(GetValueRequest.newBuilder().setKey("_synod-job/sales/report").build()));
         denied.forEach(call -> assertThatThrownBy(call::run).hasMessageStartingWith("PERMISSION_DENIED"));
         assertThat(delete(billing, "billing/report")).isTrue();
     }

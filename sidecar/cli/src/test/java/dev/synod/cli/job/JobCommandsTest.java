@@ -190,7 +190,7 @@ final class JobCommandsTest {
 
     @Test
     void aForeignValueIsShownAsInvalid() {
-        assertThat(ask("kv put synod-jobs/foreign text").status()).isZero();
+        assertThat(ask("kv put _synod-job/foreign text").status()).isZero();
 
         assertThat(ask("job list foreign").out()).containsPattern("foreign +- +invalid +-");
         assertThat(ask("job show foreign").out()).contains("delete the job");
