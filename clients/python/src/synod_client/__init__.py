@@ -1,10 +1,11 @@
-"""Locks, elections and small values from a Synod sidecar. Start with `Client`."""
+"""Locks, elections, jobs and small values from a Synod sidecar. Start with `Client`."""
 
 from ._arguments import escape
 from ._candidate import Candidate
 from ._client import Client
 from ._errors import AccessDenied, InvalidArgument, LockLost, LockTimeout, SynodError, Unavailable
 from ._hold import Hold, current_hold
+from ._job import Run
 from ._watch import Leader, Value
 
 __all__ = [
@@ -16,6 +17,7 @@ __all__ = [
     "Leader",
     "LockLost",
     "LockTimeout",
+    "Run",
     "SynodError",
     "Unavailable",
     "Value",

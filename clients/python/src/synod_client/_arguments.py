@@ -9,6 +9,7 @@ from ._sidecar import Message, encode
 
 _NAME_BYTES_MAX = 256
 _CANDIDATE_BYTES_MAX = 4096
+_SCHEDULE_BYTES_MAX = 1024
 _WAIT_SECONDS_MAX = 1e9
 _NOT_ALLOWED = re.compile(r"[^A-Za-z0-9._/-]")
 
@@ -53,3 +54,16 @@ def election_request(name: str, value: bytes | str) -> Message:
     data = value.encode() if isinstance(value, str) else value
     require(len(data) <= _CANDIDATE_BYTES_MAX, f"the value has {len(data)} bytes; allowed: 4096", "VALUE_TOO_LARGE")
     return {"election": checked_name(name), "value": encode(data)}
+
+
+def job_request(name: str, schedule: str, zone: str, catch_up: float | None, attempts: int) -> Message:
+    for field, text in (("schedule", schedule), ("zone", zone)):
+        short = isinstance(text, str) and len(text.encode()) <= _SCHEDULE_BYTES_MAX
+        require(short, f"{field} is {text!r:.80}; use a string of at most 1024 characters")
+    require(type(attempts) is int and 1 <= attempts <= 100, f"attempts is {attempts!r}; allowed: 1 to 100")
+    job: Message = {"name": checked_name(name), "schedule": schedule, "zone": zone, "attempts": attempts}
+    if catch_up is not None:
+        allowed = isinstance(catch_up, int | float) and 0 <= catch_up <= _WAIT_SECONDS_MAX
+        require(allowed, f"catch_up is {catch_up!r}; use seconds, or None for the default")
+        job["catchUp"] = f"{catch_up:.3f}s"
+    return {"job": job}

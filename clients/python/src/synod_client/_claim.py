@@ -16,6 +16,8 @@ from ._waiting import Changes, now
 # The blocks that the current thread or task has entered or was started from. Some may have ended.
 entered: ContextVar[tuple[Claim, ...]] = ContextVar("synod_entered", default=())
 
+NOT_STARTED, LOST = "JOB_OUTCOME_NOT_STARTED", "JOB_OUTCOME_LOST"
+
 
 class Block(NamedTuple):
     """A `with` statement. `statement` returns None when the interpreter has left it."""
@@ -38,15 +40,21 @@ class Claim:
         self.block: Block | None = None
         self.hold: Callable[[], object] = lambda: None  # a weak reference
         self.released = False
+        self.outcome = NOT_STARTED  # of a job
         # A block of a candidate has a claim that is a part of the leadership, and that the sidecar does not know.
         self.whole: Claim | None = None
         self.parts: set[Claim] = set()
         # Set by the session, which resets the first two when it has to ask again:
         self.id = self.token = 0
+        self.grant: Message = {}
         self.guarantee: Guarantee | None = None
         self.refusal: SynodError | None = None
         self.reported = self.dropped = False
         self.freed = False  # the sidecar confirmed the end, or is not expected to
+
+    @property
+    def is_job(self) -> bool:
+        return "job" in self.request
 
     @property
     def granted(self) -> bool:

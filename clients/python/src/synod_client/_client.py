@@ -5,18 +5,19 @@ from __future__ import annotations
 import asyncio
 import os
 import socket
-from collections.abc import AsyncGenerator, Callable, Generator
+from collections.abc import AsyncGenerator, Awaitable, Callable, Generator
 from contextvars import Context, ContextVar
 from functools import partial
 from typing import TypeVar
 from urllib.parse import quote
 
-from ._arguments import checked_name, checked_wait, election_request, lock_request, require
+from ._arguments import checked_name, checked_wait, election_request, job_request, lock_request, require
 from ._candidate import Campaign, Candidate
 from ._claim import Claim
 from ._decorator import Function, decorate
 from ._errors import ProcessBound, SynodError, closed
 from ._hold import Hold
+from ._job import Job, Run
 from ._session import Session
 from ._sidecar import Message, Sidecar, encode
 from ._waiting import now
@@ -89,6 +90,57 @@ class Client(ProcessBound):
         """Starts to campaign in the background. The candidate never leads in a forked child."""
         return Campaign(self._session, name, election_request(name, value)).start()
 
+    def job(
+        self, name: str, schedule: str, *, zone: str = "", catch_up: float | None = None, attempts: int = 1
+    ) -> Callable[[Function], Function]:
+        """Returns a decorator that starts `run_job()` for a `def` on a background thread, until the client is closed.
+
+        It raises if the sidecar refuses the job. Without a sidecar it returns, and later refusals are logged.
+        """
+        request = job_request(name, schedule, zone, catch_up, attempts)
+
+        def start(work: Function) -> Function:
+            Job(self._session, request, work).start()
+            return work
+
+        return start
+
+    def run_job(
+        self,
+        name: str,
+        schedule: str,
+        work: Callable[[Run], object],
+        *,
+        zone: str = "",
+        catch_up: float | None = None,
+        attempts: int = 1,
+    ) -> None:
+        """Calls `work` for each run that this client gets, until it is closed. Each planned time starts at most once.
+
+        `schedule` has the five fields of a CronJob in the time `zone` (UTC), or is a word such as "@daily" or
+        "@every 5m". A run starts at most `catch_up` seconds late. A lost run may start `attempts` times.
+
+        A run has succeeded if `work` returns, and failed if it raises, which is logged. If it raises after `run.lost`,
+        the run is lost. This call raises if the job is invalid or not allowed, or if the sidecar is too old.
+        """
+        Job(self._session, job_request(name, schedule, zone, catch_up, attempts), work).run_all()
+
+    def run_due(
+        self,
+        name: str,
+        schedule: str,
+        work: Callable[[Run], object],
+        *,
+        zone: str = "",
+        catch_up: float | None = None,
+        attempts: int = 1,
+    ) -> bool:
+        """Calls `work` if this client gets a run within 2 s, and returns whether it did. It raises as a block does.
+
+        It is for applications that have their own scheduler. The arguments are those of `run_job()`.
+        """
+        return Job(self._session, job_request(name, schedule, zone, catch_up, attempts), work).run_due()
+
     def leader(self, name: str) -> Leader | None:
         """Returns the leader of an election, or None if it has no candidate."""
         return to_leader(self._call("ElectionService/GetLeader", {"name": name}).get("leader"))
@@ -158,6 +210,33 @@ class Client(ProcessBound):
         for changes, seconds_left in self._session().close(blocking=False):
             await changes.wait_async(seconds_left)
 
+    async def run_job_async(
+        self,
+        name: str,
+        schedule: str,
+        work: Callable[[Run], Awaitable[object]],
+        *,
+        zone: str = "",
+        catch_up: float | None = None,
+        attempts: int = 1,
+    ) -> None:
+        """Like `run_job()`. A loss cancels the work. Cancelling the task ends the job, and a current run is lost."""
+        await Job(self._session, job_request(name, schedule, zone, catch_up, attempts), work).run_all_async()
+
+    async def run_due_async(
+        self,
+        name: str,
+        schedule: str,
+        work: Callable[[Run], Awaitable[object]],
+        *,
+        zone: str = "",
+        catch_up: float | None = None,
+        attempts: int = 1,
+    ) -> bool:
+        """Like `run_due()`."""
+        job = Job(self._session, job_request(name, schedule, zone, catch_up, attempts), work)
+        return await job.run_due_async()
+
     async def leader_async(self, name: str) -> Leader | None:
         """Like `leader()`."""
         return await self._in_thread(partial(self.leader, name))
@@ -223,6 +302,6 @@ def _conditions(revision: int | None, hold: Hold | None) -> Message:
     conditions: Message = {} if revision is None else {"ifModRevision": revision}
     if hold:
         hold.ensure_held()
-        kind = "CLAIM_KIND_LOCK" if "lock" in hold._claim.request else "CLAIM_KIND_ELECTION"
+        kind = "CLAIM_KIND_ELECTION" if "election" in hold._claim.request else "CLAIM_KIND_LOCK"
         conditions["fences"] = [{"kind": kind, "name": hold._claim.name, "fencingToken": hold.token}]
     return conditions

@@ -37,6 +37,7 @@ class InvalidArgument(SynodError, ValueError):
 
 _KINDS: dict[str, type[SynodError]] = {
     "LOCK_WAIT_TIMEOUT": LockTimeout,
+    "JOB_NOT_DUE": LockTimeout,
     "FENCING_TOKEN_STALE": LockLost,
     "UNAVAILABLE": Unavailable,
     "DEADLINE_EXCEEDED": Unavailable,

@@ -262,7 +262,7 @@ def _waits_for_itself(claim: Claim, block: Block, outer: list[Claim]) -> bool:
         if each.block
         and each.block.thread == block.thread
         and (each.block.task is block.task or not each.block.task or not block.task)
-        and (each.name, "lock" in each.request) == (claim.name, "lock" in claim.request)
+        and (each.name, "election" in each.request) == (claim.name, "election" in claim.request)
         and not (each.request.get("shared") and claim.request.get("shared"))
         and each.changes is not claim.changes  # the blocks of one candidate share its leadership
         and each.check()

@@ -120,7 +120,9 @@ class Session:
         limit = self.sidecar.timeout if claim.wait == 0 or not self.sidecar.reached else math.inf
         queued = self._guaranteed and not claim.id
         if claim.wait:
-            limit = min(limit, claim.wait + (0 if queued or waited < claim.wait else _ANSWER_SECONDS))
+            # A run that is given up just after its grant may find no other replica.
+            answer_seconds = self.sidecar.timeout if claim.is_job else _ANSWER_SECONDS
+            limit = min(limit, claim.wait + (0 if queued or waited < claim.wait else answer_seconds))
         if waited >= limit:
             cause = timed_out(claim.name, claim.wait) if queued else self.sidecar.unavailable("timed out")
             claim.end(self.outage() or claim.refusal or cause)
@@ -152,6 +154,10 @@ class Session:
         if self._can_answer() and may_wait_for(claims, blocking):
             for claim in claims:
                 yield claim.changes, partial(self.until_idle, claim)
+            deadline = now() + _SILENCE_SECONDS
+            for claim in claims:
+                if claim.is_job:
+                    yield claim.changes, partial(_until_stored, claim, deadline)
             deadline = now() + _ANSWER_SECONDS
             yield self.changes, lambda: deadline - now() if self._streams else 0
 
@@ -177,7 +183,7 @@ class Session:
             if not stream or claim.id not in stream.claims or claim.dropped or self.until_idle(claim):
                 return False
             claim.changes.notify()  # the signal comes first, also if end() was interrupted
-            stream.send({"drop": {"id": claim.id}})
+            stream.send({"drop": {"id": claim.id, "outcome": claim.outcome} if claim.is_job else {"id": claim.id}})
             claim.dropped = True
             return not stream.unsent
         if claim.id or claim not in self._claims:
@@ -189,6 +195,9 @@ class Session:
             return False
         if len(stream.claims) >= _CLAIMS_MAX:
             claim.refusal = SynodError("This client has 4096 holds, the limit. Release some.", "CONNECTION_LIMIT")
+            return False
+        if claim.is_job and not stream.has_jobs:
+            claim.end(SynodError("The sidecar is too old for jobs. Upgrade it to 0.4.0 or later.", "UNIMPLEMENTED"))
             return False
         try:
             request = {**claim.request, "bearerToken": self.sidecar.token()}
@@ -264,6 +273,7 @@ class Session:
         if "error" in message:
             raise from_sidecar(message["error"])
         if "opened" in message:
+            stream.has_jobs = message["opened"].get("jobs", False)
             stream.opened, stream.key = True, int(message["opened"].get("sessionId", 0))
             self._sweep()
         elif pong := message.get("pong"):
@@ -276,11 +286,15 @@ class Session:
                 self._outage = None
                 log.warning("The sidecar at %s is available again.", self.sidecar.endpoint)
         elif (granted := message.get("granted")) and (claim := stream.claims.get(int(granted["id"]))):
-            claim.token = int(granted["fencingToken"])
+            claim.grant, claim.token = granted, int(granted["fencingToken"])
             self._changed.append(claim)
         elif (ended := message.get("ended")) and (claim := stream.claims.get(int(ended["id"]))):
             if not claim.ended:
                 self._refuse(claim, from_sidecar(ended))
+            elif claim.is_job and claim.dropped and ended["reason"] != "DROPPED":
+                claim.refusal = from_sidecar(ended)
+                if claim.granted:
+                    log.warning("The outcome of a run of the job %r was not recorded. %s", claim.name, claim.refusal)
             if claim.granted:
                 claim.dropped = claim.freed = True
                 claim.changes.notify()
@@ -338,7 +352,8 @@ class Session:
                 claim.changes.notify()
                 return
             self._send(claim)  # the claim or its work may have ended just now
-            if claim.granted and not claim.freed and not self.closed:
+            # Closing the session would discard the outcome of a job, also that it has not started.
+            if not claim.freed and (claim.is_job or (claim.granted and not self.closed)):
                 return
             del stream.claims[claim.id]
         self._claims.pop(claim, None)
@@ -410,9 +425,13 @@ class Session:
         self.changes.notify()
 
 
+def _until_stored(claim: Claim, deadline: float) -> float:
+    return 0 if claim.freed or not claim.id else deadline - now()
+
+
 def _queue_of(claim: Claim) -> object:
     """A claim that tries only once must not stand behind claims that wait."""
-    return claim.name, "lock" in claim.request, claim.wait == 0
+    return claim.name, "lock" in claim.request, claim.is_job, claim.wait == 0
 
 
 def _after_fork() -> None:

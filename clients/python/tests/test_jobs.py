@@ -1,0 +1,221 @@
+"""Scheduled jobs, with a real sidecar, and with one that answers only `open` and `ping` by itself."""
+
+import asyncio
+import json
+import queue
+import socket
+import threading
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
+from datetime import datetime, timezone
+
+import pytest
+from support import PATIENCE, run, until
+
+from synod_client import Client, InvalidArgument, LockLost, SynodError
+
+# Its last time is due for a new job, and the next one is almost never during a test.
+YEARLY = "@every 8760h"
+
+
+class Script:
+    def __init__(self):
+        self.requests, self.pings, self.has_jobs = queue.Queue(), 0, True
+        self._listener = socket.create_server(("127.0.0.1", 0))
+        self.client = Client(f"127.0.0.1:{self._listener.getsockname()[1]}", ttl=3600, timeout=PATIENCE)
+        threading.Thread(target=self._serve, daemon=True).start()
+
+    def _serve(self):
+        self._socket = self._listener.accept()[0]
+        with self._listener, self._socket, self._socket.makefile("rb") as lines, suppress(OSError):
+            while lines.readline().strip():
+                pass
+            self._socket.sendall(b"HTTP/1.1 101 Switching Protocols\r\nUpgrade: synod-hold\r\n\r\n")
+            for message in map(json.loads, lines):
+                if "open" in message:
+                    self.send(opened={"jobs": self.has_jobs})
+                elif ping := message.get("ping"):
+                    self.send(pong={**ping, "guaranteedFor": "3600s"})
+                    self.pings += 1
+                elif "close" in message:
+                    return
+                else:
+                    self.requests.put(message)
+
+    def send(self, **message):
+        self._socket.sendall(json.dumps(message).encode() + b"\n")
+
+    def hold(self):
+        return self.requests.get(timeout=PATIENCE)["hold"]["id"]
+
+    def grant(self, id, attempt=1):
+        self.send(granted={"id": id, "fencingToken": id, "planned": "1970-01-01T00:01:00Z", "attempt": attempt})
+        return id
+
+    def expect_drop(self, id, outcome):
+        assert self.requests.get(timeout=PATIENCE) == {"drop": {"id": id, "outcome": f"JOB_OUTCOME_{outcome}"}}
+
+    def end(self, id, reason="DROPPED", code="OK"):
+        self.send(ended={"id": id, "reason": reason, "code": code, "message": ""})
+
+    def confirm(self, id, outcome):
+        self.expect_drop(id, outcome)
+        self.end(id)
+
+    def assert_still_open(self, closing):
+        before = self.pings
+        until(lambda: self.pings > before + 1)
+        assert not closing.done()
+
+
+@pytest.fixture
+def script():
+    return Script()
+
+
+@pytest.fixture
+def threads(script):
+    with ThreadPoolExecutor(4) as threads, script.client:
+        yield threads
+
+
+def test_a_due_run_starts_once_and_can_fence_a_write(synod):
+    runs = []
+
+    def work(run):
+        synod.put("done", "yes", while_held=run)
+        runs.append((run.planned, run.attempt))
+
+    assert synod.run_due("report", YEARLY, work)
+    assert not asyncio.run(synod.run_due_async("report", YEARLY, work))
+    [(planned, attempt)] = runs
+    assert (planned.timestamp() % (8760 * 3600), attempt) == (0, 1)
+    [job] = synod._call("JobService/ListJobs", {})["jobs"]
+    assert job["runs"][0]["outcome"] == "JOB_OUTCOME_SUCCEEDED"
+
+
+def test_a_bad_schedule_fails_at_once(synod):
+    with pytest.raises(InvalidArgument):
+        synod.job("report", "0 3 30 2 *")(print)
+    with pytest.raises(InvalidArgument):
+        synod.run_job("report", "@daily", print, zone="Mars/Olympus")
+    with pytest.raises(InvalidArgument):
+        synod.run_due("report", "@daily", print, catch_up="1h")
+
+
+def test_work_that_would_run_after_its_call_is_refused(synod):
+    async def coroutine(run):
+        pass
+
+    def generator(run):
+        yield
+
+    for work in (coroutine, generator):
+        with pytest.raises(TypeError):
+            synod.job("report", "@daily")(work)
+
+
+def test_a_child_that_is_forked_in_a_run_does_not_continue_the_job(synod):
+    run("""
+import os
+from synod_client import Client
+synod, parent = Client(), os.getpid()
+def work(run):
+    if child := os.fork():
+        assert os.waitpid(child, 0)[1] == 0 and run.held
+        synod.put("done", "yes")
+        synod.close()
+synod.run_job("report", "@every 2s", work)
+if os.getpid() != parent:
+    os._exit(0)
+""")
+    assert synod.get("done")
+
+
+def test_a_failed_run_is_recorded_and_the_job_continues(script, threads, caplog):
+    planned = []
+
+    def work(run):
+        planned.append(run.planned)
+        if run.attempt == 1:
+            raise SystemExit(1)
+
+    starting = threads.submit(script.client.job("report", "@daily"), work)
+    script.confirm(script.hold(), "NOT_STARTED")
+    assert starting.result(PATIENCE) is work
+    script.confirm(script.grant(script.hold(), 1), "FAILED")
+    script.end(script.hold(), "STATE_QUOTA", "RESOURCE_EXHAUSTED")
+    script.confirm(script.grant(script.hold(), 2), "SUCCEEDED")
+    script.end(script.hold(), "PERMISSION_DENIED", "PERMISSION_DENIED")
+    waiting = script.hold()
+    threads.submit(script.client.close)
+    script.confirm(waiting, "NOT_STARTED")
+    assert planned == [datetime(1970, 1, 1, 0, 1, tzinfo=timezone.utc)] * 2
+    assert [record.levelname for record in caplog.records] == ["ERROR"] * 3
+
+
+def test_a_sidecar_without_jobs_gets_no_hold(script, threads):
+    script.has_jobs = False
+    with pytest.raises(SynodError, match=r"0\.4\.0"):
+        script.client.job("report", "@daily")(print)
+    with pytest.raises(SynodError, match=r"0\.4\.0"):
+        script.client.run_job("report", "@daily", print)
+    assert script.requests.empty()
+
+
+def test_a_grant_that_crosses_a_close_is_not_started(script, threads):
+    runs = []
+    job = threads.submit(script.client.run_job, "report", "@daily", runs.append)
+    id = script.hold()
+    closing = threads.submit(script.client.close)
+    script.expect_drop(id, "NOT_STARTED")
+    script.grant(id)
+    script.assert_still_open(closing)
+    script.end(id)
+    closing.result(PATIENCE)
+    job.result(PATIENCE)
+    assert not runs
+
+
+def test_a_closing_client_waits_until_a_success_is_stored(script, threads):
+    begun = threading.Event()
+    ran = threads.submit(script.client.run_due, "report", "@daily", lambda run: (begun.set(), run.lost.wait()))
+    id = script.grant(script.hold())
+    assert begun.wait(PATIENCE)
+    closing = threads.submit(script.client.close)
+    script.expect_drop(id, "SUCCEEDED")
+    script.assert_still_open(closing)
+    script.end(id)
+    closing.result(PATIENCE)
+    assert isinstance(ran.exception(PATIENCE), LockLost)
+
+
+def test_a_run_whose_task_is_cancelled_is_lost(script, threads):
+    async def work(run):
+        asyncio.current_task().cancel()
+        await asyncio.Future()
+
+    async def main():
+        with pytest.raises(asyncio.CancelledError):
+            await asyncio.create_task(script.client.run_job_async("report", "@daily", work))
+
+    job = threads.submit(asyncio.run, main())
+    script.confirm(script.grant(script.hold()), "LOST")
+    job.result(PATIENCE)
+
+
+def test_a_loss_cancels_the_work_and_the_job_continues(script, threads):
+    begun = threading.Event()
+
+    async def work(run):
+        if run.attempt == 1:
+            begun.set()
+            await asyncio.Future()
+        script.client.close()
+
+    job = threads.submit(asyncio.run, script.client.run_job_async("report", "@daily", work))
+    id = script.grant(script.hold())
+    assert begun.wait(PATIENCE)
+    script.end(id, "BROKEN", "FAILED_PRECONDITION")
+    script.confirm(script.grant(script.hold(), 2), "SUCCEEDED")
+    job.result(PATIENCE)
