@@ -37,14 +37,17 @@ export async function runBlock(claim, hold, work, { failureEndsHold = true } = {
   const block = { claim };
   running.add(block);
   claim.blocks++;
+  claim.outcome = "LOST";
   try {
     const result = await enclosing.run([...enclosingBlocks(), block], work, hold);
     checkFinished(result);
+    claim.outcome = "SUCCEEDED";
     if (!hold.held) hold.signal.throwIfAborted();
     return result;
   } catch (error) {
     // Node's own functions wrap the reason of a signal in an AbortError. Under Jest, it is no instance of Error.
     if (hold.signal.aborted && /** @type {Error} */ (error)?.name === "AbortError") throw hold.signal.reason;
+    if (hold.held) claim.outcome = "FAILED";
     // Other tasks of the callback may still run, as after Promise.all.
     if (failureEndsHold && hold.held) claim.end(new SynodError("Its callback has failed.", "WORK_FAILED"));
     throw error;

@@ -2,8 +2,8 @@ import { LockLost } from "./errors.js";
 import { Alarm, event } from "./waiting.js";
 
 /**
- * One request for a lock or a leadership. It waits, is granted, ends, is dropped, and is freed, in this order. Between
- * its end and its drop, the application may no longer rely on it, but it keeps others out while the work stops.
+ * One request for a lock, a leadership or a run. It waits, is granted, ends, is dropped, and is freed, in this order.
+ * Between its end and its drop, the application may no longer rely on it, but it keeps others out while the work stops.
  */
 export class Claim {
   /**
@@ -13,6 +13,13 @@ export class Claim {
   session;
   id = 0;
   token = 0n;
+  /** What the grant of a job says. */
+  grant = { planned: "", attempt: 0 };
+  /**
+   * What the drop of a job says.
+   * @type {"NOT_STARTED" | "LOST" | "SUCCEEDED" | "FAILED"}
+   */
+  outcome = "NOT_STARTED";
   /** Whether the application got the token. */
   granted = false;
   ended = false;
@@ -45,7 +52,8 @@ export class Claim {
   constructor(name, request, waitMs) {
     this.name = name;
     /** @type {"lock" | "election"} */
-    this.kind = "lock" in request ? "lock" : "election";
+    this.kind = "election" in request ? "election" : "lock";
+    this.isJob = "job" in request;
     this.request = request;
     this.waitMs = waitMs;
     this.waitsUntil = performance.now() + waitMs;

@@ -1,5 +1,5 @@
 import { enclosingBlocks } from "./block.js";
-import { closed, isTemporary, LockTimeout, notGranted } from "./errors.js";
+import { closed, isTemporary, notGranted } from "./errors.js";
 import { Session } from "./session.js";
 import { RETRY_MS } from "./sidecar.js";
 import { Alarm, atMost, CALLS_MAX, tooManyCalls, Turns } from "./waiting.js";
@@ -132,17 +132,23 @@ export class Claims {
 
   async #close() {
     this.#reconnection?.clear();
+    const runs = this.#sent().filter((claim) => claim.isJob);
     for (const claim of [...this.#waits.keys()]) this.#end(claim, closed());
     const granted = this.#granted();
     for (const claim of granted) claim.end(closed());
     for (const listener of this.onClose) listener();
     for (const claim of granted) claim.dropAfterBlocks();
     await Promise.all(granted.map((claim) => claim.left.fired));
+    await Promise.all(runs.map((claim) => claim.freed.fired)); // closing the session would discard their outcomes
     await Promise.all([...this.#sessions].map((session) => session.close()));
   }
 
+  #sent() {
+    return [...this.#sessions].flatMap((session) => [...session.claims.values()]);
+  }
+
   #granted() {
-    return [...this.#sessions].flatMap((session) => [...session.claims.values()]).filter((claim) => claim.granted);
+    return this.#sent().filter((claim) => claim.granted);
   }
 
   /**
@@ -156,7 +162,8 @@ export class Claims {
     };
     const atLimit = () => {
       if (queue.queued.has(claim) && !this.obstacle) fail();
-      else claim.alarm.set(ANSWER_MS, fail);
+      // A run that is given up just after its grant may find no other replica.
+      else claim.alarm.set(claim.isJob ? this.#sidecar.timeoutMs : ANSWER_MS, fail);
     };
     const wait = () => claim.alarm.set(claim.waitsUntil - performance.now(), atLimit);
     const { timeoutMs, reached } = this.#sidecar;
@@ -228,7 +235,7 @@ export class Claims {
    * @param {SynodError} error
    */
   #refused(claim, error) {
-    if (error instanceof LockTimeout) return this.cancel(claim, notGranted(claim.name, claim.waitMs));
+    if (error.reason === "LOCK_WAIT_TIMEOUT") return this.cancel(claim, notGranted(claim.name, claim.waitMs));
     const late = error.unavailable && performance.now() >= claim.waitsUntil;
     if (late || !isPassing(error)) return this.cancel(claim, error);
     this.#waits.set(claim, error);
@@ -281,6 +288,6 @@ function isPassing(error) {
  * A claim that tries once must not queue behind those that wait.
  * @param {Claim} claim
  */
-function queueOf({ kind, name, waitMs }) {
-  return `${waitMs ? "wait" : "try"} ${kind} ${name}`;
+function queueOf({ kind, isJob, name, waitMs }) {
+  return `${waitMs ? "wait" : "try"} ${isJob ? "job" : kind} ${name}`;
 }

@@ -6,12 +6,19 @@ import { Claim } from "./claim.js";
 import { Claims } from "./claims.js";
 import { check, closed, isTemporary } from "./errors.js";
 import { Hold } from "./hold.js";
+import { perform, runAll } from "./job.js";
+import { duration } from "./session.js";
 import { RETRY_MS, Sidecar } from "./sidecar.js";
 import { checkWait } from "./waiting.js";
 
 // The sidecar ends the whole stream after a line that it cannot read, so such requests must not be sent.
 const NAME_BYTES_MAX = 256;
 const CANDIDATE_BYTES_MAX = 4096;
+const SCHEDULE_BYTES_MAX = 1024;
+/** Covers a scheduler of the application whose clock is a little ahead of the sidecar's. */
+const DUE_WAIT_MS = 2000;
+
+/** @import { Run } from "./job.js" */
 
 /**
  * @typedef {object} ClientOptions
@@ -29,6 +36,13 @@ const CANDIDATE_BYTES_MAX = 4096;
  * @property {AbortSignal} [signal] ends the wait; it has no effect after the grant
  */
 /** @typedef {WaitOptions & { shared?: boolean, permits?: number }} LockOptions */
+/**
+ * @typedef {object} JobOptions
+ * @property {string} [zone] the time zone of the schedule, such as Europe/Berlin; default UTC
+ * @property {number} [catchUpMs] how late a run may start; default one hour, or the length of an interval
+ * @property {number} [attempts] how often a planned time may start if its runs are lost; default 1
+ * @property {AbortSignal} [signal] ends the wait for a run; a run that has started continues
+ */
 /**
  * @typedef {object} Conditions
  * @property {bigint} [ifRevision] the revision that the key must have, 0n if it must not exist
@@ -110,6 +124,44 @@ export class Client {
    */
   candidate(name, { value, onError } = {}) {
     return new Candidate(this.#claims, () => newCampaign(name, value), onError);
+  }
+
+  /**
+   * Calls `work` for each run that this client gets, as `withLock` does, until the client is closed or the signal
+   * aborts. Call it in every replica: each planned time starts at most once. A run has succeeded if `work` resolves, and
+   * failed if it rejects, which is logged. If it rejects after `run.signal` has aborted, the run is lost.
+   *
+   * This rejects if the job is invalid or not allowed, or if the sidecar is too old.
+   * @param {string} name
+   * @param {string} schedule the five fields of a CronJob, or a word such as "@daily" or "@every 5m"
+   * @param {JobOptions} options
+   * @param {(run: Run) => unknown} work
+   */
+  async runJob(name, schedule, options, work) {
+    checkWork(work);
+    const runOnce = (/** @type {Claim} */ claim) => this.#acquire(claim, options?.signal).then(() => perform(claim, work));
+    await runAll(this.#claims, () => newRun(name, schedule, options), runOnce, options?.signal);
+  }
+
+  /**
+   * For applications that have their own scheduler: calls `work` if this client gets a run within 2 s, and resolves to
+   * whether it did. It rejects as `withLock` does.
+   * @param {string} name
+   * @param {string} schedule
+   * @param {JobOptions} options
+   * @param {(run: Run) => unknown} work
+   */
+  async runDue(name, schedule, options, work) {
+    checkWork(work);
+    const claim = newRun(name, schedule, options, DUE_WAIT_MS);
+    try {
+      await this.#acquire(claim, options?.signal);
+    } catch (error) {
+      if (claim.error?.reason === "JOB_NOT_DUE") return false;
+      throw error;
+    }
+    await perform(claim, work);
+    return true;
   }
 
   /**
@@ -309,6 +361,24 @@ function newCampaign(name, value, waitMs) {
   const data = Buffer.from(value ?? "");
   check(data.length <= CANDIDATE_BYTES_MAX, `the value has ${data.length} bytes; allowed: 4096`, "VALUE_TOO_LARGE");
   return newClaim(name, { election: name, value: data.toString("base64") }, waitMs);
+}
+
+/**
+ * @param {string} name
+ * @param {string} schedule
+ * @param {JobOptions} [options]
+ * @param {number} [waitMs]
+ */
+function newRun(name, schedule, { zone = "", catchUpMs, attempts = 1 } = {}, waitMs) {
+  for (const [field, text] of Object.entries({ schedule, zone })) {
+    const short = typeof text === "string" && Buffer.byteLength(text) <= SCHEDULE_BYTES_MAX;
+    check(short, `${field} is "${String(text).slice(0, 80)}"; use a string of at most 1024 characters`);
+  }
+  check(Number.isInteger(attempts) && attempts >= 1 && attempts <= 100, `attempts is ${attempts}; allowed: 1 to 100`);
+  const allowed = catchUpMs === undefined || (typeof catchUpMs === "number" && catchUpMs >= 0 && catchUpMs <= 1e12);
+  check(allowed, `catchUpMs is ${catchUpMs}; use a number of milliseconds, or leave it out for the default`);
+  const catchUp = catchUpMs === undefined ? undefined : duration(catchUpMs);
+  return newClaim(name, { job: { name, schedule, zone, catchUp, attempts } }, waitMs);
 }
 
 /** @param {Conditions} conditions */

@@ -26,7 +26,7 @@ export class LockTimeout extends SynodError {}
 export class LockLost extends SynodError {}
 
 /** @type {Record<string, typeof SynodError>} */
-const KINDS = { LOCK_WAIT_TIMEOUT: LockTimeout, FENCING_TOKEN_STALE: LockLost };
+const KINDS = { LOCK_WAIT_TIMEOUT: LockTimeout, JOB_NOT_DUE: LockTimeout, FENCING_TOKEN_STALE: LockLost };
 /**
  * For these reasons, the advice of the sidecar is about headers, request ids and paths, which users do not see.
  * @type {Record<string, string>}
@@ -41,7 +41,7 @@ const MESSAGES = {
 export function fromSidecar({ code, reason, message, metadata }) {
   return new (KINDS[reason] ?? SynodError)(MESSAGES[reason] ?? message, reason, {
     maybeApplied: metadata?.maybe_applied === "true",
-    unavailable: code === "UNAVAILABLE" || (code === "DEADLINE_EXCEEDED" && reason !== "LOCK_WAIT_TIMEOUT"),
+    unavailable: code === "UNAVAILABLE" || (code === "DEADLINE_EXCEEDED" && KINDS[reason] !== LockTimeout),
   });
 }
 

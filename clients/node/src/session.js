@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { closed, fromSidecar, isTemporary, SynodError } from "./errors.js";
+import { check, closed, fromSidecar, isTemporary, SynodError } from "./errors.js";
 import { Guarantee } from "./guarantee.js";
 import { lineParser, RETRY_MS, SILENCE_MS } from "./sidecar.js";
 import { Alarm, atMost, event } from "./waiting.js";
@@ -39,6 +39,7 @@ export class Session {
   #credit = BURST;
   /** Counted in pings, so that a blocked event loop is not mistaken for a silent sidecar. */
   #silentMs = 0;
+  #hasJobs = false;
   #closing = false;
   #guaranteed = false;
   /** @type {SynodError | undefined} */
@@ -86,6 +87,7 @@ export class Session {
 
   /** @param {Claim} claim */
   ask(claim) {
+    check(this.#hasJobs || !claim.isJob, "The sidecar is too old for jobs. Upgrade it to 0.4.0 or later.", "UNIMPLEMENTED");
     const bearerToken = this.#sidecar.token();
     const leftMs = Math.max(0, claim.waitsUntil - performance.now());
     const wait = leftMs === Infinity ? undefined : duration(leftMs);
@@ -98,8 +100,11 @@ export class Session {
 
   /** @param {Claim} claim */
   drop(claim) {
-    if (!claim.revoked) this.#send({ drop: { id: claim.id } });
-    if (!claim.granted || claim.revoked || !this.#guaranteed) return this.#forget(claim);
+    const outcome = claim.isJob ? `JOB_OUTCOME_${claim.outcome}` : undefined;
+    if (!claim.revoked) this.#send({ drop: { id: claim.id, outcome } });
+    // The grant of a job may be on its way, so its drop is always awaited.
+    const awaited = claim.isJob ? !this.#failure : claim.granted && this.#guaranteed;
+    if (!awaited || claim.revoked) return this.#forget(claim);
     claim.alarm.set(this.#sidecar.timeoutMs, () => this.#forget(claim));
   }
 
@@ -173,6 +178,7 @@ export class Session {
     if (opened) {
       this.opened = true;
       this.number = opened.sessionNumber;
+      this.#hasJobs = opened.jobs ?? false;
       this.#key = opened.sessionId ?? "0";
       this.#listener.ready();
     } else if (pong) {
@@ -184,8 +190,12 @@ export class Session {
       this.#listener.ready();
     } else if (granted && known) {
       known.token = BigInt(granted.fencingToken);
+      known.grant = granted;
       this.#handOut(known);
     } else if (ended && known?.dropped) {
+      if (known.isJob && known.granted && ended.reason !== "DROPPED") {
+        this.#log(`The outcome of a run of the job "${known.name}" was not recorded. ${ended.message}`);
+      }
       this.#forget(known);
       this.#listener.space(1);
     } else if (ended && known?.granted) {
@@ -260,7 +270,7 @@ export class Session {
     this.#failure = this.#sidecar.failure(cause);
     clearInterval(this.#pings);
     this.#expiry.clear();
-    const waits = [...this.claims.values()].filter((claim) => !claim.granted);
+    const waits = [...this.claims.values()].filter((claim) => !claim.granted && !claim.dropped);
     for (const claim of waits) this.#detach(claim);
     this.#listener.givenUp(this.#failure, waits);
     this.#loseAll(this.#failure);
@@ -288,7 +298,7 @@ function line(message) {
 }
 
 /** @param {number} ms */
-function duration(ms) {
+export function duration(ms) {
   return `${(ms / 1000).toFixed(3)}s`;
 }
 

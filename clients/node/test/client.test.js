@@ -6,6 +6,7 @@ import { Client, escape, LockLost, LockTimeout, SynodError } from "@synod/client
 import { breakLock, call, isLate, listen, namespace, PATIENCE_MS, queued, run, sidecar, synod, until } from "./fixture.js";
 import "./waits.js"; // in this process, so that all tests share one member
 import "./work.js";
+import "./jobs.js";
 
 test("a lock excludes others until its work ends", async () => {
   const first = await synod.withLock("a", {}, async (hold) => {

@@ -1,0 +1,115 @@
+// Scheduled jobs, with a real sidecar, and with one that answers only `open` and `ping` by itself.
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { createInterface } from "node:readline";
+import { test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
+import { Client, LockLost } from "@synod/client";
+import { call, listen, logged, PATIENCE_MS, synod, until } from "./fixture.js";
+
+/** Its last time is due for a new job, and the next one is almost never during a test. */
+const YEARLY = "@every 8760h";
+
+async function startScript(t, { jobs = true } = {}) {
+  const requests = [];
+  let [pings, send] = [0, undefined];
+  const { endpoint } = await listen(t, (socket) => {
+    t.after(() => socket.destroy());
+    send = (message) => socket.write(`${JSON.stringify(message)}\n`);
+    createInterface(socket).on("error", () => {}).on("line", (line) => {
+      if (!line) socket.write("HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: synod-hold\r\n\r\n");
+      if (!line.startsWith("{")) return;
+      const { open, ping, close, ...request } = JSON.parse(line);
+      if (ping) pings++;
+      if (open) send({ opened: { jobs } });
+      else if (ping) send({ pong: { ...ping, guaranteedFor: "3600s" } });
+      else if (close) socket.end();
+      else requests.push(request);
+    });
+  });
+  const lines = logged;
+  const next = () => until(() => requests.length).then(() => requests.shift());
+  const script = {
+    requests,
+    client: new Client({ endpoint, ttlMs: 3_600_000, timeoutMs: PATIENCE_MS, log: (line) => lines.push(line) }),
+    hold: async () => (await next()).hold.id,
+    grant: (id, attempt = 1) => (send({ granted: { id, fencingToken: id, planned: "1970-01-01T00:01:00Z", attempt } }), id),
+    end: (id, reason = "DROPPED", code = "OK") => send({ ended: { id, reason, code, message: "" } }),
+    expectDrop: async (id, outcome) => assert.deepEqual(await next(), { drop: { id, outcome: `JOB_OUTCOME_${outcome}` } }),
+    confirm: (id, outcome) => script.expectDrop(id, outcome).then(() => script.end(id)),
+    /** A client that closes its session sends no further ping. */
+    staysOpen(before = pings) {
+      return until(() => pings > before + 1);
+    },
+  };
+  return script;
+}
+
+test("a due run starts once, and can fence a write", async () => {
+  const runs = [];
+  const work = (run) => runs.push(run) && synod.put("done", "yes", { whileHeld: run });
+  assert.equal(await synod.runDue("report", YEARLY, {}, work), true);
+  assert.equal(await synod.runDue("report", YEARLY, {}, work), false);
+  assert.deepEqual(runs.map(({ planned, attempt }) => [planned % (8760 * 3_600_000), attempt]), [[0, 1]]);
+  assert.equal((await call("JobService/ListJobs", {})).jobs[0].runs[0].outcome, "JOB_OUTCOME_SUCCEEDED");
+});
+
+test("a bad schedule fails at once", async () => {
+  const invalid = { code: "ARGUMENT_INVALID" };
+  await assert.rejects(synod.runJob("report", "0 3 30 2 *", {}, assert.fail), invalid);
+  await assert.rejects(synod.runDue("report", "@daily", { zone: "Mars/Olympus" }, assert.fail), invalid);
+  await assert.rejects(synod.runJob("report", "@daily", { catchUpMs: "1h" }, assert.fail), invalid);
+});
+
+test("a failed run is recorded, and the job continues", async (t) => {
+  const { client, hold, grant, end, confirm } = await startScript(t);
+  const stop = new AbortController();
+  const job = client.runJob("report", "@daily", { signal: stop.signal }, (run) => assert.equal(run.attempt, 2));
+  await confirm(grant(await hold(), 1), "FAILED");
+  end(await hold(), "STATE_QUOTA", "RESOURCE_EXHAUSTED");
+  await confirm(grant(await hold(), 2), "SUCCEEDED");
+  const waiting = await hold();
+  stop.abort();
+  await confirm(waiting, "NOT_STARTED");
+  await job;
+  await client.close();
+  assert.equal(logged.length, 2);
+});
+
+test("a sidecar without jobs gets no hold", async (t) => {
+  const { client, requests } = await startScript(t, { jobs: false });
+  await assert.rejects(client.runJob("report", "@daily", {}, assert.fail), /0\.4\.0/);
+  await client.close();
+  assert.deepEqual(requests, []);
+});
+
+test("a grant that crosses a close is not started", async (t) => {
+  const { client, hold, grant, end, expectDrop, staysOpen } = await startScript(t);
+  const work = t.mock.fn();
+  const job = client.runJob("report", "@daily", {}, work);
+  const id = await hold();
+  const closing = client.close();
+  await expectDrop(grant(id), "NOT_STARTED");
+  await staysOpen();
+  end(id);
+  await Promise.all([closing, job]);
+  assert.equal(work.mock.callCount(), 0);
+});
+
+for (const [outcome, stop] of [
+  ["SUCCEEDED", (signal) => once(signal, "abort")],
+  ["LOST", (signal) => sleep(PATIENCE_MS, undefined, { signal })],
+]) {
+  test(`a closing client waits until the outcome ${outcome} is stored`, async (t) => {
+    const { client, hold, grant, end, expectDrop, staysOpen } = await startScript(t);
+    const work = t.mock.fn((run) => stop(run.signal));
+    const ran = assert.rejects(client.runDue("report", "@daily", {}, work), LockLost);
+    const id = grant(await hold());
+    await until(() => work.mock.callCount());
+    const closing = client.close();
+    await expectDrop(id, outcome);
+    await staysOpen();
+    end(id);
+    await Promise.all([closing, ran]);
+  });
+}
