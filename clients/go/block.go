@@ -5,6 +5,8 @@ import (
 	"errors"
 	"reflect"
 	"runtime"
+
+	pb "synod.dev/synod.git/clients/go/coordinationv1"
 )
 
 // block is a function that runs under a hold. The client knows when its work ends, and waits for that.
@@ -38,7 +40,7 @@ func (h *Hold) run(ctx context.Context, work func(context.Context, *Hold) error)
 	s.locked(func() {
 		s.check()
 		if err = context.Cause(h.ctx); err == nil {
-			h.blocks[b] = struct{}{}
+			h.blocks[b], h.outcome = struct{}{}, pb.JobOutcome_JOB_OUTCOME_LOST
 		}
 	})
 	if err != nil {

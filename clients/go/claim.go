@@ -63,11 +63,19 @@ func (c *Client) hold(ctx context.Context, request *pb.HoldRequest_Hold, options
 		return nil, &Error{Code: codes.InvalidArgument, Reason: "ARGUMENT_INVALID",
 			Message: "the name or value is invalid; use a name of at most 256 characters of [A-Za-z0-9._/-], and a value of at most 4 KiB"}
 	}
+	if text := request.GetJob().GetSchedule() + " " + request.GetJob().GetZone(); !utf8.ValidString(text) || len(text) > 1<<10 {
+		return nil, &Error{Code: codes.InvalidArgument, Reason: "ARGUMENT_INVALID",
+			Message: "the schedule or zone is invalid; use at most 1 KiB of UTF-8"}
+	}
 	began, wait := time.Now(), unlimited
 	if request.Wait != nil {
 		wait = min(request.Wait.AsDuration(), unlimited)
 	}
-	ctx, cancel := c.limited(ctx, wait)
+	limit := wait
+	if request.GetJob() != nil && wait != unlimited {
+		limit += c.callLimit() // a run that is given up just after its grant may find no other replica
+	}
+	ctx, cancel := c.limited(ctx, limit)
 	defer cancel()
 	attempt := func(token string) error {
 		s, err := c.open(ctx, token)
@@ -88,7 +96,9 @@ func (c *Client) hold(ctx context.Context, request *pb.HoldRequest_Hold, options
 	return h, err
 }
 
-func nameOf(request *pb.HoldRequest_Hold) string { return request.GetLock() + request.GetElection() }
+func nameOf(request *pb.HoldRequest_Hold) string {
+	return request.GetLock() + request.GetElection() + request.GetJob().GetName()
+}
 
 // whyNoTurn returns the error of a call that has ended in the queue of the client.
 func (c *Client) whyNoTurn(ctx context.Context, name string, wait time.Duration) *Error {

@@ -1,4 +1,4 @@
-// Package synod is the client of Synod: locks, elections and small values from a sidecar on localhost.
+// Package synod is the client of Synod: locks, elections, jobs and small values from a sidecar on localhost.
 //
 // Every hold has a fencing token, and a context that ends when the hold is lost. The client connects at its
 // first call, and again after a failure. All methods may be called from several goroutines.
@@ -95,8 +95,9 @@ func New(options ...Option) *Client {
 }
 
 // Close ends all calls, and cancels the contexts of all holds. It then waits, for at most one [TTL], until the
-// functions in [Client.WithLock], [Candidate.IfLeader] and [Candidate.WhileLeading] have returned, and frees the
-// locks for others. It does not wait for work under [Client.Lock] or [Client.Lead], so stop that first.
+// functions of jobs and those in [Client.WithLock], [Candidate.IfLeader] and [Candidate.WhileLeading] have
+// returned, and frees the locks for others. It does not wait for work under [Client.Lock] or [Client.Lead], so
+// stop that first.
 //
 // In the goroutine of such a function, Close returns at once, and the rest happens in the background.
 func (c *Client) Close() error {

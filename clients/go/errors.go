@@ -31,6 +31,9 @@ var (
 // errLate marks an error for which the client itself has stopped waiting.
 var errLate = errors.New("synod: no answer in time")
 
+// errNotDue marks the answer that a job has no run for this client.
+var errNotDue = errors.New("synod: no run is due")
+
 // isLate does not unwrap further, because the loss of an enclosing hold can have the same cause.
 func isLate(err error) bool { return errors.Unwrap(err) == errLate }
 
@@ -71,6 +74,7 @@ func (e *Error) asTemporary() *Error {
 
 var causes = map[string]error{
 	"LOCK_WAIT_TIMEOUT":   ErrLockTimeout,
+	"JOB_NOT_DUE":         errNotDue,
 	"FENCING_TOKEN_STALE": ErrLockLost,
 	"REVISION_MISMATCH":   ErrRevisionMismatch,
 }

@@ -15,6 +15,7 @@ type Hold struct {
 	id      int64
 	kind    pb.ClaimKind
 	name    string
+	isJob   bool
 	ctx     context.Context
 	cancel  context.CancelCauseFunc
 	granted chan struct{} // closed when it is handed out
@@ -23,6 +24,8 @@ type Hold struct {
 
 	// These need the mutex of the session. The token does not change after the hold is handed out.
 	token     int64
+	grant     *pb.HoldResponse_Granted
+	outcome   pb.JobOutcome // what the drop of a job says
 	handedOut bool
 	blocks    map[*block]struct{}
 	unwanted  bool        // it is dropped when its last block ends
@@ -35,6 +38,7 @@ func newHold(ctx context.Context, s *session, request *pb.HoldRequest_Hold) *Hol
 	if request.GetElection() != "" {
 		h.kind = pb.ClaimKind_CLAIM_KIND_ELECTION
 	}
+	h.isJob, h.outcome = request.GetJob() != nil, pb.JobOutcome_JOB_OUTCOME_NOT_STARTED
 	h.ctx, h.cancel = context.WithCancelCause(context.WithoutCancel(ctx))
 	return h
 }

@@ -29,6 +29,7 @@ type session struct {
 	socket   *socket
 	number   int64
 	key      int64 // secret
+	hasJobs  bool
 	outbox   []*pb.HoldRequest
 	holds    map[int64]*Hold
 	lastID   int64
@@ -79,6 +80,10 @@ func (s *session) claim(h *Hold, request *pb.HoldRequest_Hold) error {
 	if s.life.Err() != nil {
 		return context.Cause(s.life)
 	}
+	if h.isJob && !s.hasJobs {
+		return &Error{Code: codes.Unimplemented, Reason: "UNIMPLEMENTED",
+			Message: "the sidecar at " + s.client.endpoint + " is too old for jobs; upgrade it to 0.4.0 or later"}
+	}
 	s.lastID++
 	h.id, request.Id, s.holds[s.lastID] = s.lastID, s.lastID, h
 	s.send(&pb.HoldRequest{Message: &pb.HoldRequest_Hold_{Hold: request}})
@@ -107,7 +112,7 @@ func (s *session) handle(response *pb.HoldResponse) {
 	if pong := response.GetPong(); pong != nil {
 		s.pong(pong)
 	} else if h := s.holds[response.GetGranted().GetId()]; h != nil {
-		h.token = response.GetGranted().GetFencingToken()
+		h.grant, h.token = response.GetGranted(), response.GetGranted().GetFencingToken()
 		s.handOut(h)
 	} else if h := s.holds[response.GetEnded().GetId()]; h != nil && !isClosed(h.gone) {
 		ended := response.GetEnded()
@@ -207,7 +212,12 @@ func (s *session) drop(h *Hold) {
 	if s.life.Err() != nil || isClosed(h.gone) {
 		delete(s.holds, h.id)
 	} else {
-		s.send(&pb.HoldRequest{Message: &pb.HoldRequest_Drop_{Drop: &pb.HoldRequest_Drop{Id: h.id}}})
+		drop := &pb.HoldRequest_Drop{Id: h.id}
+		if h.isJob {
+			drop.Outcome = h.outcome
+			time.AfterFunc(patience, func() { s.locked(func() { delete(s.holds, h.id); s.checkIdle() }) })
+		}
+		s.send(&pb.HoldRequest{Message: &pb.HoldRequest_Drop_{Drop: drop}})
 	}
 	s.checkIdle()
 }
@@ -217,7 +227,11 @@ func (s *session) forget(h *Hold, why *Error) {
 	close(h.gone)
 	switch {
 	case h.isDropped():
+		if h.isJob && h.handedOut && why.Reason != "DROPPED" {
+			go s.client.log().Warn("synod: the outcome of a run was not recorded", "job", h.name, "error", why)
+		}
 		delete(s.holds, h.id)
+		s.checkIdle()
 	case h.handedOut:
 		why.cause = errors.Join(ErrLockLost, why.cause)
 		s.lose(h, why)
@@ -260,9 +274,19 @@ func (s *session) checkIdle() {
 	if s.idle.Err() != nil || !s.closing && s.life.Err() == nil {
 		return
 	}
-	if !s.hasWork() {
+	if !s.hasWork() && !s.awaitsOutcome() {
 		s.setIdle()
 	}
+}
+
+// awaitsOutcome reports whether closing the session could discard the outcome of a job, also that it has not started.
+func (s *session) awaitsOutcome() bool {
+	for _, h := range s.holds {
+		if h.isJob && s.life.Err() == nil {
+			return true
+		}
+	}
+	return false
 }
 
 func (s *session) hasWork() bool {

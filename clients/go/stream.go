@@ -81,7 +81,10 @@ func (s *session) handshake(ctx context.Context, conn *grpc.ClientConn) (err err
 		c.reached.Store(true) // they also come without a quorum
 	}
 	response, err := s.stream.Recv()
-	s.locked(func() { s.key, s.number = response.GetOpened().GetSessionId(), response.GetOpened().GetSessionNumber() })
+	opened := response.GetOpened()
+	s.locked(func() {
+		s.key, s.number, s.hasJobs = opened.GetSessionId(), opened.GetSessionNumber(), opened.GetJobs()
+	})
 	return err
 }
 

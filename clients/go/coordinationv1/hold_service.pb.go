@@ -10,6 +10,7 @@ import (
 	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
 	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 	durationpb "google.golang.org/protobuf/types/known/durationpb"
+	timestamppb "google.golang.org/protobuf/types/known/timestamppb"
 	reflect "reflect"
 	sync "sync"
 	unsafe "unsafe"
@@ -136,7 +137,7 @@ type HoldRequest_Ping_ struct {
 }
 
 type HoldRequest_Hold_ struct {
-	// Sent for each lock or leadership.
+	// Sent for each lock, leadership or run.
 	Hold *HoldRequest_Hold `protobuf:"bytes,3,opt,name=hold,proto3,oneof"`
 }
 
@@ -403,8 +404,8 @@ func (x *HoldRequest_Ping) GetSequence() int64 {
 	return 0
 }
 
-// Asks for a lock or a leadership. Each hold is a separate owner. The sidecar answers with at most one granted,
-// and then with one ended.
+// Asks for a lock, a leadership or one run of a job. Each hold is a separate owner. The sidecar answers with at
+// most one granted, and then with one ended.
 type HoldRequest_Hold struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// A number above 0 that no other hold of the stream has.
@@ -415,12 +416,14 @@ type HoldRequest_Hold struct {
 	//
 	//	*HoldRequest_Hold_Lock
 	//	*HoldRequest_Hold_Election
+	//	*HoldRequest_Hold_Job
 	Target isHoldRequest_Hold_Target `protobuf_oneof:"target"`
 	// Holds the lock together with other shared holders.
 	Shared bool `protobuf:"varint,4,opt,name=shared,proto3" json:"shared,omitempty"`
 	// Holds one of this number of permits of a semaphore, 1 to 65,536; 0 for other locks.
 	Permits int32 `protobuf:"varint,5,opt,name=permits,proto3" json:"permits,omitempty"`
-	// How long to wait for the grant; 0 to try once, unset for no limit.
+	// How long to wait for the grant; 0 to try once, unset for no limit. A hold with a limit that creates a job also
+	// runs its latest past time, within catch_up. Without a limit, a new job begins with its next time.
 	Wait *durationpb.Duration `protobuf:"bytes,6,opt,name=wait,proto3" json:"wait,omitempty"`
 	// The value that the leader proclaims, at most 4,096 bytes.
 	Value []byte `protobuf:"bytes,7,opt,name=value,proto3" json:"value,omitempty"`
@@ -493,6 +496,15 @@ func (x *HoldRequest_Hold) GetElection() string {
 	return ""
 }
 
+func (x *HoldRequest_Hold) GetJob() *JobSpec {
+	if x != nil {
+		if x, ok := x.Target.(*HoldRequest_Hold_Job); ok {
+			return x.Job
+		}
+	}
+	return nil
+}
+
 func (x *HoldRequest_Hold) GetShared() bool {
 	if x != nil {
 		return x.Shared
@@ -542,15 +554,25 @@ type HoldRequest_Hold_Election struct {
 	Election string `protobuf:"bytes,3,opt,name=election,proto3,oneof"`
 }
 
+type HoldRequest_Hold_Job struct {
+	// A job. The hold is granted when a run is due. Send it only if opened has announced jobs.
+	Job *JobSpec `protobuf:"bytes,9,opt,name=job,proto3,oneof"`
+}
+
 func (*HoldRequest_Hold_Lock) isHoldRequest_Hold_Target() {}
 
 func (*HoldRequest_Hold_Election) isHoldRequest_Hold_Target() {}
+
+func (*HoldRequest_Hold_Job) isHoldRequest_Hold_Target() {}
 
 // Releases a hold, or leaves its queue. It is ignored if the hold has ended.
 type HoldRequest_Drop struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The id of the hold.
-	Id            int64 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	Id int64 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	// Only for a job: SUCCEEDED, FAILED, LOST, or NOT_STARTED, which is also right if granted has not arrived. Wait for
+	// ended before closing the stream, or the run may be recorded as lost.
+	Outcome       JobOutcome `protobuf:"varint,2,opt,name=outcome,proto3,enum=synod.coordination.v1.JobOutcome" json:"outcome,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -590,6 +612,13 @@ func (x *HoldRequest_Drop) GetId() int64 {
 		return x.Id
 	}
 	return 0
+}
+
+func (x *HoldRequest_Drop) GetOutcome() JobOutcome {
+	if x != nil {
+		return x.Outcome
+	}
+	return JobOutcome_JOB_OUTCOME_UNSPECIFIED
 }
 
 // Ends the session and all its holds at once, and then the stream. Completing the stream does the same.
@@ -638,7 +667,9 @@ type HoldResponse_Opened struct {
 	Ttl *durationpb.Duration `protobuf:"bytes,2,opt,name=ttl,proto3" json:"ttl,omitempty"`
 	// The key of the session; 0 from release 0.3.0. Keep it in memory, and never log it. If the stream breaks, pass
 	// it to CloseSession at any sidecar when all work under its holds has ended. Otherwise others wait for the TTL.
-	SessionId     int64 `protobuf:"varint,3,opt,name=session_id,json=sessionId,proto3" json:"session_id,omitempty"`
+	SessionId int64 `protobuf:"varint,3,opt,name=session_id,json=sessionId,proto3" json:"session_id,omitempty"`
+	// Whether the sidecar runs jobs; false before release 0.4.0.
+	Jobs          bool `protobuf:"varint,4,opt,name=jobs,proto3" json:"jobs,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -692,6 +723,13 @@ func (x *HoldResponse_Opened) GetSessionId() int64 {
 		return x.SessionId
 	}
 	return 0
+}
+
+func (x *HoldResponse_Opened) GetJobs() bool {
+	if x != nil {
+		return x.Jobs
+	}
+	return false
 }
 
 // The answer to a ping. Of several waiting pings, only the last one is answered.
@@ -756,7 +794,11 @@ type HoldResponse_Granted struct {
 	// The id of the hold.
 	Id int64 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
 	// The fencing token of the grant.
-	FencingToken  int64 `protobuf:"varint,2,opt,name=fencing_token,json=fencingToken,proto3" json:"fencing_token,omitempty"`
+	FencingToken int64 `protobuf:"varint,2,opt,name=fencing_token,json=fencingToken,proto3" json:"fencing_token,omitempty"`
+	// Only for a job: the planned time of the run, in whole seconds.
+	Planned *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=planned,proto3" json:"planned,omitempty"`
+	// Only for a job: 1 for the first run of the planned time, and more if a lost run is repeated.
+	Attempt       int32 `protobuf:"varint,4,opt,name=attempt,proto3" json:"attempt,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -801,6 +843,20 @@ func (x *HoldResponse_Granted) GetId() int64 {
 func (x *HoldResponse_Granted) GetFencingToken() int64 {
 	if x != nil {
 		return x.FencingToken
+	}
+	return 0
+}
+
+func (x *HoldResponse_Granted) GetPlanned() *timestamppb.Timestamp {
+	if x != nil {
+		return x.Planned
+	}
+	return nil
+}
+
+func (x *HoldResponse_Granted) GetAttempt() int32 {
+	if x != nil {
+		return x.Attempt
 	}
 	return 0
 }
@@ -883,7 +939,7 @@ var File_synod_coordination_v1_hold_service_proto protoreflect.FileDescriptor
 
 const file_synod_coordination_v1_hold_service_proto_rawDesc = "" +
 	"\n" +
-	"(synod/coordination/v1/hold_service.proto\x12\x15synod.coordination.v1\x1a\x1egoogle/protobuf/duration.proto\x1a+synod/coordination/v1/session_service.proto\"\xb9\x06\n" +
+	"(synod/coordination/v1/hold_service.proto\x12\x15synod.coordination.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1fsynod/coordination/v1/job.proto\x1a+synod/coordination/v1/session_service.proto\"\xaa\a\n" +
 	"\vHoldRequest\x12=\n" +
 	"\x04open\x18\x01 \x01(\v2'.synod.coordination.v1.HoldRequest.OpenH\x00R\x04open\x12=\n" +
 	"\x04ping\x18\x02 \x01(\v2'.synod.coordination.v1.HoldRequest.PingH\x00R\x04ping\x12=\n" +
@@ -896,37 +952,42 @@ const file_synod_coordination_v1_hold_service_proto_rawDesc = "" +
 	"\tnamespace\x18\x03 \x01(\tR\tnamespace\x12;\n" +
 	"\x06socket\x18\x04 \x01(\v2#.synod.coordination.v1.ClientSocketR\x06socket\x1a\"\n" +
 	"\x04Ping\x12\x1a\n" +
-	"\bsequence\x18\x01 \x01(\x03R\bsequence\x1a\xee\x01\n" +
+	"\bsequence\x18\x01 \x01(\x03R\bsequence\x1a\xa2\x02\n" +
 	"\x04Hold\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x03R\x02id\x12\x14\n" +
 	"\x04lock\x18\x02 \x01(\tH\x00R\x04lock\x12\x1c\n" +
-	"\belection\x18\x03 \x01(\tH\x00R\belection\x12\x16\n" +
+	"\belection\x18\x03 \x01(\tH\x00R\belection\x122\n" +
+	"\x03job\x18\t \x01(\v2\x1e.synod.coordination.v1.JobSpecH\x00R\x03job\x12\x16\n" +
 	"\x06shared\x18\x04 \x01(\bR\x06shared\x12\x18\n" +
 	"\apermits\x18\x05 \x01(\x05R\apermits\x12-\n" +
 	"\x04wait\x18\x06 \x01(\v2\x19.google.protobuf.DurationR\x04wait\x12\x14\n" +
 	"\x05value\x18\a \x01(\fR\x05value\x12!\n" +
 	"\fbearer_token\x18\b \x01(\tR\vbearerTokenB\b\n" +
-	"\x06target\x1a\x16\n" +
+	"\x06target\x1aS\n" +
 	"\x04Drop\x12\x0e\n" +
-	"\x02id\x18\x01 \x01(\x03R\x02id\x1a\a\n" +
+	"\x02id\x18\x01 \x01(\x03R\x02id\x12;\n" +
+	"\aoutcome\x18\x02 \x01(\x0e2!.synod.coordination.v1.JobOutcomeR\aoutcome\x1a\a\n" +
 	"\x05CloseB\t\n" +
-	"\amessage\"\xad\x05\n" +
+	"\amessage\"\x93\x06\n" +
 	"\fHoldResponse\x12D\n" +
 	"\x06opened\x18\x01 \x01(\v2*.synod.coordination.v1.HoldResponse.OpenedH\x00R\x06opened\x12>\n" +
 	"\x04pong\x18\x02 \x01(\v2(.synod.coordination.v1.HoldResponse.PongH\x00R\x04pong\x12G\n" +
 	"\agranted\x18\x03 \x01(\v2+.synod.coordination.v1.HoldResponse.GrantedH\x00R\agranted\x12A\n" +
-	"\x05ended\x18\x04 \x01(\v2).synod.coordination.v1.HoldResponse.EndedH\x00R\x05ended\x1a{\n" +
+	"\x05ended\x18\x04 \x01(\v2).synod.coordination.v1.HoldResponse.EndedH\x00R\x05ended\x1a\x8f\x01\n" +
 	"\x06Opened\x12%\n" +
 	"\x0esession_number\x18\x01 \x01(\x03R\rsessionNumber\x12+\n" +
 	"\x03ttl\x18\x02 \x01(\v2\x19.google.protobuf.DurationR\x03ttl\x12\x1d\n" +
 	"\n" +
-	"session_id\x18\x03 \x01(\x03R\tsessionId\x1ad\n" +
+	"session_id\x18\x03 \x01(\x03R\tsessionId\x12\x12\n" +
+	"\x04jobs\x18\x04 \x01(\bR\x04jobs\x1ad\n" +
 	"\x04Pong\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x03R\bsequence\x12@\n" +
-	"\x0eguaranteed_for\x18\x02 \x01(\v2\x19.google.protobuf.DurationR\rguaranteedFor\x1a>\n" +
+	"\x0eguaranteed_for\x18\x02 \x01(\v2\x19.google.protobuf.DurationR\rguaranteedFor\x1a\x8e\x01\n" +
 	"\aGranted\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x03R\x02id\x12#\n" +
-	"\rfencing_token\x18\x02 \x01(\x03R\ffencingToken\x1a]\n" +
+	"\rfencing_token\x18\x02 \x01(\x03R\ffencingToken\x124\n" +
+	"\aplanned\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\aplanned\x12\x18\n" +
+	"\aattempt\x18\x04 \x01(\x05R\aattempt\x1a]\n" +
 	"\x05Ended\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x03R\x02id\x12\x16\n" +
 	"\x06reason\x18\x02 \x01(\tR\x06reason\x12\x18\n" +
@@ -951,19 +1012,22 @@ func file_synod_coordination_v1_hold_service_proto_rawDescGZIP() []byte {
 
 var file_synod_coordination_v1_hold_service_proto_msgTypes = make([]protoimpl.MessageInfo, 11)
 var file_synod_coordination_v1_hold_service_proto_goTypes = []any{
-	(*HoldRequest)(nil),          // 0: synod.coordination.v1.HoldRequest
-	(*HoldResponse)(nil),         // 1: synod.coordination.v1.HoldResponse
-	(*HoldRequest_Open)(nil),     // 2: synod.coordination.v1.HoldRequest.Open
-	(*HoldRequest_Ping)(nil),     // 3: synod.coordination.v1.HoldRequest.Ping
-	(*HoldRequest_Hold)(nil),     // 4: synod.coordination.v1.HoldRequest.Hold
-	(*HoldRequest_Drop)(nil),     // 5: synod.coordination.v1.HoldRequest.Drop
-	(*HoldRequest_Close)(nil),    // 6: synod.coordination.v1.HoldRequest.Close
-	(*HoldResponse_Opened)(nil),  // 7: synod.coordination.v1.HoldResponse.Opened
-	(*HoldResponse_Pong)(nil),    // 8: synod.coordination.v1.HoldResponse.Pong
-	(*HoldResponse_Granted)(nil), // 9: synod.coordination.v1.HoldResponse.Granted
-	(*HoldResponse_Ended)(nil),   // 10: synod.coordination.v1.HoldResponse.Ended
-	(*durationpb.Duration)(nil),  // 11: google.protobuf.Duration
-	(*ClientSocket)(nil),         // 12: synod.coordination.v1.ClientSocket
+	(*HoldRequest)(nil),           // 0: synod.coordination.v1.HoldRequest
+	(*HoldResponse)(nil),          // 1: synod.coordination.v1.HoldResponse
+	(*HoldRequest_Open)(nil),      // 2: synod.coordination.v1.HoldRequest.Open
+	(*HoldRequest_Ping)(nil),      // 3: synod.coordination.v1.HoldRequest.Ping
+	(*HoldRequest_Hold)(nil),      // 4: synod.coordination.v1.HoldRequest.Hold
+	(*HoldRequest_Drop)(nil),      // 5: synod.coordination.v1.HoldRequest.Drop
+	(*HoldRequest_Close)(nil),     // 6: synod.coordination.v1.HoldRequest.Close
+	(*HoldResponse_Opened)(nil),   // 7: synod.coordination.v1.HoldResponse.Opened
+	(*HoldResponse_Pong)(nil),     // 8: synod.coordination.v1.HoldResponse.Pong
+	(*HoldResponse_Granted)(nil),  // 9: synod.coordination.v1.HoldResponse.Granted
+	(*HoldResponse_Ended)(nil),    // 10: synod.coordination.v1.HoldResponse.Ended
+	(*durationpb.Duration)(nil),   // 11: google.protobuf.Duration
+	(*ClientSocket)(nil),          // 12: synod.coordination.v1.ClientSocket
+	(*JobSpec)(nil),               // 13: synod.coordination.v1.JobSpec
+	(JobOutcome)(0),               // 14: synod.coordination.v1.JobOutcome
+	(*timestamppb.Timestamp)(nil), // 15: google.protobuf.Timestamp
 }
 var file_synod_coordination_v1_hold_service_proto_depIdxs = []int32{
 	2,  // 0: synod.coordination.v1.HoldRequest.open:type_name -> synod.coordination.v1.HoldRequest.Open
@@ -977,16 +1041,19 @@ var file_synod_coordination_v1_hold_service_proto_depIdxs = []int32{
 	10, // 8: synod.coordination.v1.HoldResponse.ended:type_name -> synod.coordination.v1.HoldResponse.Ended
 	11, // 9: synod.coordination.v1.HoldRequest.Open.ttl:type_name -> google.protobuf.Duration
 	12, // 10: synod.coordination.v1.HoldRequest.Open.socket:type_name -> synod.coordination.v1.ClientSocket
-	11, // 11: synod.coordination.v1.HoldRequest.Hold.wait:type_name -> google.protobuf.Duration
-	11, // 12: synod.coordination.v1.HoldResponse.Opened.ttl:type_name -> google.protobuf.Duration
-	11, // 13: synod.coordination.v1.HoldResponse.Pong.guaranteed_for:type_name -> google.protobuf.Duration
-	0,  // 14: synod.coordination.v1.HoldService.Hold:input_type -> synod.coordination.v1.HoldRequest
-	1,  // 15: synod.coordination.v1.HoldService.Hold:output_type -> synod.coordination.v1.HoldResponse
-	15, // [15:16] is the sub-list for method output_type
-	14, // [14:15] is the sub-list for method input_type
-	14, // [14:14] is the sub-list for extension type_name
-	14, // [14:14] is the sub-list for extension extendee
-	0,  // [0:14] is the sub-list for field type_name
+	13, // 11: synod.coordination.v1.HoldRequest.Hold.job:type_name -> synod.coordination.v1.JobSpec
+	11, // 12: synod.coordination.v1.HoldRequest.Hold.wait:type_name -> google.protobuf.Duration
+	14, // 13: synod.coordination.v1.HoldRequest.Drop.outcome:type_name -> synod.coordination.v1.JobOutcome
+	11, // 14: synod.coordination.v1.HoldResponse.Opened.ttl:type_name -> google.protobuf.Duration
+	11, // 15: synod.coordination.v1.HoldResponse.Pong.guaranteed_for:type_name -> google.protobuf.Duration
+	15, // 16: synod.coordination.v1.HoldResponse.Granted.planned:type_name -> google.protobuf.Timestamp
+	0,  // 17: synod.coordination.v1.HoldService.Hold:input_type -> synod.coordination.v1.HoldRequest
+	1,  // 18: synod.coordination.v1.HoldService.Hold:output_type -> synod.coordination.v1.HoldResponse
+	18, // [18:19] is the sub-list for method output_type
+	17, // [17:18] is the sub-list for method input_type
+	17, // [17:17] is the sub-list for extension type_name
+	17, // [17:17] is the sub-list for extension extendee
+	0,  // [0:17] is the sub-list for field type_name
 }
 
 func init() { file_synod_coordination_v1_hold_service_proto_init() }
@@ -994,6 +1061,7 @@ func file_synod_coordination_v1_hold_service_proto_init() {
 	if File_synod_coordination_v1_hold_service_proto != nil {
 		return
 	}
+	file_synod_coordination_v1_job_proto_init()
 	file_synod_coordination_v1_session_service_proto_init()
 	file_synod_coordination_v1_hold_service_proto_msgTypes[0].OneofWrappers = []any{
 		(*HoldRequest_Open_)(nil),
@@ -1011,6 +1079,7 @@ func file_synod_coordination_v1_hold_service_proto_init() {
 	file_synod_coordination_v1_hold_service_proto_msgTypes[4].OneofWrappers = []any{
 		(*HoldRequest_Hold_Lock)(nil),
 		(*HoldRequest_Hold_Election)(nil),
+		(*HoldRequest_Hold_Job)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{

@@ -95,7 +95,11 @@ type GetOverviewResponse struct {
 	SessionsDenied bool `protobuf:"varint,11,opt,name=sessions_denied,json=sessionsDenied,proto3" json:"sessions_denied,omitempty"`
 	// The last handovers that the answering member has applied, the newest first: up to 100 in which locks were granted
 	// or released, and up to 100 others.
-	Handovers     []*GetOverviewResponse_Handover `protobuf:"bytes,12,rep,name=handovers,proto3" json:"handovers,omitempty"`
+	Handovers []*GetOverviewResponse_Handover `protobuf:"bytes,12,rep,name=handovers,proto3" json:"handovers,omitempty"`
+	// The jobs, sorted by namespace and name; none before release 0.4.0.
+	Jobs []*Job `protobuf:"bytes,13,rep,name=jobs,proto3" json:"jobs,omitempty"`
+	// Whether there are further jobs.
+	MoreJobs      bool `protobuf:"varint,14,opt,name=more_jobs,json=moreJobs,proto3" json:"more_jobs,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -212,6 +216,20 @@ func (x *GetOverviewResponse) GetHandovers() []*GetOverviewResponse_Handover {
 		return x.Handovers
 	}
 	return nil
+}
+
+func (x *GetOverviewResponse) GetJobs() []*Job {
+	if x != nil {
+		return x.Jobs
+	}
+	return nil
+}
+
+func (x *GetOverviewResponse) GetMoreJobs() bool {
+	if x != nil {
+		return x.MoreJobs
+	}
+	return false
 }
 
 // A member of the cluster.
@@ -619,9 +637,9 @@ var File_synod_coordination_v1_overview_service_proto protoreflect.FileDescripto
 
 const file_synod_coordination_v1_overview_service_proto_rawDesc = "" +
 	"\n" +
-	",synod/coordination/v1/overview_service.proto\x12\x15synod.coordination.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\"synod/coordination/v1/common.proto\x1a synod/coordination/v1/lock.proto\x1a#synod/coordination/v1/session.proto\",\n" +
+	",synod/coordination/v1/overview_service.proto\x12\x15synod.coordination.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\"synod/coordination/v1/common.proto\x1a\x1fsynod/coordination/v1/job.proto\x1a synod/coordination/v1/lock.proto\x1a#synod/coordination/v1/session.proto\",\n" +
 	"\x12GetOverviewRequest\x12\x16\n" +
-	"\x06prefix\x18\x01 \x01(\tR\x06prefix\"\xb1\r\n" +
+	"\x06prefix\x18\x01 \x01(\tR\x06prefix\"\xfe\r\n" +
 	"\x13GetOverviewResponse\x12\x1a\n" +
 	"\brevision\x18\x01 \x01(\x03R\brevision\x12\x1c\n" +
 	"\tconfirmed\x18\x02 \x01(\bR\tconfirmed\x12!\n" +
@@ -636,7 +654,9 @@ const file_synod_coordination_v1_overview_service_proto_rawDesc = "" +
 	"\rmore_sessions\x18\n" +
 	" \x01(\bR\fmoreSessions\x12'\n" +
 	"\x0fsessions_denied\x18\v \x01(\bR\x0esessionsDenied\x12Q\n" +
-	"\thandovers\x18\f \x03(\v23.synod.coordination.v1.GetOverviewResponse.HandoverR\thandovers\x1a\x8c\x01\n" +
+	"\thandovers\x18\f \x03(\v23.synod.coordination.v1.GetOverviewResponse.HandoverR\thandovers\x12.\n" +
+	"\x04jobs\x18\r \x03(\v2\x1a.synod.coordination.v1.JobR\x04jobs\x12\x1b\n" +
+	"\tmore_jobs\x18\x0e \x01(\bR\bmoreJobs\x1a\x8c\x01\n" +
 	"\x06Member\x12\x18\n" +
 	"\aaddress\x18\x01 \x01(\tR\aaddress\x12\x14\n" +
 	"\x05voter\x18\x02 \x01(\bR\x05voter\x12\x16\n" +
@@ -693,11 +713,12 @@ var file_synod_coordination_v1_overview_service_proto_goTypes = []any{
 	(*GetOverviewResponse_Entry)(nil),    // 5: synod.coordination.v1.GetOverviewResponse.Entry
 	(*GetOverviewResponse_Handover)(nil), // 6: synod.coordination.v1.GetOverviewResponse.Handover
 	(*Session)(nil),                      // 7: synod.coordination.v1.Session
-	(*durationpb.Duration)(nil),          // 8: google.protobuf.Duration
-	(*Claimant)(nil),                     // 9: synod.coordination.v1.Claimant
-	(LockMode)(0),                        // 10: synod.coordination.v1.LockMode
-	(ClaimKind)(0),                       // 11: synod.coordination.v1.ClaimKind
-	(Cause)(0),                           // 12: synod.coordination.v1.Cause
+	(*Job)(nil),                          // 8: synod.coordination.v1.Job
+	(*durationpb.Duration)(nil),          // 9: google.protobuf.Duration
+	(*Claimant)(nil),                     // 10: synod.coordination.v1.Claimant
+	(LockMode)(0),                        // 11: synod.coordination.v1.LockMode
+	(ClaimKind)(0),                       // 12: synod.coordination.v1.ClaimKind
+	(Cause)(0),                           // 13: synod.coordination.v1.Cause
 }
 var file_synod_coordination_v1_overview_service_proto_depIdxs = []int32{
 	2,  // 0: synod.coordination.v1.GetOverviewResponse.members:type_name -> synod.coordination.v1.GetOverviewResponse.Member
@@ -705,24 +726,25 @@ var file_synod_coordination_v1_overview_service_proto_depIdxs = []int32{
 	5,  // 2: synod.coordination.v1.GetOverviewResponse.elections:type_name -> synod.coordination.v1.GetOverviewResponse.Entry
 	7,  // 3: synod.coordination.v1.GetOverviewResponse.sessions:type_name -> synod.coordination.v1.Session
 	6,  // 4: synod.coordination.v1.GetOverviewResponse.handovers:type_name -> synod.coordination.v1.GetOverviewResponse.Handover
-	8,  // 5: synod.coordination.v1.GetOverviewResponse.Age.duration:type_name -> google.protobuf.Duration
-	9,  // 6: synod.coordination.v1.GetOverviewResponse.Grant.claimant:type_name -> synod.coordination.v1.Claimant
-	3,  // 7: synod.coordination.v1.GetOverviewResponse.Grant.age:type_name -> synod.coordination.v1.GetOverviewResponse.Age
-	10, // 8: synod.coordination.v1.GetOverviewResponse.Entry.mode:type_name -> synod.coordination.v1.LockMode
-	4,  // 9: synod.coordination.v1.GetOverviewResponse.Entry.holders:type_name -> synod.coordination.v1.GetOverviewResponse.Grant
-	9,  // 10: synod.coordination.v1.GetOverviewResponse.Entry.queue:type_name -> synod.coordination.v1.Claimant
-	11, // 11: synod.coordination.v1.GetOverviewResponse.Handover.kind:type_name -> synod.coordination.v1.ClaimKind
-	3,  // 12: synod.coordination.v1.GetOverviewResponse.Handover.age:type_name -> synod.coordination.v1.GetOverviewResponse.Age
-	9,  // 13: synod.coordination.v1.GetOverviewResponse.Handover.previous:type_name -> synod.coordination.v1.Claimant
-	12, // 14: synod.coordination.v1.GetOverviewResponse.Handover.cause:type_name -> synod.coordination.v1.Cause
-	9,  // 15: synod.coordination.v1.GetOverviewResponse.Handover.next:type_name -> synod.coordination.v1.Claimant
-	0,  // 16: synod.coordination.v1.OverviewService.GetOverview:input_type -> synod.coordination.v1.GetOverviewRequest
-	1,  // 17: synod.coordination.v1.OverviewService.GetOverview:output_type -> synod.coordination.v1.GetOverviewResponse
-	17, // [17:18] is the sub-list for method output_type
-	16, // [16:17] is the sub-list for method input_type
-	16, // [16:16] is the sub-list for extension type_name
-	16, // [16:16] is the sub-list for extension extendee
-	0,  // [0:16] is the sub-list for field type_name
+	8,  // 5: synod.coordination.v1.GetOverviewResponse.jobs:type_name -> synod.coordination.v1.Job
+	9,  // 6: synod.coordination.v1.GetOverviewResponse.Age.duration:type_name -> google.protobuf.Duration
+	10, // 7: synod.coordination.v1.GetOverviewResponse.Grant.claimant:type_name -> synod.coordination.v1.Claimant
+	3,  // 8: synod.coordination.v1.GetOverviewResponse.Grant.age:type_name -> synod.coordination.v1.GetOverviewResponse.Age
+	11, // 9: synod.coordination.v1.GetOverviewResponse.Entry.mode:type_name -> synod.coordination.v1.LockMode
+	4,  // 10: synod.coordination.v1.GetOverviewResponse.Entry.holders:type_name -> synod.coordination.v1.GetOverviewResponse.Grant
+	10, // 11: synod.coordination.v1.GetOverviewResponse.Entry.queue:type_name -> synod.coordination.v1.Claimant
+	12, // 12: synod.coordination.v1.GetOverviewResponse.Handover.kind:type_name -> synod.coordination.v1.ClaimKind
+	3,  // 13: synod.coordination.v1.GetOverviewResponse.Handover.age:type_name -> synod.coordination.v1.GetOverviewResponse.Age
+	10, // 14: synod.coordination.v1.GetOverviewResponse.Handover.previous:type_name -> synod.coordination.v1.Claimant
+	13, // 15: synod.coordination.v1.GetOverviewResponse.Handover.cause:type_name -> synod.coordination.v1.Cause
+	10, // 16: synod.coordination.v1.GetOverviewResponse.Handover.next:type_name -> synod.coordination.v1.Claimant
+	0,  // 17: synod.coordination.v1.OverviewService.GetOverview:input_type -> synod.coordination.v1.GetOverviewRequest
+	1,  // 18: synod.coordination.v1.OverviewService.GetOverview:output_type -> synod.coordination.v1.GetOverviewResponse
+	18, // [18:19] is the sub-list for method output_type
+	17, // [17:18] is the sub-list for method input_type
+	17, // [17:17] is the sub-list for extension type_name
+	17, // [17:17] is the sub-list for extension extendee
+	0,  // [0:17] is the sub-list for field type_name
 }
 
 func init() { file_synod_coordination_v1_overview_service_proto_init() }
@@ -731,6 +753,7 @@ func file_synod_coordination_v1_overview_service_proto_init() {
 		return
 	}
 	file_synod_coordination_v1_common_proto_init()
+	file_synod_coordination_v1_job_proto_init()
 	file_synod_coordination_v1_lock_proto_init()
 	file_synod_coordination_v1_session_proto_init()
 	type x struct{}

@@ -1,0 +1,194 @@
+package synod_test
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"net"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/protobuf/types/known/durationpb"
+
+	synod "synod.dev/synod.git/clients/go"
+	pb "synod.dev/synod.git/clients/go/coordinationv1"
+	"synod.dev/synod.git/clients/go/synodtest"
+)
+
+// script is a sidecar that answers only open and ping by itself.
+type script struct {
+	pb.UnimplementedHoldServiceServer
+	t        *testing.T
+	hasJobs  bool
+	requests chan *pb.HoldRequest
+	pings    atomic.Int64
+	mu       sync.Mutex
+	stream   pb.HoldService_HoldServer
+}
+
+func startScript(t *testing.T, hasJobs bool) (*script, *synod.Client) {
+	t.Parallel()
+	s, server := &script{t: t, hasJobs: hasJobs, requests: make(chan *pb.HoldRequest, 16)}, grpc.NewServer()
+	pb.RegisterHoldServiceServer(server, s)
+	listener := must(net.Listen("tcp", "127.0.0.1:0"))
+	go server.Serve(listener)
+	c := synod.New(synod.Endpoint(listener.Addr().String()), synod.TTL(time.Hour), synod.Logger(slog.New(slog.DiscardHandler)))
+	t.Cleanup(func() { server.Stop(); _ = c.Close() })
+	return s, c
+}
+
+func (s *script) Hold(stream pb.HoldService_HoldServer) error {
+	s.mu.Lock()
+	s.stream = stream
+	s.mu.Unlock()
+	for {
+		switch request, err := stream.Recv(); {
+		case err != nil || request.GetClose() != nil:
+			return err
+		case request.GetOpen() != nil:
+			s.send(&pb.HoldResponse{Message: &pb.HoldResponse_Opened_{Opened: &pb.HoldResponse_Opened{Jobs: s.hasJobs}}})
+		case request.GetPing() != nil:
+			pong := &pb.HoldResponse_Pong{Sequence: request.GetPing().Sequence, GuaranteedFor: durationpb.New(time.Hour)}
+			s.send(&pb.HoldResponse{Message: &pb.HoldResponse_Pong_{Pong: pong}})
+			s.pings.Add(1)
+		default:
+			s.requests <- request
+		}
+	}
+}
+
+func (s *script) send(response *pb.HoldResponse) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	_ = s.stream.Send(response)
+}
+
+func (s *script) hold() int64 { return (<-s.requests).GetHold().Id }
+
+func (s *script) grant(id int64, attempt int32) int64 {
+	granted := &pb.HoldResponse_Granted{Id: id, FencingToken: id, Attempt: attempt}
+	s.send(&pb.HoldResponse{Message: &pb.HoldResponse_Granted_{Granted: granted}})
+	return id
+}
+
+func (s *script) end(id int64, reason, code string) {
+	s.send(&pb.HoldResponse{Message: &pb.HoldResponse_Ended_{Ended: &pb.HoldResponse_Ended{Id: id, Reason: reason, Code: code}}})
+}
+
+func (s *script) expectDrop(id int64, outcome string) {
+	s.t.Helper()
+	if request := <-s.requests; request.GetDrop().GetId() != id || request.GetDrop().Outcome.String() != "JOB_OUTCOME_"+outcome {
+		s.t.Fatalf("got %v, want a drop of %d with %s", request, id, outcome)
+	}
+}
+
+func (s *script) confirm(id int64, outcome string) {
+	s.t.Helper()
+	s.expectDrop(id, outcome)
+	s.end(id, "DROPPED", "OK")
+}
+
+// confirmLate fails if the client closes its session before it has the confirmation.
+func (s *script) confirmLate(id int64, closed chan error) {
+	s.t.Helper()
+	before := s.pings.Load()
+	if eventually(func() bool { return s.pings.Load() > before+1 || len(closed) > 0 }); len(closed) > 0 {
+		s.t.Fatal("the client did not wait for the outcome")
+	}
+	s.end(id, "DROPPED", "OK")
+	is(s.t, <-closed, nil)
+}
+
+func inGoroutine(call func() error) chan error {
+	result := make(chan error, 1)
+	go func() { result <- call() }()
+	return result
+}
+
+func goJob(ctx context.Context, c *synod.Client, work func(context.Context, *synod.Run) error) chan error {
+	return inGoroutine(func() error { return c.RunJob(ctx, "report", "@daily", work) })
+}
+
+func TestADueRunStartsOnceAndABadScheduleFails(t *testing.T) {
+	t.Parallel()
+	c := synodtest.Start(t).Client(t)
+	work := func(ctx context.Context, r *synod.Run) error {
+		if r.Planned().Unix()%(8760*3600) != 0 || r.Attempt() != 1 {
+			t.Errorf("got attempt %d for %v", r.Attempt(), r.Planned())
+		}
+		return second(c.Put(ctx, "done", nil, synod.WhileHeld(r.Hold)))
+	}
+	for _, want := range []bool{true, false} {
+		if ran, err := c.RunDue(t.Context(), "report", "@every 8760h", work); ran != want || err != nil {
+			t.Fatalf("got %v and %v, want %v", ran, err, want)
+		}
+	}
+	hasReason(t, c.RunJob(t.Context(), "report", "0 3 30 2 *", work), "ARGUMENT_INVALID", "")
+	hasReason(t, c.RunJob(t.Context(), "report", "@daily", work, synod.Zone("\xff")), "ARGUMENT_INVALID", "zone")
+}
+
+func TestAFailedRunIsRecordedAndTheJobContinues(t *testing.T) {
+	s, c := startScript(t, true)
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	job := goJob(ctx, c, func(ctx context.Context, r *synod.Run) error {
+		switch r.Attempt() {
+		case 1:
+			return errors.New("the work has failed")
+		case 3:
+			cancel()
+		}
+		return ctx.Err()
+	})
+	s.confirm(s.grant(s.hold(), 1), "FAILED")
+	s.end(s.hold(), "STATE_QUOTA", "RESOURCE_EXHAUSTED")
+	s.confirm(s.grant(s.hold(), 2), "SUCCEEDED")
+	s.confirm(s.grant(s.hold(), 3), "LOST")
+	is(t, <-job, nil)
+}
+
+func TestARunThatPanicsHasFailed(t *testing.T) {
+	s, c := startScript(t, true)
+	job := inGoroutine(func() (err error) {
+		defer func() { err, _ = recover().(error) }()
+		return c.RunJob(t.Context(), "report", "@daily", func(context.Context, *synod.Run) error { panic(net.ErrClosed) })
+	})
+	s.confirm(s.grant(s.hold(), 1), "FAILED")
+	is(t, <-job, net.ErrClosed)
+}
+
+func TestASidecarWithoutJobsGetsNoHold(t *testing.T) {
+	s, c := startScript(t, false)
+	if hasReason(t, <-goJob(t.Context(), c, nil), "UNIMPLEMENTED", "0.4.0"); len(s.requests) > 0 {
+		t.Fatalf("got %v", <-s.requests)
+	}
+}
+
+func TestAGrantThatCrossesACloseIsNotStarted(t *testing.T) {
+	s, c := startScript(t, true)
+	job := goJob(t.Context(), c, nil) // a start would panic
+	id := s.hold()
+	closed := inGoroutine(c.Close)
+	s.expectDrop(id, "NOT_STARTED")
+	s.confirmLate(s.grant(id, 1), closed)
+	is(t, <-job, nil)
+}
+
+func TestAClosingClientWaitsUntilASuccessIsStored(t *testing.T) {
+	s, c := startScript(t, true)
+	begun := make(chan struct{})
+	job := goJob(t.Context(), c, func(ctx context.Context, _ *synod.Run) error {
+		close(begun)
+		<-ctx.Done()
+		return nil
+	})
+	id := s.grant(s.hold(), 1)
+	<-begun
+	closed := inGoroutine(c.Close)
+	s.expectDrop(id, "SUCCEEDED")
+	s.confirmLate(id, closed)
+	is(t, <-job, nil)
+}
