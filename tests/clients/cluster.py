@@ -78,7 +78,8 @@ class Cluster:
         (work / "cluster.yaml").write_text(CLUSTER)
         command = [programs / "synodctl", "dev", "-f", work / "cluster.yaml", "--keep-data", self._data]
         self._dev = start(command, logs / "members.log")
-        self._agent = None
+        self._agents = {self.agent: None}  # each with its variables
+        self._running = {}  # the processes of agents
         self._stopped = []
         self.leader = self.home = self.away = None
 
@@ -91,32 +92,41 @@ class Cluster:
         self.resume()
         await until("the token of the cluster", lambda: asyncio.to_thread(self.token_file.exists))
         self.members = self.members or await until("the members to start", self._find_members)
-        if not self._agent:
+        for agent in self._agents.keys() - self._running.keys():
             peers = ",".join(member.peers for member in self.members)
             command = [self._programs / "synod", "--form=agent", "--insecure-peers", f"--members={peers}"]
-            for name, address in zip(LISTENERS, astuple(self.agent)[1:], strict=True):
+            for name, address in zip(LISTENERS, astuple(agent)[1:], strict=True):
                 command.append(f"--listen-{name}={address}")
-            self._agent = start([*command, f"--token-file={self.token_file}"], self._logs / "agent.log")
-        for sidecar in (*self.members, self.agent):
+            command.append(f"--token-file={self.token_file}")
+            self._running[agent] = start(command, self._logs / f"{agent.name}.log", env=self._agents[agent])
+        for sidecar in (*self.members, *self._agents):
             await until(f"{sidecar.name} to serve", lambda sidecar=sidecar: self._serves(sidecar))
         self.leader = await until("a leader", self._find_leader)
         self.home, self.away = (member for member in self.members if member != self.leader)
 
+    def add_agent(self, agent: Sidecar, environment: dict[str, str]) -> None:
+        """The next `heal` starts it."""
+        self._agents[agent] = environment
+
+    def remove_agents(self, *agents: Sidecar) -> None:
+        self.resume()
+        self.kill(*self._running.keys() & agents)
+        for agent in agents:
+            del self._agents[agent]
+
     def kill(self, *sidecars):
         for sidecar in sidecars:
             os.kill(self._pid(sidecar), signal.SIGKILL)
-            if sidecar == self.agent:
-                self._agent.wait()
-                self._agent = None
+            if sidecar in self._running:
+                self._running.pop(sidecar).wait()
 
     async def stop(self, *sidecars: Sidecar) -> None:
         """Sends SIGTERM, and returns when the processes have ended."""
         pids = [self._pid(sidecar) for sidecar in sidecars]
         for pid in pids:
             os.kill(pid, signal.SIGTERM)
-        if self.agent in sidecars:
-            await asyncio.to_thread(self._agent.wait, PATIENCE_SECONDS)
-            self._agent = None
+        for agent in self._running.keys() & sidecars:
+            await asyncio.to_thread(self._running.pop(agent).wait, PATIENCE_SECONDS)
 
         def ended() -> bool:
             return not any(Path(f"/proc/{pid}").exists() for pid in pids)
@@ -198,7 +208,7 @@ class Cluster:
             return [find(f"member-{i}") for i in range(3)]
 
     def _pid(self, sidecar):
-        return self._agent.pid if sidecar == self.agent else self._process(sidecar.name)[0]
+        return self._running[sidecar].pid if sidecar in self._running else self._process(sidecar.name)[0]
 
     def _process(self, member: str) -> tuple[int, list[str]]:
         for process in Path("/proc").glob("[0-9]*"):

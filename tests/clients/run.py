@@ -15,6 +15,7 @@ import scenarios
 from cluster import Cluster, Failure, require, start
 from contest import Contest, Round
 from driver import Driver
+from schedule import Schedule
 
 TEST_SECONDS_MAX = 600
 LONG_TESTS = {"java-boot3"}  # one instance of the job of Spring also uses this version
@@ -75,6 +76,10 @@ class Run:
         for program in self._programs("jobs"):
             round_.join(program)
         await asyncio.gather(*(self.report(f"{p.name} runs its job once a tick", run(p)) for p in round_.running))
+
+    async def schedule(self) -> None:
+        schedule = Schedule(self.cluster, self.work, self.logs, self.options.full)
+        await self.report("no planned time starts twice, and each is accounted for", schedule.run())
 
     async def restarts(self) -> None:
         turns = asyncio.Semaphore(os.cpu_count())

@@ -1,5 +1,6 @@
 // The driver of the Node client (docs/internals/clients.md).
 import { createInterface } from "node:readline";
+import { setTimeout as sleep } from "node:timers/promises";
 import { Client, escape, LockTimeout, SynodError } from "@synod/client";
 
 const clients = new Map();
@@ -95,6 +96,16 @@ const commands = {
     await candidate.close();
     emit(id, "done", { ran });
   },
+  job: (id, client, name) =>
+    clients.get(client).runJob(name, "@every 2s", {}, async (run) => {
+      const [token, planned] = [Number(run.token), run.planned / 1000];
+      emit(id, "granted", { token, planned });
+      await sleep(300, undefined, { signal: run.signal });
+      const before = micros();
+      run.ensureHeld();
+      emit(id, "held", { token, micros: before });
+      if (planned % 10 === 0) throw new Error("the work has failed");
+    }),
   async crowd(id, client, name, count) {
     let served = 0;
     const serve = () => ++served % 100 || emit(id, "served", { count: served });

@@ -18,7 +18,7 @@ from unittest.mock import patch
 # fork() below runs the hooks of the client, or leaves them out as a fork in C does. After a real one, the interpreter
 # itself can hang if a thread of this busy process was waiting for the GIL. The program for uWSGI has real ones.
 with patch("os.register_at_fork") as fork_hooks:
-    from synod_client import Candidate, Client, Hold, LockLost, LockTimeout, SynodError, escape
+    from synod_client import Candidate, Client, Hold, LockLost, LockTimeout, Run, SynodError, escape
 
 clients, holds, blocks, tasks = {}, {}, {}, {}
 
@@ -124,6 +124,17 @@ class Block:
         self._entered = True
         emit(self._id, "granted", token=hold.token)
         threading.Thread(target=steps, daemon=True).start()
+
+
+def tick(id: str, run: Run) -> None:
+    planned = int(run.planned.timestamp())
+    emit(id, "granted", token=run.token, planned=planned)
+    run.lost.wait(0.3)
+    before = micros()
+    run.ensure_held()
+    emit(id, "held", token=run.token, micros=before)
+    if planned % 10 == 0:
+        raise ValueError("the work has failed")
 
 
 async def report(id: str, work: Awaitable[object]) -> None:
@@ -253,6 +264,8 @@ def obey(verb, id, *words):
             emit(id, "done", held=count_held())
         case "first", (client, name):
             in_thread(id, lambda: first(clients[client], name))
+        case "job", (client, name):
+            in_thread(id, lambda: clients[client].run_job(name, "@every 2s", lambda run: tick(id, run)))
         case "crowd", (client, name, count):
             tasks[id] = asyncio.create_task(crowd(id, clients[client], name, int(count)))
         case "puts", (client, key, count):

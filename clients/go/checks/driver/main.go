@@ -156,6 +156,25 @@ func first(c *synod.Client, id, name string) {
 	report(id, k.Close(), fields{"ran": ran})
 }
 
+func job(c *synod.Client, id, name string) {
+	report(id, c.RunJob(context.Background(), name, "@every 2s", func(ctx context.Context, r *synod.Run) error {
+		emit("granted", id, fields{"token": r.Token(), "planned": r.Planned().Unix()})
+		select {
+		case <-ctx.Done():
+		case <-time.After(300 * time.Millisecond):
+		}
+		before := micros()
+		if err := r.EnsureHeld(); err != nil {
+			return err
+		}
+		emit("held", id, fields{"token": r.Token(), "micros": before})
+		if r.Planned().Unix()%10 == 0 {
+			return errors.New("the work has failed")
+		}
+		return nil
+	}), nil)
+}
+
 // atOnce makes simultaneous calls, and reports the first error.
 func atOnce(id string, count int, call func() error) {
 	results := make(chan error, count)
@@ -236,6 +255,8 @@ func main() {
 			blocks[id].outcome <- errors.New("the work has failed")
 		case "first":
 			go first(c, id, words[3])
+		case "job":
+			go job(c, id, words[3])
 		case "crowd":
 			go crowd(c, id, words[3], number(words[4]))
 		case "puts":

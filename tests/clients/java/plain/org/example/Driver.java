@@ -12,6 +12,7 @@ import dev.synod.client.LockTimeoutException;
 import dev.synod.client.Loss;
 import dev.synod.client.NamedLock;
 import dev.synod.client.Names;
+import dev.synod.client.Run;
 import dev.synod.client.SessionState;
 import dev.synod.client.Value;
 import dev.synod.client.ValueChange;
@@ -82,6 +83,7 @@ public final class Driver {
                 case "cancel" -> BLOCKS.get(id).cancel();
                 case "fail" -> BLOCKS.get(id).fail();
                 case "first" -> first();
+                case "job" -> CLIENTS.get(words[2]).get().job(words[3], "@every 2s").start(this::tick);
                 case "crowd" -> crowd(client().lock(words[3]));
                 case "puts" -> {
                     Coordination client = client();
@@ -112,7 +114,10 @@ public final class Driver {
     private Coordination connect() {
         Coordination.Builder builder = Coordination.builder().identity(id).endpoint(words[2])
                 .namespace(words[4]).ttl(Duration.ofMillis(Long.parseLong(words[5])));
-        return (words[6].equals("-") ? builder : builder.tokenFile(Path.of(words[6]))).connect();
+        if (!words[6].equals("-")) {
+            builder.tokenFile(Path.of(words[6]));
+        }
+        return System.getenv("ONLY_JOBS") == null ? builder.connect() : builder.connectLazily();
     }
 
     private Coordination client() throws InterruptedException, ExecutionException {
@@ -180,6 +185,18 @@ public final class Driver {
         }
         print("unheld", "");
         Thread.sleep(Long.MAX_VALUE); // until the command "release"
+    }
+
+    private void tick(Run run) throws InterruptedException {
+        long planned = run.planned().getEpochSecond();
+        print("granted", ",\"token\":" + run.fencingToken() + ",\"planned\":" + planned);
+        Thread.sleep(300);
+        long before = micros();
+        run.ensureHeld();
+        print("held", before, ",\"token\":" + run.fencingToken());
+        if (planned % 10 == 0) {
+            throw new IllegalStateException("the work has failed");
+        }
     }
 
     private synchronized void lost(Loss loss) {
