@@ -179,6 +179,9 @@ final class Benchmark {
                     if (objects.isPresent()) {
                         new ObjectsRun(cluster, objects.get())
                                 .measure(longTime.dividedBy(2), time, scenario, figures);
+                    } else if (scenario == Scenario.JOBS_1000) {
+                        figures.add(scenario, scenario.headline, cluster.name(),
+                                DueJobs.measure((SynodCluster) cluster));
                     } else {
                         figures.add(scenario, Quantity.OBJECTS, cluster.name(),
                                 Capacity.measure(cluster, scenario.protocol,

@@ -25,6 +25,7 @@ enum Quantity {
     SNAPSHOT_BYTES("written to snapshots for each operation", "B", false),
     OBJECTS("objects", "", true),
     OUTAGE("time without a write", "ms", false),
+    LAST_START("until the last run starts", "s", false),
     START("start to serving", "s", false),
     /** The processor time of other processes, including the idle members of the other systems. */
     OTHERS("processor time that other processes took", "%", false);

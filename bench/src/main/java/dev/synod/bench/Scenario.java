@@ -53,6 +53,7 @@ enum Scenario {
     CAPACITY_KEYS("capacity-keys", "keys of 20 bytes in the default state", Quantity.OBJECTS, null),
     CAPACITY_NODES("capacity-nodes", "ZooKeeper nodes of 300 bytes in the default state", Quantity.OBJECTS,
             null, Protocol.ZOOKEEPER),
+    JOBS_1000("jobs-1000", "1,000 jobs due at once, until the last starts", Quantity.LAST_START, null),
     KEYS_1000(StoredObjects.Kind.KEYS, 1_000),
     KEYS_10000(StoredObjects.Kind.KEYS, 10_000),
     KEYS_100000(StoredObjects.Kind.KEYS, 100_000),
@@ -121,12 +122,12 @@ enum Scenario {
 
     /** Whether the scenario needs a new cluster. That takes long, so it is measured only on request. */
     boolean needsNewCluster() {
-        return objects != null || headline == Quantity.OBJECTS;
+        return objects != null || headline == Quantity.OBJECTS || this == JOBS_1000;
     }
 
     /** Whether the peers have nothing like it. */
     boolean isOnlyForSynod() {
-        return this == AGENT || headline == Quantity.OBJECTS;
+        return this == AGENT || this == JOBS_1000 || headline == Quantity.OBJECTS;
     }
 
     /** Whether the scenario has only one round, because it takes long and hardly varies. */

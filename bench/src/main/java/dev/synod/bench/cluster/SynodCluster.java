@@ -180,6 +180,11 @@ public final class SynodCluster implements Cluster {
         return counters;
     }
 
+    /** The address of the native API of a member. */
+    public String endpoint(int member) {
+        return members.get(member).endpoint();
+    }
+
     /** Starts an agent of the members, and waits until it is ready. The caller closes it. */
     public SidecarProcess startAgent() throws IOException {
         agent.start(new Distribution.Start.Shipped());
