@@ -283,6 +283,7 @@ final class Learner {
         }
         boolean due = core.nowNanos - quietSinceNanos >= core.options.electionTimeoutNanos();
         if (isObserving() && due && !core.options.timersOff()) {
+            core.forgetLeaderIfSilent(); // otherwise it would stay ready, and its agents would stay with it
             List<MemberRef> voters = core.configuration.voters();
             nextSource = (nextSource + 1) % voters.size();
             fetchNow(voters.get(nextSource).uuid()); // any member serves what is decided

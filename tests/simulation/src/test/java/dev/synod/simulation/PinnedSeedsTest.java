@@ -29,6 +29,8 @@ final class PinnedSeedsTest {
                     0xeef8ba99, offered=93, coordination, a place in a queue remained after a move
                     0x9875a8f407, offered=105, coordination, an application returned to a removed member
                     0xb9fb3b1915, offered=93, coordination, the run ended before a member learned of a put
+                    0x6217ae3619, clients=1 safety=40s offered=2 electionTimeout=1s heartbeat=200ms \
+                    delay=20ms clocks=0 sessionTtl=4s jobs=1, agents, a deaf observer stayed ready
                     """)
     void passes(String seed, String knobs, String subject, String fault) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
