@@ -12,6 +12,8 @@ import dev.synod.e2e.kubernetes.ProgramResult;
 import dev.synod.e2e.kubernetes.Stage;
 import dev.synod.e2e.kubernetes.Terminal;
 import dev.synod.e2e.kubernetes.Waiting;
+import dev.synod.e2e.kubernetes.WebExample;
+import dev.synod.e2e.kubernetes.WebTraffic;
 import dev.synod.e2e.kubernetes.Workloads;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
@@ -181,6 +183,23 @@ final class ManyTeamsScenario extends InstalledScenario {
 
     @Test
     @Order(4)
+    void theServiceOfTheExampleMovesToAStandbyWhenTheLeaderIsDeleted() throws IOException {
+        WebExample web = new WebExample(stage(), terminal());
+        web.create(spec -> spec.setReplicas(2));
+        try (WebTraffic traffic = web.traffic()) {
+            String leader = traffic.awaitLeader();
+            type("kubectl -n billing delete pod --wait=false " + leader);
+            traffic.awaitSuccessor(leader);
+            traffic.awaitEnd(leader);
+            traffic.judge().forEach(gap -> figure("gap", gap));
+        } finally {
+            web.leaveTraces("ManyTeamsScenario.web");
+            web.delete();
+        }
+    }
+
+    @Test
+    @Order(5)
     @Tag(LONG)
     void withoutTheOperatorOnlyPodsWithTheLabelAreRefused() {
         Moment before = Moment.now();
@@ -197,7 +216,7 @@ final class ManyTeamsScenario extends InstalledScenario {
     }
 
     @Test
-    @Order(5)
+    @Order(6)
     @Tag(LONG)
     void withoutTheApiServerTheLeaderFailsAndBothTeamsContinue() throws Exception {
         String leader = cluster.leader();
@@ -229,7 +248,7 @@ final class ManyTeamsScenario extends InstalledScenario {
     }
 
     @Test
-    @Order(6)
+    @Order(7)
     void aRemovedTeamIsCutOffAndTheOtherOneGetsAllLocks() {
         Map<String, String> members = cluster.podUids();
         assertThat(type(SESSIONS)).contains(REMOVED);
@@ -258,7 +277,7 @@ final class ManyTeamsScenario extends InstalledScenario {
 
     /** The same happens at the end of a restore: a new cluster with a new authority adopts volumes. */
     @Test
-    @Order(7)
+    @Order(8)
     @Tag(LONG)
     void runningAgentsReturnToAClusterThatIsCreatedAgainAndAllowsBothTeams() {
         List<Pod> before = workloads();
@@ -281,7 +300,7 @@ final class ManyTeamsScenario extends InstalledScenario {
     }
 
     @Test
-    @Order(8)
+    @Order(9)
     void withoutTheReleaseTheClusterAndItsTeamContinue() {
         String made = definition().uid();
         Map<String, String> members = cluster.podUids();

@@ -1,0 +1,213 @@
+package dev.synod.e2e.kubernetes;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import java.io.BufferedReader;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Clients of the Service of a {@link WebExample}. Each keeps its connection as long as it works, as a pool
+ * does. Each request contains the time at which it was sent, so the log of nginx also shows the requests that
+ * arrived but whose answers did not.
+ */
+public final class WebTraffic implements AutoCloseable {
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final int CLIENTS = 4;
+    private static final Duration PAUSE = Duration.ofMillis(50);
+    /** A node without power sends no error. */
+    private static final int CONNECT_MILLIS = 300;
+    private static final int ANSWER_MILLIS = 3_000;
+    private static final Pattern LOGGED = Pattern.compile("GET /\\?sent=(-?\\d+) ");
+
+    private final Map<String, Pod> pods = new HashMap<>();
+    private final List<InputStream> logs = new ArrayList<>();
+    private final Supplier<String> state;
+    private final Queue<Answer> answers = new ConcurrentLinkedQueue<>();
+    /** For each pod, the time at which the latest request in its log was sent. */
+    private final Map<String, Long> logged = new ConcurrentHashMap<>();
+    private final Set<String> ended = ConcurrentHashMap.newKeySet();
+    private volatile String failure = "none";
+    private volatile boolean closed;
+
+    /** @param reused whether its connection was used before */
+    private record Answer(String pod, long sentNanos, long receivedNanos, boolean reused) {}
+
+    WebTraffic(String service, List<Pod> present, PodAccess access, Supplier<String> state) {
+        this.state = state;
+        for (Pod pod : present) {
+            InputStream log = access.log(pod, ClusterUnderTest.APP);
+            pods.put(pod.getMetadata().getName(), pod);
+            logs.add(log);
+            Thread.ofPlatform().daemon().start(() -> read(pod.getMetadata().getName(), log));
+        }
+        for (int i = 0; i < CLIENTS; i++) {
+            Thread.ofPlatform().daemon().start(() -> call(service));
+        }
+    }
+
+    private void read(String pod, InputStream log) {
+        BufferedReader lines = new BufferedReader(new InputStreamReader(log, US_ASCII));
+        try {
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                Matcher request = LOGGED.matcher(line);
+                if (request.find()) {
+                    logged.merge(pod, Long.parseLong(request.group(1)), Math::max);
+                }
+            }
+        } catch (IOException e) {
+            failure = "the log of " + pod + ": " + e;
+        }
+        ended.add(pod);
+    }
+
+    private void call(String service) {
+        while (!closed) {
+            try (Connection connection = new Connection()) {
+                connection.open(service, 80);
+                for (boolean reused = false; !closed; reused = true) {
+                    long sent = System.nanoTime();
+                    String pod = connection.get("/?sent=" + sent);
+                    answers.add(new Answer(pod, sent, System.nanoTime(), reused));
+                    LockSupport.parkNanos(PAUSE.toNanos());
+                }
+            } catch (IOException e) {
+                failure = e.toString();
+                LockSupport.parkNanos(PAUSE.toNanos());
+            }
+        }
+    }
+
+    private static final class Connection implements AutoCloseable {
+        private final Socket socket = new Socket();
+
+        void open(String address, int port) throws IOException {
+            socket.connect(new InetSocketAddress(address, port), CONNECT_MILLIS);
+            socket.setSoTimeout(ANSWER_MILLIS);
+        }
+
+        /** Returns the body, which is one line. */
+        String get(String path) throws IOException {
+            socket.getOutputStream()
+                    .write("GET %s HTTP/1.1\r\nHost: web\r\n\r\n".formatted(path).getBytes(US_ASCII));
+            String text = "";
+            byte[] buffer = new byte[1_024];
+            while (!text.matches("(?s).*\r\n\r\n.+\n")) {
+                int length = socket.getInputStream().read(buffer);
+                if (length < 0) {
+                    throw new EOFException("the connection was closed");
+                }
+                text += new String(buffer, 0, length, US_ASCII);
+            }
+            return text.substring(text.indexOf("\r\n\r\n")).strip();
+        }
+
+        @Override
+        public void close() throws IOException {
+            socket.close();
+        }
+    }
+
+    /** The pods that have answered, in the order of their first answers. */
+    public List<String> leaders() {
+        return answers.stream().sorted(Comparator.comparingLong(Answer::receivedNanos)).map(Answer::pod)
+                .distinct().toList();
+    }
+
+    /** Waits until the clients use open connections to a first leader, and returns it. */
+    public String awaitLeader() {
+        await("answers through the Service", () -> answers.stream().filter(Answer::reused).count() > 20);
+        return leaders().getLast();
+    }
+
+    /** Waits for the answer of the leader after this one, and returns it. */
+    public String awaitSuccessor(String pod) {
+        await("a successor of " + pod, () -> !leaders().getLast().equals(pod));
+        return leaders().get(leaders().indexOf(pod) + 1);
+    }
+
+    /** Waits until nginx has ended in a pod, so that its log is complete. */
+    public void awaitEnd(String pod) {
+        await("the end of " + pod, () -> ended.contains(pod));
+    }
+
+    private void await(String what, Supplier<Boolean> condition) {
+        Waiting.until(what, PATIENCE, condition::get, () -> "%d answers of %s; last failure: %s\n%s"
+                .formatted(answers.size(), leaders(), failure, state.get()));
+    }
+
+    /** Whether a pod existed when the clients started. */
+    public boolean knows(String pod) {
+        return pods.containsKey(pod);
+    }
+
+    /** The node of such a pod. */
+    public String nodeOf(String pod) {
+        return Objects.requireNonNull(pods.get(pod)).getSpec().getNodeName();
+    }
+
+    /** Whether nginx in such a pod answers on its own port. */
+    public boolean stillRuns(String pod) throws IOException {
+        try (Connection direct = new Connection()) {
+            direct.open(Objects.requireNonNull(pods.get(pod)).getStatus().getPodIP(), 8_080);
+            return direct.get("/").equals(pod);
+        }
+    }
+
+    /**
+     * Checks that no leader got a request that was sent after the first answer of its successor.
+     *
+     * @return for each handover, the time between the last answer of one and the first of the other
+     */
+    public List<Duration> judge() {
+        long from = System.nanoTime();
+        await("more answers", () -> answers.stream().filter(it -> it.sentNanos() > from).count() > 20);
+        List<String> leaders = leaders();
+        List<Duration> gaps = new ArrayList<>();
+        for (int i = 1; i < leaders.size(); i++) {
+            String old = leaders.get(i - 1);
+            long firstNanos =
+                    of(leaders.get(i)).stream().mapToLong(Answer::receivedNanos).min().orElseThrow();
+            assertThat(of(old)).as("the answers of %s before %s", old, leaders.get(i))
+                    .allMatch(answer -> answer.sentNanos() < firstNanos);
+            assertThat(logged.get(old)).as("the last request in the log of " + old).isLessThan(firstNanos);
+            gaps.add(Duration.ofNanos(
+                    firstNanos - of(old).stream().mapToLong(Answer::receivedNanos).max().orElseThrow()));
+        }
+        assertThat(gaps).as("handovers").isNotEmpty();
+        return gaps;
+    }
+
+    private List<Answer> of(String pod) {
+        return answers.stream().filter(answer -> answer.pod().equals(pod)).toList();
+    }
+
+    @Override
+    public void close() throws IOException {
+        closed = true;
+        for (InputStream log : logs) {
+            log.close();
+        }
+    }
+}
