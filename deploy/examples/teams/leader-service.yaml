@@ -23,6 +23,7 @@ metadata:
   namespace: billing
 spec:
   replicas: 3
+  minReadySeconds: 3 # a rollout continues only after the new pod has joined the election
   selector:
     matchLabels:
       app: web

@@ -48,7 +48,7 @@ final class Candidates implements AutoCloseable {
         return candidates;
     }
 
-    /** None before the first list is complete, because a missing pod may have the label. */
+    /** None while the first list is being read, because a missing pod may have the label. */
     Collection<Candidate> all() {
         return informer.hasSynced() ? pods.values() : List.of();
     }

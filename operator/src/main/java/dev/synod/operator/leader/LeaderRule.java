@@ -65,8 +65,9 @@ final class LeaderRule {
                     .formatted(pod.port());
             case STRANGER -> "another pod answers at the address of this pod. Delete this pod";
             case STANDBY -> """
-                    this pod does not lead. Check with synodctl election show that it campaigns, and that no \
-                    other application uses this election""";
+                    this pod does not lead. Check with synodctl election show that it campaigns, in the \
+                    Synod namespace of its agent or of synod.dev/election-namespace, and that no other \
+                    application uses this election""";
             case UNHEALTHY -> """
                     the application fails the check of its agent. It must listen on the address of the pod, \
                     on the port in synod.dev/leader-port""";

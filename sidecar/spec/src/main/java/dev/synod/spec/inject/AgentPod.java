@@ -21,7 +21,7 @@ public final class AgentPod {
 
     /** An annotation from the webhook: a digest of the agent as it was written. */
     private static final String INJECTED = "synod.dev/injected";
-    private static final String NAMESPACE = "SYNOD_NAMESPACE";
+    static final String NAMESPACE = "SYNOD_NAMESPACE";
     private static final String NO_NAMESPACE = """
             the pod has an agent, but does not set SYNOD_NAMESPACE. It keeps its names, which may be in \
             another Synod namespace than those of the cluster: see docs/operate/ways-to-run.md""";

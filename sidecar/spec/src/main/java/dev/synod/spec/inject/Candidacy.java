@@ -81,6 +81,22 @@ public final class Candidacy {
         setVariable(POD_UID, "metadata.uid");
         if (has(PORT)) {
             addGate();
+        } else if (!has(NAMESPACE)) {
+            checkSameNamespace();
+        }
+    }
+
+    /** Otherwise the agent would report on another election than the one in which the application leads. */
+    private void checkSameNamespace() throws InjectionException {
+        Object ofAgent = Fields.named(Fields.list(agent, "env"), AgentPod.NAMESPACE);
+        for (Object container : applications) {
+            Object own = Fields.named(Fields.list(container, "env"), AgentPod.NAMESPACE);
+            if (own != null && !own.equals(ofAgent)) {
+                throw new InjectionException("""
+                        the container %s sets its own SYNOD_NAMESPACE; name the Synod namespace of the \
+                        election in the annotation %s"""
+                        .formatted(Fields.text(container, "name"), NAMESPACE));
+            }
         }
     }
 
@@ -108,10 +124,10 @@ public final class Candidacy {
     private void erase() {
         Fields.list(agent, "args").removeIf(
                 it -> ANNOTATIONS.stream().anyMatch(name -> String.valueOf(it).startsWith(flag(name))));
-        Fields.list(agent, "env")
-                .removeIf(it -> List.of(POD_UID, POD_ADDRESS).contains(Fields.text(it, "name")));
+        Fields.list(agent, "env").removeIf(it -> Fields.text(it, "name").equals(POD_UID));
         Map<String, Object> lifecycle = Fields.object(agent, "lifecycle");
         if (Fields.list(Fields.object(lifecycle, "preStop", "exec"), "command").contains(RESIGN)) {
+            Fields.list(agent, "env").removeIf(it -> Fields.text(it, "name").equals(POD_ADDRESS));
             lifecycle.remove("preStop");
             agent.remove("lifecycle", Map.of());
         }
@@ -178,7 +194,7 @@ public final class Candidacy {
     }
 
     private void setVariable(String name, String field) {
-        Fields.createdList(agent, "env").add(
+        Fields.put(Fields.createdList(agent, "env"),
                 Fields.of("name", name, "valueFrom", Fields.of("fieldRef", Fields.of("fieldPath", field))));
     }
 

@@ -104,6 +104,16 @@ final class CandidacyTest {
     }
 
     @Test
+    void anApplicationThatCampaignsInItsOwnSynodNamespaceMustNameIt() throws InjectionException {
+        Fields.createdList(app, "env").add(Fields.of("name", "SYNOD_NAMESPACE", "value", "own"));
+        annotate("election=web");
+        assertThatThrownBy(() -> inject(AGENT)).hasMessageContaining("synod.dev/election-namespace");
+        annotate("election-namespace=own");
+        inject(AGENT);
+        assertThat(Fields.list(sidecar(), "args")).endsWith("--election-namespace=own");
+    }
+
+    @Test
     void aRestoredPodLosesTheLeadersLabel() throws InjectionException {
         annotate("election=web");
         inject(AGENT);
