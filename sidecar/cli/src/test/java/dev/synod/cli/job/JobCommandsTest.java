@@ -10,6 +10,7 @@ import dev.synod.node.LoopbackMember;
 import dev.synod.node.core.Halt;
 import dev.synod.node.core.StartException;
 import dev.synod.node.settings.Setting;
+import dev.synod.testkit.TestCluster;
 import dev.synod.testkit.link.LinkProxy;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -186,6 +187,22 @@ final class JobCommandsTest {
         assertThat(ask("job delete team/report").status()).isZero();
         assertThat(ask("job delete team/report").status()).isEqualTo(1);
         assertThat(ask("job list team/").out()).hasLineCount(1);
+    }
+
+    @Test
+    void aTeamUsesOnlyTheJobsWithItsPrefix() {
+        try (TestCluster cluster = TestCluster.start(1, List.of("container:a read,write,hold default/a/"))) {
+            String team = " --endpoint %s --token-file %s".formatted(cluster.member(0).endpoint(),
+                    cluster.tokenFile("container:a"));
+            for (String line : List.of("run TEAM/x --schedule @yearly --catch-up 8784h --once true",
+                    "list TEAM/", "show TEAM/x", "delete TEAM/x")) {
+                Run own = run(List.of(("job " + line.replace("TEAM", "a") + team).split(" ", -1)));
+                Run other = run(List.of(("job " + line.replace("TEAM", "b") + team).split(" ", -1)));
+
+                assertThat(own.status()).as("%s: %s", line, own.err()).isZero();
+                assertThat(other.status()).as("%s: %s", line, other.err()).isEqualTo(77);
+            }
+        }
     }
 
     @Test
