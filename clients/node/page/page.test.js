@@ -5,6 +5,8 @@ import { startSidecar } from "../src/testing.js";
 import { addNamespaces, startBrowser, startPage } from "./stage.js";
 
 const MARKUP = `<img src=x onerror="document.title='broken'"><b>bold</b>`;
+/** One time of this schedule is due for a new job, and the next one is months away. */
+const RARELY = "@every 8000h";
 
 let sidecar, served, browser, page;
 const errors = [];
@@ -31,6 +33,7 @@ test("an empty cluster shows its leader", async () => {
   await shows("#state", "Live");
   await shows("#members li", "Leader");
   await shows("#locks .note", "No lock is held.");
+  await shows("#jobs .note", "There is no job.");
 });
 
 test("a lock shows its holder, token and queue, and then its handover", async () => {
@@ -46,10 +49,22 @@ test("a lock shows its holder, token and queue, and then its handover", async ()
   await shows("#handovers li:first-child", "web-0 released it; web-1 acquired it");
 });
 
-test("markup in the name of a client stays text", async () => {
-  await client(`${MARKUP}\u202e`).lock("markup");
+test("a job shows its next time and its runs, and comes first if it has failed", async () => {
+  const cron = client("cron-1");
+  await cron.runDue("backup", RARELY, {}, () => shows("#jobs tr", /^shop\/backup@every.*in \d+ .*runningcron-1–$/));
+  await assert.rejects(cron.runDue("report", RARELY, {}, () => Promise.reject(new Error("no paper"))), /no paper/);
 
-  for (const id of ["locks", "sessions", "handovers"]) await shows(`#${id}`, `${MARKUP}\ufffd`);
+  await shows("#jobs tr:first-child", /^shop\/report failed.*failedcron-1\d+ (ms|s)$/);
+  await shows("#jobs tr:last-child", /^shop\/backup@every.*succeededcron-1\d+ (ms|s|min)$/);
+  await shows("#handovers li:first-child", "orders/42");
+});
+
+test("markup in the name of a client stays text", async () => {
+  const hostile = client(`${MARKUP}\u202e`);
+  await hostile.lock("markup");
+  await hostile.runDue("markup-job", RARELY, {}, () => {});
+
+  for (const id of ["jobs", "locks", "sessions", "handovers"]) await shows(`#${id}`, `${MARKUP}\ufffd`);
   assert.equal(await page.locator("main img, main b").count(), 0);
   assert.match(await page.title(), /Synod$/);
 });

@@ -63,6 +63,8 @@ const [served, browser] = await Promise.all([startPage([]), startBrowser()]);
 try {
   const shop = [0, 1, 2].map((index) => client(`checkout-${index}`));
   const billing = [0, 1].map((index) => client(`invoicer-${index}`));
+  await billing[1].runDue("report", "0 3 * * *", { zone: "Europe/Berlin", catchUpMs: 86_400_000 }, () => sleep(1400));
+  for (const each of shop) each.runJob("sync-stock", "@every 2s", {}, () => sleep(200 + Math.random() * 300));
   const order = await shop[2].lock("orders/1042");
   const leader = await billing[1].lead("scheduler");
   await queue(billing[0].lead("scheduler"));
@@ -79,7 +81,7 @@ try {
   await shop[1].lock("stock/sku-778");
   await sleep(1000);
 
-  const page = await browser.newPage({ viewport: { width: 1200, height: 700 } });
+  const page = await browser.newPage({ viewport: { width: 1200, height: 700 }, timezoneId: "Europe/Berlin" });
   await addNamespaces(page, (identity) => (identity.startsWith("checkout") ? "shop" : "billing"));
   await page.goto(served.url);
   await page.locator("#handovers li").first().waitFor();
