@@ -42,11 +42,24 @@ link_runtime() {
     rm -rf "$target/runtime"
     "$SYNOD_JDK/bin/jlink" --add-modules "$(IFS=, && echo "${modules[*]}")" \
         --strip-debug --no-header-files --no-man-pages --compress zip-6 --output "$target/runtime"
+    # The store of a JDK is often that of its machine, with the private authorities of a company. Other systems cannot
+    # build an image or a release, so their folder keeps it.
+    command -v dpkg-query >/dev/null || return 0
+    local certificates store=$target/runtime/lib/security/cacerts
+    mapfile -t certificates < <(authorities)
+    ((${#certificates[@]})) || fail "the package ca-certificates is missing; install it"
+    rm "$store"
+    LC_ALL=C.UTF-8 "$SYNOD_JDK/bin/java" "$parts/src/main/java/dev/synod/image/Authorities.java" "$store" \
+        "${certificates[@]}"
 }
+
+# Prints the files of Mozilla's certificate authorities in the package ca-certificates.
+authorities() { dpkg-query -L ca-certificates | grep '/mozilla/.*\.crt$' | LC_ALL=C sort; }
 
 build_runtime() {
     local stamp=$target/runtime.made made
     made="$(cat "$SYNOD_JDK/release") $(declare -p modules) $(declare -f link_runtime)"
+    made+=$(dpkg-query -W ca-certificates 2>/dev/null || true)
     if [[ -f $stamp && $(<"$stamp") == "$made" ]]; then
         return
     fi
@@ -81,6 +94,13 @@ start_file() {
     printf '%s\n' "$@"
 }
 
+# Writes the licence of package $2, and its entry for vulnerability scanners, to the root file system $1.
+stage_package() {
+    mkdir -p "$1/usr/share/doc/$2" "$1/var/lib/dpkg/status.d"
+    cp -L "/usr/share/doc/$2/copyright" "$1/usr/share/doc/$2/"
+    dpkg-query -s "$2" >"$1/var/lib/dpkg/status.d/$2"
+}
+
 # Writes the root file system without the programs of Synod to $1, for the runtime $2.
 stage_base() {
     local base=$1 runtime=$2 library package
@@ -91,10 +111,9 @@ stage_base() {
         mkdir -p "$base$(dirname "$library")"
         cp -L "$library" "$base$library"
         package=$(owner_of "$library") || exit 1
-        mkdir -p "$base/usr/share/doc/$package" "$base/var/lib/dpkg/status.d"
-        cp -L "/usr/share/doc/$package/copyright" "$base/usr/share/doc/$package/"
-        dpkg-query -s "$package" >"$base/var/lib/dpkg/status.d/$package" # for vulnerability scanners
+        stage_package "$base" "$package"
     done
+    stage_package "$base" ca-certificates
 }
 
 # Packs the folder $target/layers as the image of program $1 into the tar $2, with the ports $3 and the title $4. Other
