@@ -406,7 +406,7 @@ spec:
       containers:
         - name: operator
           image: "synod/operator:0.4.0-SNAPSHOT"
-          imagePullPolicy: IfNotPresent
+          imagePullPolicy: Never
           env:
             - name: SYNOD_OPERATOR_NAMESPACE
               valueFrom:
@@ -428,6 +428,8 @@ spec:
               value: 0.0.0.0:8080
             - name: SYNOD_OPERATOR_LOG_LEVEL
               value: info
+            - name: SYNOD_PULL_WITHOUT_REGISTRY
+              value: "false"
             - name: SYNOD_WEBHOOK_CONFIGURATION
               value: synod-inject-synod-system
           ports:

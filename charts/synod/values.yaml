@@ -7,16 +7,16 @@ nameOverride: ""
 fullnameOverride: ""
 
 image:
-  # -- Registry of the operator's image, such as registry.example.com. If empty, the nodes use their default registry.
+  # -- Registry of the operator's image, such as registry.example.com. If empty, the registry in which the chart is published, or none.
   registry: ""
   # -- Repository of the image.
   repository: synod/operator
-  # -- Tag of the image. If empty, the version of the chart.
+  # -- Tag of the image. If empty, the version of the chart, with its digest if the chart is published.
   tag: ""
   # -- Digest of the image, sha256:…. It is used instead of the tag.
   digest: ""
-  # -- When the nodes pull the image: Always, IfNotPresent or Never.
-  pullPolicy: IfNotPresent
+  # -- When the nodes pull the image: Always, IfNotPresent or Never. If empty, IfNotPresent, but synod/operator and synod/sidecar are never pulled without a registry or a digest.
+  pullPolicy: ""
 # -- Names of the Secrets for pulling the operator's image. For the sidecar's image, set spec.pods.imagePullSecrets in each cluster.
 imagePullSecrets: []
 
@@ -24,11 +24,11 @@ sidecar:
   # The sidecar for a CoordinationCluster that is created without spec.image. Existing clusters keep their image after a
   # change of this value and after an upgrade of the operator.
   image:
-    # -- Registry of the sidecar's image.
+    # -- Registry of the sidecar's image. If empty, the registry in which the chart is published, or none.
     registry: ""
     # -- Repository of the image.
     repository: synod/sidecar
-    # -- Tag of the image. If empty, the version of the chart.
+    # -- Tag of the image. If empty, the version of the chart, with its digest if the chart is published.
     tag: ""
     # -- Digest of the image, sha256:…. It is used instead of the tag.
     digest: ""

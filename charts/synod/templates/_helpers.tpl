@@ -48,12 +48,36 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" | 
 {{- toYaml (merge (include "synod.selector" $chart | fromYaml) (index . 1) (include "synod.labels" $chart | fromYaml)) }}
 {{- end }}
 
-{{/* The reference of an image, from a list of its values and the version of the chart. */}}
+{{/*
+The reference of an image, from a list of the chart's context, the program and the values of its image. A published
+chart has its registry and digests as annotations and not as values, because "helm upgrade --reuse-values" would keep the
+digests of the previous release.
+*/}}
 {{- define "synod.image" -}}
-{{- $image := index . 0 }}
-{{- with $image.registry }}{{ trimSuffix "/" . }}/{{ end }}
+{{- $chart := (index . 0).Chart }}
+{{- $program := index . 1 }}
+{{- $image := index . 2 }}
+{{- $published := ternary $chart.Annotations dict (eq $image.repository (print "synod/" $program)) }}
+{{- with $image.registry | default (index $published "synod.dev/registry") }}{{ trimSuffix "/" . }}/{{ end }}
 {{- $image.repository }}
-{{- if $image.digest }}@{{ $image.digest }}{{ else }}:{{ $image.tag | default (index . 1) }}{{ end }}
+{{- if $image.digest }}@{{ $image.digest }}
+{{- else if $image.tag }}:{{ $image.tag }}
+{{- else }}:{{ $chart.AppVersion }}{{ with index $published (printf "synod.dev/%s-digest" $program) }}@{{ . }}{{ end }}
+{{- end }}
+{{- end }}
+
+{{- define "synod.operatorImage" -}}
+{{- include "synod.image" (list . "operator" .Values.image) }}
+{{- end }}
+
+{{- define "synod.sidecarImage" -}}
+{{- include "synod.image" (list . "sidecar" .Values.sidecar.image) }}
+{{- end }}
+
+{{/* Without a registry, a node would ask its default registry, where this name does not belong to the project. */}}
+{{- define "synod.pullPolicy" -}}
+{{- $isLoaded := hasPrefix "synod/operator:" (include "synod.operatorImage" .) }}
+{{- .Values.image.pullPolicy | default (ternary "Never" "IfNotPresent" $isLoaded) }}
 {{- end }}
 
 {{/* The selector labels in the format of the operator's setting: k=v,k=v. */}}

@@ -44,8 +44,8 @@ spec:
           type: RuntimeDefault
       containers:
         - name: operator
-          image: {{ include "synod.image" (list .Values.image .Chart.AppVersion) | quote }}
-          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          image: {{ include "synod.operatorImage" . | quote }}
+          imagePullPolicy: {{ include "synod.pullPolicy" . }}
           env:
             - name: SYNOD_OPERATOR_NAMESPACE
               valueFrom:
@@ -60,13 +60,17 @@ spec:
             - name: SYNOD_OPERATOR_WATCH_NAMESPACES
               value: {{ join "," .Values.watch.namespaces | quote }}
             - name: SYNOD_OPERATOR_SIDECAR_IMAGE
-              value: {{ include "synod.image" (list .Values.sidecar.image .Chart.AppVersion) | quote }}
+              value: {{ include "synod.sidecarImage" . | quote }}
             - name: SYNOD_OPERATOR_LEASE
               value: {{ include "synod.operator" . }}
             - name: SYNOD_OPERATOR_LISTEN
               value: 0.0.0.0:8080
             - name: SYNOD_OPERATOR_LOG_LEVEL
               value: {{ .Values.logLevel }}
+            {{- if not (has .Values.image.pullPolicy (list "Always" "IfNotPresent")) }}
+            - name: SYNOD_PULL_WITHOUT_REGISTRY
+              value: "false"
+            {{- end }}
             {{- if not $fixedUser }}
             - name: SYNOD_OPERATOR_FIXED_USER
               value: "false"

@@ -165,6 +165,20 @@ final class OperatorPodTest {
     }
 
     @Test
+    void imagesWithoutARegistryAreNotPulledUnlessAPolicyIsSet() {
+        assertThat(Chart.rendered().pod().getContainers().getFirst().getImagePullPolicy()).isEqualTo("Never");
+        assertThat(Chart.rendered().setting("SYNOD_PULL_WITHOUT_REGISTRY")).isEqualTo("false");
+        for (String value : List.of("image.registry=registry.example.com", "image.repository=team/operator",
+                "image.digest=sha256:" + "0a".repeat(32), "image.pullPolicy=IfNotPresent")) {
+            Container operator = Chart.rendered("--set", value).pod().getContainers().getFirst();
+            assertThat(operator.getImagePullPolicy()).as(value).isEqualTo("IfNotPresent");
+            assertThat(operator.getEnv().stream()
+                    .noneMatch(variable -> variable.getName().equals("SYNOD_PULL_WITHOUT_REGISTRY")))
+                    .as(value).isEqualTo(value.startsWith("image.pullPolicy"));
+        }
+    }
+
+    @Test
     void aDigestReplacesTheTagAndARegistryIsPrepended() {
         String digest = "sha256:" + "0a".repeat(32);
         Rendered rendered = Chart.rendered("--set", "image.registry=registry.example.com:5000/team",

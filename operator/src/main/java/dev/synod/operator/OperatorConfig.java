@@ -2,6 +2,7 @@ package dev.synod.operator;
 
 import dev.synod.operator.inject.Webhook;
 import dev.synod.operator.model.OperatorSettings;
+import dev.synod.operator.model.Pulling;
 import java.net.InetSocketAddress;
 import java.util.Arrays;
 import java.util.Map;
@@ -24,11 +25,12 @@ import org.slf4j.event.Level;
  * @param listen address for probes and metrics
  * @param logLevel the lowest level that is logged
  * @param fixedUser whether the pods that the operator creates name a user id and a group id
+ * @param pulling which images of the sidecar the nodes may pull
  * @param webhook the settings of the webhook; null if it is not served
  */
 record OperatorConfig(
         String namespace, String pod, Map<String, String> podLabels, Set<String> watched, String sidecarImage,
-        String lease, InetSocketAddress listen, Level logLevel, boolean fixedUser,
+        String lease, InetSocketAddress listen, Level logLevel, boolean fixedUser, Pulling pulling,
         Webhook.@Nullable Settings webhook) {
     static final String NAMESPACE = "SYNOD_OPERATOR_NAMESPACE";
     static final String POD = "SYNOD_OPERATOR_POD";
@@ -42,6 +44,7 @@ record OperatorConfig(
     /** Without the prefix, because an earlier operator does not start with an unknown one of those. */
     static final String WEBHOOK = "SYNOD_WEBHOOK_CONFIGURATION";
     static final String WEBHOOK_LISTEN = "SYNOD_WEBHOOK_LISTEN";
+    static final String PULL = "SYNOD_PULL_WITHOUT_REGISTRY";
 
     private static final String PREFIX = "SYNOD_OPERATOR_";
     private static final Set<String> KNOWN =
@@ -79,11 +82,14 @@ record OperatorConfig(
                 level(value(environment, LOG_LEVEL, "info")),
                 matching(FIXED_USER, value(environment, FIXED_USER, "true"), BOOLEAN, "true or false")
                         .equals("true"),
+                matching(PULL, value(environment, PULL, "true"), BOOLEAN, "true or false").equals("true")
+                        ? Pulling.ANY_IMAGE
+                        : Pulling.NOT_WITHOUT_REGISTRY,
                 webhook(environment));
     }
 
     OperatorSettings settings() {
-        return new OperatorSettings(sidecarImage, namespace, podLabels, fixedUser);
+        return new OperatorSettings(sidecarImage, namespace, podLabels, fixedUser, pulling);
     }
 
     private static Webhook.@Nullable Settings webhook(Map<String, String> environment) {

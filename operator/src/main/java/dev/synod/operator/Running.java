@@ -144,7 +144,8 @@ final class Running {
         Webhook webhook =
                 injection == null
                         ? null
-                        : Webhook.start(client, injection, config.pod(), InstantSource.system());
+                        : Webhook.start(client, injection, config.pulling(), config.pod(),
+                                InstantSource.system());
         ProbeServer probes = ProbeServer.start(config.listen(), () -> notLive(passes, lease),
                 () -> phase.started ? notReady(passes, lease, webhook) : "the operator is starting",
                 new ClusterMetrics(registry, reconciler::statuses, InstantSource.system())::scrape);

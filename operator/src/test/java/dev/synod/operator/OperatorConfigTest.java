@@ -3,6 +3,7 @@ package dev.synod.operator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import dev.synod.operator.model.Pulling;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -48,6 +49,13 @@ final class OperatorConfigTest {
     void podsHaveAFixedUserUnlessThatIsSwitchedOff() {
         assertThat(config(Map.of()).settings().fixedUser()).isTrue();
         assertThat(config(Map.of("SYNOD_OPERATOR_FIXED_USER", "false")).settings().fixedUser()).isFalse();
+    }
+
+    @Test
+    void nodesPullAnyImageUnlessThatIsSwitchedOff() {
+        assertThat(config(Map.of()).settings().pulling()).isEqualTo(Pulling.ANY_IMAGE);
+        assertThat(config(Map.of("SYNOD_PULL_WITHOUT_REGISTRY", "false")).settings().pulling())
+                .isEqualTo(Pulling.NOT_WITHOUT_REGISTRY);
     }
 
     @Test

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.synod.crd.Labels;
+import dev.synod.operator.model.Pulling;
 import dev.synod.spec.inject.AgentPod;
 import dev.synod.spec.inject.InjectionException;
 import java.io.IOException;
@@ -29,9 +30,11 @@ final class Admission {
             StreamReadConstraints.builder().maxTokenCount(100_000).build()).build());
 
     private final AgentLookup agents;
+    private final Pulling pulling;
 
-    Admission(AgentLookup agents) {
+    Admission(AgentLookup agents, Pulling pulling) {
         this.agents = agents;
+        this.pulling = pulling;
     }
 
     /**
@@ -82,6 +85,7 @@ final class Admission {
         pod.admit(agents.find(request.path("namespace").asText(), name.get()))
                 .ifPresent(warning -> response.putArray("warnings").add(warning));
         if (isPod) {
+            pod.defaultPullPolicy(pulling::policy);
             ArrayNode patch = JSON.createArrayNode();
             for (String part : List.of("metadata", "spec")) {
                 patch.addObject().put("op", "replace").put("path", "/" + part).putPOJO("value",

@@ -3,6 +3,7 @@ package dev.synod.operator.inject;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import dev.synod.operator.model.Pulling;
 import dev.synod.operator.tls.WebhookCertificate;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.ByteArrayOutputStream;
@@ -67,8 +68,8 @@ public final class Webhook implements AutoCloseable {
      * @param pod name of this pod, for its authority
      * @throws IOException if the address is not available
      */
-    public static Webhook start(KubernetesClient client, Settings settings, String pod, InstantSource clock)
-            throws IOException {
+    public static Webhook start(KubernetesClient client, Settings settings, Pulling pulling, String pod,
+            InstantSource clock) throws IOException {
         WebhookTrust trust = new WebhookTrust(client, settings.configuration(),
                 new WebhookCertificate(pod, clock.instant(), new SecureRandom()), clock);
         SSLContext tls;
@@ -79,7 +80,7 @@ public final class Webhook implements AutoCloseable {
             throw new IllegalStateException("this JVM cannot serve TLS", e);
         }
         HttpsServer server = HttpsServer.create(settings.listen(), BACKLOG);
-        Webhook webhook = new Webhook(server, trust, new Admission(new AgentLookup(client)));
+        Webhook webhook = new Webhook(server, trust, new Admission(new AgentLookup(client), pulling));
         server.setHttpsConfigurator(new HttpsConfigurator(tls));
         // A handshake blocks its thread, so a slow client must not take one of a few.
         server.setExecutor(task -> Thread.ofVirtual().name("synod-webhook").start(task));

@@ -9,11 +9,19 @@ import java.util.Map;
  * @param namespace the namespace in which the operator runs
  * @param podLabels labels of the operator's own pods
  * @param fixedUser whether pods name the user and group of the image; otherwise the platform assigns them
+ * @param pulling which images of the sidecar the nodes may pull
  */
 public record OperatorSettings(
-        String sidecarImage, String namespace, Map<String, String> podLabels, boolean fixedUser) {
+        String sidecarImage, String namespace, Map<String, String> podLabels, boolean fixedUser,
+        Pulling pulling) {
     public OperatorSettings {
         podLabels = Map.copyOf(podLabels);
+    }
+
+    /** Settings with which nodes pull every missing image, which is the default. */
+    public OperatorSettings(String sidecarImage, String namespace, Map<String, String> podLabels,
+            boolean fixedUser) {
+        this(sidecarImage, namespace, podLabels, fixedUser, Pulling.ANY_IMAGE);
     }
 
     /** Settings with the fixed user, which is the default. */

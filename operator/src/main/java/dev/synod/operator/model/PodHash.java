@@ -30,9 +30,10 @@ public final class PodHash {
     private PodHash() {}
 
     /**
-     * Hash of a template without three parts. The images of the application's containers can be changed in a
+     * Hash of a template without four parts. The images of the application's containers can be changed in a
      * running pod. One variable is unknown to members of the first release, which do not need it and must not
-     * restart for it. No member restarts for the Synod namespace of synodctl in its container either.
+     * restart for it. No member restarts for the Synod namespace of synodctl in its container either, or for
+     * the pull policy of an image that it already runs.
      */
     static String of(PodTemplateSpec template) {
         PodTemplateSpec bare = new PodTemplateSpecBuilder(template).build();
@@ -46,6 +47,7 @@ public final class PodHash {
                 .forEach(sidecar -> {
                     sidecar.getEnv().removeIf(it -> it.getName().equals(SidecarContainer.UPGRADE_AFTER));
                     sidecar.getEnvFrom().clear();
+                    sidecar.setImagePullPolicy("IfNotPresent");
                 });
         try {
             byte[] text = CANONICAL.writeValueAsString(bare).getBytes(StandardCharsets.UTF_8);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.synod.crd.ApiServer;
+import dev.synod.operator.model.Pulling;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
@@ -129,8 +130,7 @@ final class WebhookOnApiServerTest {
     private static Webhook start(InstantSource clock) throws IOException {
         Webhook started = Webhook.start(client,
                 new Webhook.Settings(NAME, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)),
-                "test",
-                clock);
+                Pulling.NOT_WITHOUT_REGISTRY, "test", clock);
         await().atMost(SOON).untilAsserted(() -> assertThat(started.problem()).isEmpty());
         return started;
     }
@@ -197,7 +197,9 @@ final class WebhookOnApiServerTest {
     /** A test of synodctl keeps the example equal to what inject writes. */
     @Test
     void theLabelGivesThePodOfTheExample() {
-        PodSpec piped = example.getSpec().getTemplate().getSpec();
+        // Only the webhook sets this policy, because the image names no registry.
+        PodSpec piped = example.getSpec().getTemplate().getSpec().edit().editFirstInitContainer()
+                .withImagePullPolicy("Never").endInitContainer().build();
         PodSpec plain = piped.edit().withInitContainers().withVolumes()
                 .editFirstContainer().withEnv().withEnvFrom().endContainer().build();
         Map<String, String> label = Map.of("synod.dev/inject", "minimal");

@@ -96,6 +96,23 @@ final class PodSettingsTest {
     }
 
     @Test
+    void onlyTheSidecarsImageWithoutARegistryIsNeverPulledAndNoMemberRestartsForThat() {
+        Map.of("synod/sidecar:1", "Never", "synod/sidecar:1@sha256:0a", "IfNotPresent",
+                "registry.example.com/synod/sidecar:1", "IfNotPresent", "team/sidecar:1", "IfNotPresent")
+                .forEach((image, policy) -> {
+                    String spec = "image: '%s'".formatted(image);
+                    DesiredObjects desired = DesiredObjects.of(Clusters.cluster(spec), Optional.empty(),
+                            new OperatorSettings("other", "synod-system", Map.of(), true,
+                                    Pulling.NOT_WITHOUT_REGISTRY));
+                    assertThat(List.of(member(desired), recovery(desired))).as(image)
+                            .extracting(pod -> pod.getSpec().getContainers().getFirst().getImagePullPolicy())
+                            .containsOnly(policy);
+                    assertThat(member(desired).getMetadata().getAnnotations())
+                            .containsEntry(PodHash.ANNOTATION, hash(spec));
+                });
+    }
+
+    @Test
     void onlyLabelsAndAnnotationsChangeWithoutARestart() {
         assertThat(hash(METADATA)).isEqualTo(hash("voters: {}"));
         assertThat(hash(METADATA + Clusters.COMPACT)).isEqualTo(hash(Clusters.COMPACT));

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** A pod, or the template of the pods of a workload, that can get an agent. */
@@ -78,6 +79,13 @@ public final class AgentPod {
             Fields.createdObject(Fields.createdObject(pod, "metadata"), "annotations").put(INJECTED, digest);
         }
         return warning;
+    }
+
+    /** Gives the agent the pull policy that the function returns for its image, unless it has a policy. */
+    public void defaultPullPolicy(UnaryOperator<String> ofImage) {
+        Map<String, Object> sidecar = Fields.object(
+                Fields.named(Fields.list(Fields.object(pod, "spec"), "initContainers"), AgentContainer.NAME));
+        sidecar.putIfAbsent("imagePullPolicy", ofImage.apply(Fields.text(sidecar, "image")));
     }
 
     private Optional<String> write(Agent agent, boolean isRepeated) throws InjectionException {
