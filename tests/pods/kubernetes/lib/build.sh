@@ -25,6 +25,9 @@ programs=(
     "helm|helm|helm.sh/helm/v3/cmd/helm|80|kubernetes-helm=4.2.0"
     "helm3|helm|helm.sh/helm/v3/cmd/helm|5|kubernetes-helm=3.15.1"
     "rclone||||rclone=1.73.3" # the S3 server of the tests of backups; only from conda-forge
+    "crane||||crane=0.21.6" # these three are for deploy/check
+    "cosign||||cosign=3.0.4"
+    "actionlint||||actionlint=1.7.12"
 )
 
 # A program that is built from its module has no version unless the linker sets it. Clients read the version.
@@ -55,7 +58,7 @@ wanted_programs() {
             echo etcd kube-apiserver kubectl kube-controller-manager kube-scheduler kubelet kube-proxy coredns \
                 provisioner pause
             ;;
-        *) printf '%s\n' "${programs[@]%%|*}" | grep -vxE 'rclone|policies' ;;
+        *) printf '%s\n' "${programs[@]%%|*}" | grep -vxE 'rclone|policies|crane|cosign|actionlint' ;;
     esac
 }
 
@@ -180,6 +183,8 @@ build_missing() {
     for name in "${missing[@]}"; do
         [[ $name != rclone || -x $(stored rclone) ]] ||
             fail "rclone needs micromamba; or install rclone 1.65 or later, and set SYNOD_RCLONE to its path"
+        [[ $name != @(crane|cosign|actionlint) || -x $(stored "$name") ]] ||
+            fail "$name needs micromamba; or install it on the PATH"
         [[ -x $(stored "$name") ]] || unbuilt+=("$name")
     done
     if ((${#unbuilt[@]})); then

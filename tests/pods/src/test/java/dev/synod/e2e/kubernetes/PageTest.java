@@ -16,7 +16,9 @@ final class PageTest {
     @Test
     void theReadmeHasTheCommandsOfThePage() {
         Page page = new Page(MANY_TEAMS);
-        assertThat(new Page(Path.of("../../README.md")).commandsAfter("**On Kubernetes**"))
+        assertThat(new Page(Path.of("../../README.md")).commandsAfter("**On Kubernetes**").stream()
+                .dropWhile(command -> command.startsWith("deploy/release --publish "))
+                .map(command -> command.replace("oci://registry.example.com/team/synod", "charts/synod")))
                 .isEqualTo(Stream.of("## The platform team", "## Each application team")
                         .flatMap(section -> page.commandsAfter(section).stream()).toList())
                 .first().asString().startsWith("helm install synod charts/synod --namespace");

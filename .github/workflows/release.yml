@@ -1,0 +1,87 @@
+# Publishes a release for a tag such as v0.4.0. docs/internals/release.md describes the settings of the repository.
+name: release
+
+on:
+  push:
+    tags: ["v[0-9]*"]
+
+permissions:
+  contents: read
+
+concurrency: release-${{ github.ref }}
+
+jobs:
+  build:
+    strategy:
+      matrix:
+        runner: [ubuntu-24.04, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 45
+    steps:
+      - if: vars.REGISTRY_HOST == ''
+        run: echo "::error::Set the variable REGISTRY_HOST of this repository; see docs/internals/release.md" && exit 1
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: "25"
+      - name: Update the packages that are copied into the images
+        run: sudo apt-get update && sudo apt-get install --yes ca-certificates libc6 libgcc-s1
+      - run: deploy/release --version "${GITHUB_REF_NAME#v}" --into "$RUNNER_TEMP/release"
+      - uses: actions/upload-artifact@v4
+        with:
+          name: ${{ matrix.runner }}
+          path: ${{ runner.temp }}/release
+          include-hidden-files: true
+
+  # A repetition of only this job publishes the same bytes. A new build would not.
+  publish:
+    needs: build
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    permissions:
+      contents: write
+      packages: write
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/download-artifact@v4
+        with:
+          path: ${{ runner.temp }}/builds
+      - uses: actions/setup-go@v5
+        with:
+          go-version: "1.26"
+          cache: false
+      - name: Install crane and cosign
+        run: |
+          go install github.com/google/go-containerregistry/cmd/crane@v0.21.6
+          go install github.com/sigstore/cosign/v3/cmd/cosign@v3.0.4
+      - name: Publish the images and the chart
+        env:
+          HOST: ${{ vars.REGISTRY_HOST }}
+          TOKEN: ${{ github.token }}
+          COSIGN_KEY: ${{ secrets.COSIGN_KEY }}
+          COSIGN_PASSWORD: ${{ secrets.COSIGN_PASSWORD }}
+        run: |
+          crane auth login "$HOST" --username "$GITHUB_ACTOR" --password-stdin <<<"$TOKEN"
+          options=(--publish "$HOST/${GITHUB_REPOSITORY,,}")
+          for build in "$RUNNER_TEMP"/builds/*; do options+=(--from "$build"); done
+          [[ -z $COSIGN_KEY ]] || options+=(--key env://COSIGN_KEY)
+          deploy/release "${options[@]}"
+      - name: Attach the archives and the client packages
+        working-directory: target/release
+        env:
+          GH_TOKEN: ${{ github.token }}
+          GH_REPO: ${{ github.repository }}
+        run: |
+          name=synod-${GITHUB_REF_NAME#v}
+          mv published "$name"
+          tar -czf "$name-all.tar.gz" "$name"
+          options=(--verify-tag --notes-file "$name/README.md")
+          [[ $GITHUB_REF_NAME != *-* ]] || options+=(--prerelease)
+          gh release view "$GITHUB_REF_NAME" >/dev/null || gh release create "$GITHUB_REF_NAME" "${options[@]}"
+          find "$name-all.tar.gz" "$name" "$name"/{python,node} -maxdepth 1 -type f ! -name '*.md' \
+            -exec gh release upload --clobber "$GITHUB_REF_NAME" {} +
