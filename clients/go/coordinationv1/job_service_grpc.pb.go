@@ -34,7 +34,8 @@ type JobServiceClient interface {
 	// name in the result.
 	ListJobs(ctx context.Context, in *ListJobsRequest, opts ...grpc.CallOption) (*ListJobsResponse, error)
 	// Deletes a job and the list of its runs. A current run continues, and a client that still waits for the job creates
-	// it again. Planned times that have started do not start again, unless the state was AHEAD or INVALID.
+	// it again. Planned times that have started do not start again, unless the state was AHEAD or INVALID, or the latest
+	// time was more than five minutes older than catch_up. Then a longer catch_up or a slow clock can repeat that time.
 	DeleteJob(ctx context.Context, in *DeleteJobRequest, opts ...grpc.CallOption) (*DeleteJobResponse, error)
 }
 
@@ -77,7 +78,8 @@ type JobServiceServer interface {
 	// name in the result.
 	ListJobs(context.Context, *ListJobsRequest) (*ListJobsResponse, error)
 	// Deletes a job and the list of its runs. A current run continues, and a client that still waits for the job creates
-	// it again. Planned times that have started do not start again, unless the state was AHEAD or INVALID.
+	// it again. Planned times that have started do not start again, unless the state was AHEAD or INVALID, or the latest
+	// time was more than five minutes older than catch_up. Then a longer catch_up or a slow clock can repeat that time.
 	DeleteJob(context.Context, *DeleteJobRequest) (*DeleteJobResponse, error)
 	mustEmbedUnimplementedJobServiceServer()
 }
