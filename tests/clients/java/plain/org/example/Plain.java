@@ -3,7 +3,10 @@ package org.example;
 import dev.synod.client.Candidacy;
 import dev.synod.client.Coordination;
 import dev.synod.client.CoordinationException;
+import dev.synod.client.Job;
+import dev.synod.client.JobTask;
 import dev.synod.client.KeyRange;
+import dev.synod.client.Operation;
 import dev.synod.client.Value;
 import dev.synod.coordination.v1.ErrorReason;
 import dev.synod.shedlock.SynodLockProvider;
@@ -34,6 +37,8 @@ public final class Plain {
             runHourly(synod, report);
             require(synod.values().list(KeyRange.prefix("runs/")).values().size() == 1, "the job runs once");
 
+            runJob(synod);
+
             try {
                 synod.lock("free").breakLock("test");
                 require(false, "a free lock cannot be broken");
@@ -42,6 +47,19 @@ public final class Plain {
             }
         }
         System.out.println("passed on Java " + Runtime.version().feature());
+    }
+
+    private static void runJob(Coordination synod) throws InterruptedException {
+        Job yearly = synod.job("invoices", "@every 8760h");
+        JobTask<RuntimeException> write = run -> synod.values().commit().whileHeld(run)
+                .then(Operation.put("invoices", Value.of(run.planned().toString()))).run();
+        require(yearly.runDue(write) && !yearly.runDue(write), "a planned time starts once");
+        try {
+            synod.job("never", "0 3 30 2 *").start(write).close();
+            require(false, "February 30 is refused");
+        } catch (CoordinationException refused) {
+            require(refused.reason() == ErrorReason.ERROR_REASON_ARGUMENT_INVALID, "the right reason");
+        }
     }
 
     private static void runHourly(Coordination synod, Runnable report) {
