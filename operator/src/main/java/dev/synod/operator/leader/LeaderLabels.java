@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,6 +26,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,7 +40,7 @@ public final class LeaderLabels implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderLabels.class);
     private static final Duration TICK = Duration.ofMillis(100);
     private static final Duration ASK_AGAIN = Duration.ofMillis(500);
-    /** If more are due, those that waited longest go first, so all groups slow down equally. */
+    /** If more are due, the namespaces take turns. */
     private static final int QUESTIONS_IN_A_TICK_MAX = 50;
     /** Time for the watch to report a patch. If it takes longer, the repeated patch ends in a conflict. */
     private static final Duration AFTER_A_PATCH = Duration.ofMillis(100);
@@ -159,8 +161,23 @@ public final class LeaderLabels implements AutoCloseable {
         asked = current;
         List<Asked> due = new ArrayList<>();
         groups.forEach((group, pods) -> due.addAll(decide(group, pods, nowNanos)));
-        due.stream().sorted(Comparator.comparingLong(each -> each.dueNanos - nowNanos))
-                .limit(QUESTIONS_IN_A_TICK_MAX).forEach(each -> each.ask(nowNanos));
+        due.sort(Comparator.comparingLong(each -> each.dueNanos - nowNanos));
+        inTurns(due, each -> each.pod.group().namespace()).stream().limit(QUESTIONS_IN_A_TICK_MAX)
+                .forEach(each -> each.ask(nowNanos));
+    }
+
+    /**
+     * Returns the first pod of each namespace, then the second of each, and so on. Otherwise a tenant with
+     * many pods would delay the handovers of all others.
+     */
+    static <T> List<T> inTurns(List<T> pods, Function<T, String> namespace) {
+        Map<String, Integer> counts = new HashMap<>();
+        Map<Integer, List<T>> turns = new TreeMap<>();
+        for (T pod : pods) {
+            int turn = counts.merge(namespace.apply(pod), 1, Integer::sum);
+            turns.computeIfAbsent(turn, key -> new ArrayList<>()).add(pod);
+        }
+        return turns.values().stream().flatMap(List::stream).toList();
     }
 
     /** Starts the changes of a group, and returns its pods that are due for a question. */
