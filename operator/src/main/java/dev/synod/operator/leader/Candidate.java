@@ -3,6 +3,7 @@ package dev.synod.operator.leader;
 import dev.synod.spec.inject.AgentPod;
 import dev.synod.spec.inject.Candidacy;
 import io.fabric8.kubernetes.api.model.ContainerPort;
+import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
@@ -43,7 +44,7 @@ record Candidate(Group group, String name, String uid, String version, String ad
                 && !"Succeeded".equals(status.getPhase()) && !"Failed".equals(status.getPhase());
         return new Candidate(
                 new Group(meta.getNamespace(), labels.getOrDefault(AgentPod.AGENT_OF, ""),
-                        shortened(annotations.getOrDefault(Candidacy.NAMESPACE, "")),
+                        shortened(annotations.getOrDefault(Candidacy.NAMESPACE, namespaceOfAgent(pod))),
                         shortened(annotations.getOrDefault(Candidacy.ELECTION, ""))),
                 meta.getName(), meta.getUid(), meta.getResourceVersion(),
                 hasAgent ? Objects.requireNonNullElse(status.getPodIP(), "") : "", port,
@@ -51,6 +52,15 @@ record Candidate(Group group, String name, String uid, String version, String ad
                 status.getConditions().stream()
                         .anyMatch(it -> "Ready".equals(it.getType()) && "True".equals(it.getStatus())),
                 pod.isMarkedForDeletion());
+    }
+
+    /** Not empty after {@code synodctl inject --synod-namespace}, which gives the pod another election. */
+    private static String namespaceOfAgent(Pod pod) {
+        return pod.getSpec().getInitContainers().stream()
+                .filter(it -> it.getPorts().stream()
+                        .anyMatch(port -> AgentPod.PROBES_PORT.equals(port.getName())))
+                .flatMap(it -> it.getEnv().stream()).filter(it -> "SYNOD_NAMESPACE".equals(it.getName()))
+                .map(EnvVar::getValue).filter(Objects::nonNull).findFirst().orElse("");
     }
 
     /** Admission checks only new pods, and an annotation may have 256 KiB. */
