@@ -102,6 +102,12 @@ public final class Candidacy {
 
     private void addGate() throws InjectionException {
         setVariable(POD_ADDRESS, "status.podIP");
+        Map<String, Object> hook = Fields.object(agent, "lifecycle", "preStop");
+        if (!hook.isEmpty() && !Fields.list(Fields.object(hook, "exec"), "command").contains(RESIGN)) {
+            throw new InjectionException("""
+                    with the annotation %s, the agent needs its preStop hook to resign; remove your own hook \
+                    from the container %s""".formatted(PORT, Fields.text(agent, "name")));
+        }
         // The agent gets SIGTERM only after the application has ended, but its hook starts at once.
         Fields.createdObject(agent, "lifecycle").put("preStop",
                 Fields.of("exec", Fields.of("command", List.of(RESIGN, Integer.toString(ports.probes())))));

@@ -66,6 +66,15 @@ final class CandidacyTest {
     }
 
     @Test
+    void anAgentWithAnotherHookIsRefused() throws InjectionException {
+        AgentPod.in(pod).orElseThrow().admit(AGENT);
+        sidecar().put("lifecycle", Fields.of("preStop", Fields.of("sleep", Fields.of("seconds", 5))));
+        annotate("election=web;leader-port=80");
+        assertThatThrownBy(() -> AgentPod.in(pod).orElseThrow().admit(AGENT))
+                .isInstanceOf(InjectionException.class).hasMessageContaining("remove your own hook");
+    }
+
+    @Test
     void aSecondCallOfTheWebhookChangesNothing() throws InjectionException {
         annotate("election=web;leader-port=80");
         AgentPod.in(pod).orElseThrow().admit(AGENT);
