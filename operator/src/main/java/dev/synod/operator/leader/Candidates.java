@@ -15,8 +15,8 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Watches the pods that are candidates, in one namespace or in all. Thread-safe. */
 final class Candidates implements AutoCloseable {
-    /** Only one page of whole pods is in memory at a time. */
-    private static final long PAGE = 100;
+    /** One page of whole pods is in memory at a time, and a tenant can make each as large as 1.5 MiB. */
+    private static final long PAGE = 10;
 
     private final Map<String, Candidate> pods = new ConcurrentHashMap<>();
     private final SharedIndexInformer<Pod> informer;
