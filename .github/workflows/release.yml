@@ -36,7 +36,7 @@ jobs:
           path: ${{ runner.temp }}/release
           include-hidden-files: true
 
-  # A repetition of only this job publishes the same bytes. A new build would not.
+  # Repeating only this job publishes the same bytes. A new build would not.
   publish:
     needs: build
     runs-on: ubuntu-24.04
