@@ -44,24 +44,6 @@ final class LeaderServiceScenario extends InstalledScenario {
                 labelSelector: {matchLabels: {app: web}}
                 matchLabelKeys: [pod-template-hash]
             """;
-    private static final String CAMPAIGNING = """
-            apiVersion: apps/v1
-            kind: Deployment
-            metadata: {name: own, namespace: billing}
-            spec:
-              replicas: 2
-              selector: {matchLabels: {app: own}}
-              template:
-                metadata:
-                  labels: {app: own, synod.dev/inject: shared}
-                  annotations: {synod.dev/election: billing/own}
-                spec:
-                  containers:
-                    - name: app
-                      image: %s
-                      command: [synodctl, election, run, billing/own, --again, --]
-                      args: [synodctl, kv, watch, billing/]
-            """;
 
     private AddedNodes nodes;
     private WebExample web;
@@ -144,7 +126,24 @@ final class LeaderServiceScenario extends InstalledScenario {
     @Test
     @Order(3)
     void anApplicationThatCampaignsItselfGetsTheLabel() {
-        type(withInput("kubectl apply -f -", CAMPAIGNING.formatted(Stage.sidecarImage())));
+        type(withInput("kubectl apply -f -", """
+                apiVersion: apps/v1
+                kind: Deployment
+                metadata: {name: own, namespace: billing}
+                spec:
+                  replicas: 2
+                  selector: {matchLabels: {app: own}}
+                  template:
+                    metadata:
+                      labels: {app: own, synod.dev/inject: shared}
+                      annotations: {synod.dev/election: billing/own}
+                    spec:
+                      containers:
+                        - name: app
+                          image: %s
+                          command: [synodctl, election, run, billing/own, --again, --]
+                          args: [synodctl, kv, watch, billing/]
+                """.formatted(Stage.sidecarImage())));
         Waiting.until("a label", PATIENCE, () -> own("synod.dev/leader").size() == 1, this::pods);
         String other = own("!synod.dev/leader").getFirst();
         String transfer = """
