@@ -26,13 +26,15 @@ import org.jspecify.annotations.Nullable;
 public final class ElectionOracle implements Oracle {
     private static final int NACK = IncarnationOracle.typeNamed("Nack");
     private static final int REFUSED = IncarnationOracle.typeNamed("Refused");
+    private static final int SEALED = IncarnationOracle.typeNamed("Sealed");
 
     /** The state of one machine at the last step. */
     private static final class Seat {
         Role role = Role.OBSERVER;
         int epoch;
         boolean frameDelivered;
-        boolean diskWorkDone;
+        /** A leader has handed over. The voter campaigns only when the new epoch is on its disk. */
+        boolean handedOver;
         @Nullable Ballot higherPromise;
         Ballot ballot = Ballot.BOTTOM;
     }
@@ -50,6 +52,7 @@ public final class ElectionOracle implements Oracle {
     public void onFrameDelivered(int from, int to, byte[] frame, boolean damaged) {
         Seat seat = seat(to);
         seat.frameDelivered = true;
+        seat.handedOver |= !damaged && handsOver(frame);
         if (damaged || seat.role != Role.LEADER || Codec.typeOf(frame) != NACK) {
             return;
         }
@@ -59,6 +62,11 @@ public final class ElectionOracle implements Oracle {
             boolean ownBallot = nack.refused().equals(seat.ballot) && seat.ballot.isBelow(nack.promised());
             seat.higherPromise = ownBallot && nack.promised().epoch() == seat.epoch ? nack.promised() : null;
         }
+    }
+
+    private static boolean handsOver(byte[] frame) {
+        Envelope envelope = Codec.typeOf(frame) == SEALED ? Codec.decode(frame) : null;
+        return envelope != null && envelope.message() instanceof Message.Sealed sealed && sealed.campaign();
     }
 
     /**
@@ -71,12 +79,6 @@ public final class ElectionOracle implements Oracle {
         if (seat.higherPromise != null && Codec.typeOf(frame) == REFUSED) {
             seat.higherPromise = null;
         }
-    }
-
-    @Override
-    public void onDurable(int machine, ProgramView view) {
-        seat(machine).diskWorkDone = true;
-        afterStep(machine, view);
     }
 
     @Override
@@ -95,18 +97,18 @@ public final class ElectionOracle implements Oracle {
         seat.epoch = view.epoch();
         seat.ballot = view.promised();
         seat.frameDelivered = false;
-        seat.diskWorkDone = false;
         seat.higherPromise = null;
     }
 
     private static void lookAtCandidate(int machine, Seat seat, ProgramView view) {
         boolean newCandidacy = !view.promised().equals(seat.ballot);
-        boolean byTimer = !seat.frameDelivered && !seat.diskWorkDone && seat.epoch == view.epoch();
+        boolean byTimer = !seat.frameDelivered && !seat.handedOver && seat.epoch == view.epoch();
         boolean alone = view.configuration().quorums().prepare() <= 1;
         if (newCandidacy && byTimer && !alone && seat.role != Role.LEADER) {
             throw new Violation("probe",
                     who(machine, view) + " prepares " + view.promised() + " on a timer, without a probe");
         }
+        seat.handedOver &= !newCandidacy;
     }
 
     @Override
