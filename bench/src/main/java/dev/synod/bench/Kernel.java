@@ -28,6 +28,11 @@ final class Kernel {
         return number(PROC.resolve(process.pid() + "/status"), "VmRSS:") / 1024.0;
     }
 
+    /** The resident memory without pages of files, which processes share. */
+    static double privateMib(ProcessHandle process) throws IOException {
+        return number(PROC.resolve(process.pid() + "/status"), "RssAnon:") / 1024.0;
+    }
+
     private static long number(Path file, String name) throws IOException {
         for (String line : Files.readAllLines(file)) {
             if (line.startsWith(name)) {

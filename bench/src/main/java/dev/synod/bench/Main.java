@@ -52,7 +52,7 @@ public final class Main {
         Benchmark benchmark = new Benchmark(systems, options, Boolean.getBoolean("synod.bench.terminal"));
         benchmark.run();
         Report report = new Report(machine, benchmark.versions(), options, benchmark.figures());
-        System.out.print(Text.plain(report));
+        System.out.print(Text.plain(report.tables(), report.conditions()));
         boolean written = write(options, report, work);
         benchmark.failures().forEach(failure -> System.out.println("FAILED: " + failure));
         System.out.printf("%n%d passed, %d failed%n", benchmark.passed(), benchmark.failures().size());

@@ -11,9 +11,9 @@ final class Text {
 
     private Text() {}
 
-    static String plain(Report report) {
+    static String plain(List<Report.Table> tables, List<String> conditions) {
         StringBuilder text = new StringBuilder();
-        for (Report.Table table : report.tables()) {
+        for (Report.Table table : tables) {
             List<List<String>> lines = new ArrayList<>(List.of(table.header()));
             lines.addAll(table.rows());
             int[] widths = IntStream.range(0, table.header().size())
@@ -29,7 +29,7 @@ final class Text {
             }
         }
         text.append('\n');
-        report.conditions().forEach(sentence -> text.append(sentence).append('\n'));
+        conditions.forEach(sentence -> text.append(sentence).append('\n'));
         return text.toString();
     }
 

@@ -1,0 +1,109 @@
+package dev.synod.bench;
+
+import dev.synod.launcher.Await;
+import dev.synod.launcher.SidecarProcess;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Three processes of an application in {@code bench/replicas} that stand in the same elections. */
+final class Replicas implements AutoCloseable {
+    static final int COUNT = 3;
+    private static final Duration LOOK = Duration.ofMillis(100);
+
+    /** What happens to the leader. */
+    enum Fault {
+        SHUTDOWN, KILL, FREEZE
+    }
+
+    private final List<String> command;
+    private final List<SidecarProcess> agents;
+    private final Path log;
+    private final List<ProcessHandle> processes = new ArrayList<>();
+    private final Leaderships leaderships = new Leaderships();
+
+    /**
+     * Starts the processes.
+     *
+     * @param agents one for each process, or none
+     */
+    Replicas(List<String> command, List<SidecarProcess> agents, Path log) throws IOException {
+        this.command = command;
+        this.agents = agents;
+        this.log = log;
+        for (int replica = 0; replica < COUNT; replica++) {
+            processes.add(start(replica));
+        }
+    }
+
+    private ProcessHandle start(int replica) throws IOException {
+        var builder =
+                new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()));
+        if (!agents.isEmpty()) {
+            builder.environment().put("SYNOD_ENDPOINT", agents.get(replica).endpoint());
+        }
+        Process process = builder.start();
+        Thread.ofPlatform().daemon().start(() -> process.inputReader().lines().forEach(line -> leaderships
+                .add(replica, line.startsWith("leads "), Long.parseLong(line.replaceAll("\\D", "")))));
+        return process.toHandle();
+    }
+
+    /** The time by the clock of the replicas. */
+    static long nowMicros() {
+        return ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
+    }
+
+    Leaderships leaderships() {
+        return leaderships;
+    }
+
+    /** The application and the agent of each replica. */
+    List<ProcessHandle> processes() {
+        return Stream.concat(processes.stream(), agents.stream().map(SidecarProcess::handle)).toList();
+    }
+
+    int awaitLeader() {
+        Await.until("a leader; see " + log, LOOK, () -> leaderships.leader().isPresent());
+        return leaderships.leader().orElseThrow();
+    }
+
+    /** Returns the seconds from a fault of the leader until its successor works. Then restarts the first. */
+    double fail(Fault fault) throws IOException, InterruptedException {
+        int leader = awaitLeader();
+        ProcessHandle application = processes.get(leader);
+        long began = nowMicros();
+        leaderships.add(leader, false, began);
+        switch (fault) {
+            case SHUTDOWN -> application.destroy();
+            case KILL -> application.destroyForcibly();
+            case FREEZE -> {
+                signalAgent(leader, "STOP"); // first, so that it cannot react
+                Kernel.signal(application, "STOP");
+            }
+        }
+        awaitLeader();
+        double seconds = leaderships.secondsWithoutLeader(began);
+        application.destroyForcibly();
+        if (fault == Fault.FREEZE) {
+            signalAgent(leader, "CONT");
+        }
+        processes.set(leader, start(leader));
+        return seconds;
+    }
+
+    private void signalAgent(int replica, String signal) throws IOException, InterruptedException {
+        if (!agents.isEmpty()) {
+            Kernel.signal(agents.get(replica).handle(), signal);
+        }
+    }
+
+    @Override
+    public void close() {
+        processes.forEach(ProcessHandle::destroyForcibly);
+    }
+}
