@@ -27,8 +27,6 @@ final class Benchmark {
     private static final double OBJECTS_PER_SECOND = 10_000;
     private static final int IDLE = 10_000;
     private static final Duration REST = Duration.ofSeconds(1);
-    /** Fixed rates are this part of what the slowest system can do, so that all can sustain them. */
-    private static final double SUSTAINABLE = 0.5;
     /** A peer needs up to 15 s for each fault, and only its median is compared. */
     private static final int FAULTS_OF_PEERS = 3;
     private static final int KEY_VALUE_BYTES = 10;
@@ -211,14 +209,13 @@ final class Benchmark {
                             () -> connected.createValues(Load.VALUES, LoadRun.VALUE));
                 }
             }
-            Figures warmUps = new Figures();
             for (int round = -1; round < options.rounds(); round++) {
                 figures.beginRound(round);
                 for (Scenario scenario : wanted) {
                     for (Cluster cluster : inTurn(round + 1)) {
                         Clients connected = clients.get(cluster);
                         if (connected != null && (round == 0 || !scenario.isMeasuredOnce())) {
-                            load(scenario, cluster, connected, round, warmUps);
+                            load(scenario, cluster, connected, round);
                         }
                     }
                 }
@@ -229,30 +226,20 @@ final class Benchmark {
     }
 
     /** @param round -1 for the warm-up, in which no load has a fixed rate */
-    private void load(Scenario scenario, Cluster cluster, Clients clients, int round, Figures warmUps)
+    private void load(Scenario scenario, Cluster cluster, Clients clients, int round)
             throws InterruptedException {
         Load load = scenario.load().orElseThrow();
         if (round < 0) {
-            // A fixed rate is derived from this, so the code must be compiled by then.
-            Duration warmUp = load.hasFixedRate() ? time : time.dividedBy(2);
+            // At an ordinary rate, a JVM would need many minutes to compile its code.
+            Duration warmUp =
+                    load.hasFixedRate() ? Duration.ofSeconds(options.warmUpSeconds()) : time.dividedBy(2);
             attempt("warming up", scenario.id + ", " + cluster.name(),
-                    () -> new LoadRun(load, clients).measure(cluster, warmUp, scenario, warmUps));
+                    () -> new LoadRun(load.atRate(0), clients).measure(cluster, warmUp, scenario,
+                            new Figures()));
             return;
         }
         measure(scenario, cluster, "round " + (round + 1) + " of " + options.rounds() + " of loads",
-                () -> new LoadRun(load, clients, load.hasFixedRate() ? rate(scenario, warmUps) : 0)
-                        .measure(cluster, timeOf(load), scenario, figures));
-    }
-
-    /** Returns the requested rate, or one that all systems can sustain according to the warm-up. */
-    private double rate(Scenario scenario, Figures warmUps) {
-        return options.rate() > 0
-                ? options.rate()
-                : SUSTAINABLE * clusters.stream()
-                        .flatMap(cluster -> warmUps.of(scenario, Quantity.RATE, cluster.name()).values()
-                                .stream())
-                        .min(Double::compare)
-                        .orElseThrow(() -> new IllegalStateException("no system has ended its warm-up"));
+                () -> new LoadRun(load, clients).measure(cluster, timeOf(load), scenario, figures));
     }
 
     private List<Cluster> inTurn(int round) {

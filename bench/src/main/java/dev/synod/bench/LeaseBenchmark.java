@@ -74,7 +74,8 @@ public final class LeaseBenchmark {
             Options options = Options.parse(List.of(arguments).subList(OWN_ARGUMENTS, arguments.length));
             Machine machine = Machine.look(work, Replicas.COUNT);
             Report.Table table =
-                    new LeaseBenchmark(work, Distribution.in(arguments[1]), Path.of(arguments[2]), options).run();
+                    new LeaseBenchmark(work, Distribution.in(arguments[1]), Path.of(arguments[2]), options)
+                            .run();
             System.out.print(Text.plain(List.of(table), List.of("Everything on one machine: " + machine + ".",
                     "Rounds: %d, with %d faults of each kind.".formatted(options.rounds(), ELECTIONS))));
             System.out.printf(Locale.ROOT, "%n%d passed, 0 failed%n", table.rows().size());
@@ -140,7 +141,8 @@ public final class LeaseBenchmark {
             List<String> command = new ArrayList<>(contender.command());
             command.addAll(List.of("-election=bench-" + started++, "-copies=" + copies));
             List<SidecarProcess> agents =
-                    contender.agents().stream().skip((long) i * Replicas.COUNT).limit(Replicas.COUNT).toList();
+                    contender.agents().stream().skip((long) i * Replicas.COUNT).limit(Replicas.COUNT)
+                            .toList();
             elections.add(new Election(contender, new Replicas(command, agents, work.resolve("log"))));
         }
         for (Election election : elections) {
@@ -210,10 +212,12 @@ public final class LeaseBenchmark {
         List<Election> elections = start(contender, IDLE_ELECTIONS / ELECTIONS);
         Thread.sleep(SETTLE);
         report.add(Row.SERVERS, contender.name(), round, millicores(List.of(contender.servers())).getFirst());
-        long begun = elections.stream().mapToLong(election -> election.replicas().leaderships().begun()).sum();
+        long begun =
+                elections.stream().mapToLong(election -> election.replicas().leaderships().begun()).sum();
         if (begun > IDLE_ELECTIONS) {
-            throw new IllegalStateException("%d idle elections with %s had %d leaders; the machine is too busy"
-                    .formatted(IDLE_ELECTIONS, contender.name(), begun));
+            throw new IllegalStateException(
+                    "%d idle elections with %s had %d leaders; the machine is too busy"
+                            .formatted(IDLE_ELECTIONS, contender.name(), begun));
         }
         elections.forEach(election -> election.replicas().close());
     }

@@ -66,7 +66,8 @@ final class LeaseReport {
     private Map<Integer, List<Double>> byRound(Row row, String system) {
         Map<Integer, List<Double>> rounds = new HashMap<>();
         values.getOrDefault(row, List.of()).stream().filter(value -> value.system().equals(system)).forEach(
-                value -> rounds.computeIfAbsent(value.round(), round -> new ArrayList<>()).add(value.number()));
+                value -> rounds.computeIfAbsent(value.round(), round -> new ArrayList<>())
+                        .add(value.number()));
         return rounds;
     }
 

@@ -7,22 +7,26 @@ package dev.synod.bench;
  *     like most applications
  * @param underWay the number of parallel operations of all clients, unless the rate is fixed
  * @param names the number of locks or values that they share
- * @param hasFixedRate whether operations start at a rate that all systems can sustain
+ * @param rate how many operations start in a second; 0 if each starts when the previous one has ended
  */
-record Load(Work work, int clients, int underWay, int names, boolean hasFixedRate) {
+record Load(Work work, int clients, int underWay, int names, int rate) {
     /** The number of values for reads and writes. */
     static final int VALUES = 1_000;
 
     Load(Work work, int clients, int underWay, int names) {
-        this(work, clients, underWay, names, false);
+        this(work, clients, underWay, names, 0);
     }
 
     Load withNames(int count) {
-        return new Load(work, clients, underWay, count, hasFixedRate);
+        return new Load(work, clients, underWay, count, rate);
     }
 
-    Load atFixedRate() {
-        return new Load(work, clients, underWay, names, true);
+    Load atRate(int perSecond) {
+        return new Load(work, clients, underWay, names, perSecond);
+    }
+
+    boolean hasFixedRate() {
+        return rate > 0;
     }
 
     /** The kind of operation. */

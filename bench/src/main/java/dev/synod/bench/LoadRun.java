@@ -30,23 +30,15 @@ final class LoadRun {
 
     private final Load load;
     private final Clients clients;
-    private final double rate;
     private final Recorder latencies = new Recorder(TimeUnit.MINUTES.toNanos(2), DIGITS);
     private final LongAdder done = new LongAdder();
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     private volatile boolean over;
     private volatile long resignedAt;
 
-    /** Each operation starts when the previous one of its client has ended. */
     LoadRun(Load load, Clients clients) {
-        this(load, clients, 0);
-    }
-
-    /** @param rate how many operations start in a second; 0 if each starts when the previous one has ended */
-    LoadRun(Load load, Clients clients, double rate) {
         this.load = load;
         this.clients = clients;
-        this.rate = rate;
     }
 
     /**
@@ -107,7 +99,7 @@ final class LoadRun {
 
     private List<CompletableFuture<?>> begin() throws Exception {
         List<Client> taken = clients.take(load.clients());
-        if (rate > 0) {
+        if (load.hasFixedRate()) {
             return List.of(startAtRate(taken));
         }
         List<CompletableFuture<?>> loops = new ArrayList<>();
@@ -149,7 +141,7 @@ final class LoadRun {
         Thread.ofPlatform().name("pace").start(() -> {
             long began = System.nanoTime();
             for (int i = 0; !over && failure.get() == null; i++) {
-                long due = began + (long) (i / rate * 1e9);
+                long due = began + TimeUnit.SECONDS.toNanos(i) / load.rate();
                 while (System.nanoTime() < due) {
                     LockSupport.parkNanos(due - System.nanoTime());
                 }

@@ -20,7 +20,7 @@ import picocli.CommandLine.ParameterException;
  * @param seconds the time for each load in each round
  * @param longSeconds the time for each load with a fixed rate
  * @param faults how often the leader of Synod is killed and stopped
- * @param rate the operations that the scenarios with a fixed rate start in a second; 0 to find a rate
+ * @param warmUpSeconds how long each load with a fixed rate runs at full speed before the first round
  * @param members the number of members of each system
  * @param tls whether members use TLS between each other
  * @param rules whether Synod is also measured with access rules
@@ -29,7 +29,7 @@ import picocli.CommandLine.ParameterException;
  */
 record Options(
         Set<Scenario> scenarios, Set<String> systems, int rounds, int seconds, int longSeconds, int faults,
-        int rate, int members, boolean tls, boolean rules,
+        int warmUpSeconds, int members, boolean tls, boolean rules,
         Optional<Path> json, Optional<Path> html, Optional<Path> against, Optional<Path> docs) {
     /** All systems, in the order of the report. */
     static final List<String> SYSTEMS = List.of("synod", "etcd", "zookeeper");
@@ -37,9 +37,9 @@ record Options(
     private static final int ROUNDS = 3;
     private static final int SECONDS = 2;
     private static final int LONG_SECONDS = 30;
+    private static final int WARM_UP_SECONDS = 15;
     private static final int QUICK_SECONDS = 1;
     private static final int MOST = 1_000;
-    private static final int RATE_MOST = 1_000_000;
 
     /** The options as they were given. */
     private static final class Given {
@@ -47,7 +47,7 @@ record Options(
         @Option(names = "--system", split = ",") List<String> systems = new ArrayList<>();
         @Option(names = "--rounds") Optional<String> rounds = Optional.empty();
         @Option(names = "--seconds") Optional<String> seconds = Optional.empty();
-        @Option(names = "--rate") Optional<String> rate = Optional.empty();
+        @Option(names = "--warm-up") Optional<String> warmUp = Optional.empty();
         @Option(names = "--members") String members = "3";
         @Option(names = "--quick") boolean quick;
         @Option(names = "--faults") Optional<String> faults = Optional.empty();
@@ -74,14 +74,16 @@ record Options(
         if (given.tls && given.noTls) {
             throw new UsageException("--tls and --no-tls exclude each other");
         }
-        int rounds = given.rounds.map(n -> number("--rounds", n, MOST)).orElse(quick ? 1 : ROUNDS);
-        Optional<Integer> seconds = given.seconds.map(n -> number("--seconds", n, MOST))
+        int rounds = given.rounds.map(n -> number("--rounds", n)).orElse(quick ? 1 : ROUNDS);
+        Optional<Integer> seconds = given.seconds.map(n -> number("--seconds", n))
                 .or(() -> quick ? Optional.of(QUICK_SECONDS) : Optional.empty());
-        int faults = given.faults.map(n -> number("--faults", n, MOST)).orElse(rounds);
+        int faults = given.faults.map(n -> number("--faults", n)).orElse(rounds);
+        int warmUp = given.warmUp.map(n -> number("--warm-up", n))
+                .orElse(quick ? QUICK_SECONDS : WARM_UP_SECONDS);
         return new Options(scenarios(given.scenarios, members, quick),
                 new LinkedHashSet<>(systems.isEmpty() ? SYSTEMS : systems),
                 rounds, seconds.orElse(SECONDS), seconds.orElse(LONG_SECONDS), faults,
-                given.rate.map(n -> number("--rate", n, RATE_MOST)).orElse(0), members,
+                warmUp, members,
                 !given.noTls, given.rules,
                 given.json.map(name -> file("--json", name)), given.html.map(name -> file("--html", name)),
                 given.against, given.docs.map(name -> file("--docs", name)));
@@ -133,9 +135,9 @@ record Options(
         return Integer.parseInt(value);
     }
 
-    private static int number(String option, String value, int most) {
-        if (!value.matches("[1-9][0-9]{0,6}") || Integer.parseInt(value) > most) {
-            throw new UsageException(option + " takes a number from 1 to " + most + ", not '" + value + "'");
+    private static int number(String option, String value) {
+        if (!value.matches("[1-9][0-9]{0,6}") || Integer.parseInt(value) > MOST) {
+            throw new UsageException(option + " takes a number from 1 to " + MOST + ", not '" + value + "'");
         }
         return Integer.parseInt(value);
     }

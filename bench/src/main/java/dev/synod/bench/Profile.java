@@ -66,12 +66,11 @@ public final class Profile {
         try (Clients clients = new Clients(cluster, protocol)) {
             clients.createValues(Load.VALUES, LoadRun.VALUE);
             System.err.println("warming up");
-            new LoadRun(load, clients).measure(cluster, time, any, new Figures());
+            new LoadRun(load.atRate(0), clients).measure(cluster, time, any, new Figures());
             System.err.println("recording for " + time.toSeconds() + " s");
             command(cluster.process(member), "JFR.start", Flames.EVENT + "#enabled=true",
                     Flames.EVENT + "#throttle=1ms", "name=member");
-            new LoadRun(load, clients, load.hasFixedRate() ? options.rate() : 0)
-                    .measure(cluster, time, any, new Figures());
+            new LoadRun(load, clients).measure(cluster, time, any, new Figures());
             command(cluster.process(member), "JFR.stop", "name=member", "filename=" + recording);
         }
     }

@@ -25,7 +25,7 @@ record Report(Machine machine, Map<String, String> systems, Options options, Fig
     private static final double OTHERS_MOST_PERCENT = 10;
     /** The writes with a fixed rate follow those at full speed, so this is the memory after both. */
     static final Row LOADED_MEMORY =
-            new Row("resident memory of a member, loaded", Scenario.WRITE_RATE, Quantity.MEMORY);
+            new Row("resident memory of a member, loaded", Scenario.WRITES_AT_200, Quantity.MEMORY);
 
     /** A row with one value for each system. */
     record Row(String title, Scenario scenario, Quantity quantity) {
@@ -83,8 +83,10 @@ record Report(Machine machine, Map<String, String> systems, Options options, Fig
                 Scenario.loads().stream().filter(load -> load.headline != Quantity.MEMBERS_TIME)
                         .map(load -> new Row(load, Quantity.MEMBERS_TIME)).toList()));
         all.add(new Section("Garbage and snapshots of one member", false,
-                rows(Stream.concat(Stream.of(Scenario.WRITE_256, Scenario.LOCKS_RATE, Scenario.WRITE_RATE),
-                        Scenario.withObjects().stream()).toList(), Quantity.COSTS.toArray(Quantity[]::new))));
+                rows(Stream
+                        .concat(Stream.of(Scenario.WRITE_256, Scenario.WRITES_AT_200, Scenario.LOCKS_AT_200),
+                                Scenario.withObjects().stream())
+                        .toList(), Quantity.COSTS.toArray(Quantity[]::new))));
         all.add(new Section("Syncs to disk of all members for each operation", false,
                 writes(Quantity.SYNCS)));
         all.add(new Section("Bytes to disk of all members for each operation", false,
@@ -102,7 +104,8 @@ record Report(Machine machine, Map<String, String> systems, Options options, Fig
     }
 
     private static List<Row> writes(Quantity quantity) {
-        return Stream.of(Scenario.LOCK_1, Scenario.WRITE_1, Scenario.WRITE_256)
+        return Stream.of(Scenario.LOCK_1, Scenario.WRITE_1, Scenario.WRITE_256, Scenario.WRITES_AT_20,
+                Scenario.WRITES_AT_200)
                 .map(scenario -> new Row(scenario, quantity)).toList();
     }
 
@@ -119,21 +122,22 @@ record Report(Machine machine, Map<String, String> systems, Options options, Fig
 
     /** The sections with medians, and ratios to the better peer and to another build. */
     List<Table> tables() {
-        return tables(sections());
+        return tables(sections(), false);
     }
 
     /** The figures with which the documentation begins; none if none of them was measured. */
     List<Table> summary() {
-        List<Row> rows = new ArrayList<>(rows(List.of(Scenario.WRITE_RATE, Scenario.LOCKS_RATE), Quantity.P50,
+        List<Row> rows = new ArrayList<>(rows(Scenario.atFixedRate(), Quantity.P50,
                 Quantity.P99, Quantity.MEMBERS_TIME));
-        Stream.of(Scenario.WRITE_256, Scenario.LOCKS_64, Scenario.READ_256, Scenario.WATCH_1000,
+        Stream.of(Scenario.LOCK_1, Scenario.WRITE_256, Scenario.LOCKS_64, Scenario.READ_256,
+                Scenario.WATCH_1000,
                 Scenario.KILLED, Scenario.STOPPED).forEach(scenario -> rows.add(new Row(scenario)));
         rows.add(LOADED_MEMORY);
         Section summary = measured(new Section("Summary", false, rows));
-        return tables(summary.rows().isEmpty() ? List.of() : List.of(summary));
+        return tables(summary.rows().isEmpty() ? List.of() : List.of(summary), true);
     }
 
-    private List<Table> tables(List<Section> sections) {
+    private List<Table> tables(List<Section> sections, boolean ranges) {
         List<Table> tables = new ArrayList<>();
         boolean compared = systems.containsKey(SYNOD);
         for (Section section : sections) {
@@ -145,7 +149,8 @@ record Report(Machine machine, Map<String, String> systems, Options options, Fig
             if (compared) {
                 variants().forEach(name -> header.add("against the " + name));
             }
-            tables.add(new Table(section.title(), header, section.rows().stream().map(this::cells).toList()));
+            tables.add(new Table(section.title(), header,
+                    section.rows().stream().map(row -> cells(row, ranges)).toList()));
         }
         return tables;
     }
@@ -160,11 +165,12 @@ record Report(Machine machine, Map<String, String> systems, Options options, Fig
         return Stream.of(OTHER_BUILD, WITH_RULES).filter(systems::containsKey).toList();
     }
 
-    private List<String> cells(Row row) {
+    private List<String> cells(Row row, boolean ranges) {
         List<String> cells = new ArrayList<>();
         cells.add(row.heading());
         systems.keySet().forEach(name -> cells.add(number(
-                figures.median(row.scenario(), row.quantity(), name), row.quantity())));
+                figures.median(row.scenario(), row.quantity(), name), row.quantity())
+                + (ranges ? range(row, name) : "")));
         if (systems.containsKey(SYNOD)) {
             if (!peers().isEmpty()) {
                 cells.add(betterPeer(row).map(peer -> ratio(row, peer).toString()).orElse("–"));
@@ -172,6 +178,13 @@ record Report(Machine machine, Map<String, String> systems, Options options, Fig
             variants().forEach(name -> cells.add(ratio(row, name).toString()));
         }
         return cells;
+    }
+
+    /** The lowest and the highest value in brackets; nothing if they are equal. */
+    private String range(Row row, String system) {
+        List<String> values = figures.of(row.scenario(), row.quantity(), system).values().stream().sorted()
+                .map(value -> number(value, row.quantity())).distinct().toList();
+        return values.size() < 2 ? "" : " (" + values.getFirst() + "–" + values.getLast() + ")";
     }
 
     /** The peer with the better median; empty if none was measured. */
@@ -227,7 +240,7 @@ record Report(Machine machine, Map<String, String> systems, Options options, Fig
         sentences.add("Members use " + (options.tls() ? "" : "no ") + "TLS between each other.");
         sentences.add("Rounds: %d, with loads of %d s, and of %d s at a fixed rate."
                 .formatted(options.rounds(), options.seconds(), options.longSeconds()));
-        sentences.add("Figures are medians; in brackets the lowest and the highest ratio of several rounds.");
+        sentences.add("Figures are medians; in brackets the lowest and the highest of several rounds.");
         if (!Double.isNaN(othersPercent())) {
             sentences.add("Other processes, idle members among them, took %.0f %% of the processors%s."
                     .formatted(othersPercent(), disturbed() ? ": too much for figures to rely on" : ""));

@@ -12,14 +12,14 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 final class FixedRateTest {
-    private static final Load WRITES = new Load(Load.Work.WRITE, 1, 1, 1);
+    private static final Load WRITES = new Load(Load.Work.WRITE, 1, 1, 1).atRate(1_000);
 
     private static double median(Supplier<CompletableFuture<?>> write) throws Exception {
         Cluster cluster = new OneMember(write);
         Figures figures = new Figures();
-        new LoadRun(WRITES, new Clients(cluster, Scenario.Protocol.OWN), 1_000)
-                .measure(cluster, Duration.ofMillis(200), Scenario.WRITE_RATE, figures);
-        return figures.median(Scenario.WRITE_RATE, Quantity.P50, cluster.name());
+        new LoadRun(WRITES, new Clients(cluster, Scenario.Protocol.OWN))
+                .measure(cluster, Duration.ofMillis(200), Scenario.WRITES_AT_200, figures);
+        return figures.median(Scenario.WRITES_AT_200, Quantity.P50, cluster.name());
     }
 
     @Test

@@ -68,7 +68,7 @@ final class OptionsTest {
         refused("there is no system 'consul'; there are synod, etcd, zookeeper", "--system", "consul");
         refused("--rounds takes a number from 1 to 1000, not '0'", "--rounds", "0");
         refused("--seconds takes a number from 1 to 1000, not '9999'", "--seconds", "9999");
-        refused("--rate takes a number from 1 to 1000000, not '1e3'", "--rate", "1e3");
+        refused("--warm-up takes a number from 1 to 1000, not '1e3'", "--warm-up", "1e3");
         refused("--members takes 1, 3, 5 or 7, not '2'", "--members", "2");
         refused("'killed', 'stopped' and 'dropped' need at least 3 members", "--members", "1", "--scenario",
                 "killed");

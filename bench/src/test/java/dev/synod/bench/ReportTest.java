@@ -56,13 +56,24 @@ final class ReportTest {
 
     @Test
     void aFixedRateHasTheRateAndAllPercentiles() {
-        figures.add(Scenario.READ_RATE, Quantity.RATE, Report.SYNOD, 3_000);
-        figures.add(Scenario.READ_RATE, Quantity.P999, Report.SYNOD, 7);
+        figures.add(Scenario.LOCKS_AT_20, Quantity.RATE, Report.SYNOD, 3_000);
+        figures.add(Scenario.LOCKS_AT_20, Quantity.P999, Report.SYNOD, 7);
         Report.Table table = report().tables().get(1);
         assertThat(table.title()).startsWith("At a fixed rate");
         assertThat(table.rows()).extracting(List::getFirst).containsExactly(
-                "linearizable read, fixed rate: operations, /s",
-                "linearizable read, fixed rate: 99.9th percentile, ms");
+                "20 locks/s: operations, /s",
+                "20 locks/s: 99.9th percentile, ms");
+    }
+
+    @Test
+    void theSummaryHasTheRangeOfEachFigure() {
+        for (int round = 0; round < 3; round++) {
+            figures.beginRound(round);
+            figures.add(Scenario.WRITES_AT_20, Quantity.P50, Report.SYNOD, 4 - round);
+            figures.add(Scenario.WRITES_AT_20, Quantity.P50, "etcd", 6);
+        }
+        assertThat(report().summary().getFirst().rows().getFirst()).containsExactly(
+                "20 writes/s: median, ms", "3.00 (2.00–4.00)", "6.00", "–", "2.00× (1.50–3.00)");
     }
 
     @Test
