@@ -31,7 +31,7 @@ final class PinnedSeedsTest {
                     0xb9fb3b1915, offered=93, coordination, the run ended before a member learned of a put
                     0x6217ae3619, clients=1 safety=40s offered=2 electionTimeout=1s heartbeat=200ms \
                     delay=20ms clocks=0 sessionTtl=4s jobs=1, agents, a deaf observer stayed ready
-                    0x9f39321661, offered=74, coordination, a handover that waited for the disk looked like a timer
+                    0x9f39321661, offered=74, coordination, a slow handover looked like a timer
                     """)
     void passes(String seed, String knobs, String subject, String fault) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
