@@ -8,14 +8,15 @@ import dev.synod.e2e.kubernetes.Scenario;
 import java.time.Duration;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * After any valid and invalid changes in any order, a cluster reaches its last valid spec.
+ * After any valid and invalid changes in any order, a cluster reaches its last valid spec. Runs alone: it
+ * starts up to 14 JVMs at once, and beside another scenario the operator gets too little of two cores.
  */
-@Order(0)
+@Isolated
 final class WalkScenario extends Scenario {
     private static final int CHANGES = 500;
     /** The minimum number of changes. A slow machine does not make many more in the given time. */
