@@ -4,7 +4,6 @@ package main
 import (
 	"context"
 	"flag"
-	"net"
 	"os"
 	"time"
 
@@ -24,7 +23,6 @@ func campaign(ctx context.Context, election, identity string, work func(context.
 	if err != nil {
 		return err
 	}
-	config.Dial = new(net.Dialer).DialContext // otherwise all clients of this process share one connection
 	renewDeadline := *ttl * 10 / 15
 	lock, err := resourcelock.NewFromKubeconfig(resourcelock.LeasesResourceLock, "default", election,
 		resourcelock.ResourceLockConfig{Identity: identity}, config, renewDeadline)

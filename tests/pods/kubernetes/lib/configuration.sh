@@ -19,8 +19,9 @@ check_home() {
     [[ $home == /* ]] || fail "SYNOD_E2E_HOME is '$home'; use an absolute path"
     [[ ! -e $home || -f $home/.synod-e2e || -z $(ls -A "$home") ]] ||
         fail "SYNOD_E2E_HOME is '$home', which has other files; use a folder that is empty or does not exist"
-    # It contains Unix sockets, and the kernel limits the length of their paths.
-    ((${#home} <= 64)) || fail "SYNOD_E2E_HOME is '$home', which has ${#home} characters; allowed: at most 64"
+    # With a node it contains Unix sockets, and the kernel limits the length of their paths.
+    [[ $tier == apiserver ]] || ((${#home} <= 64)) ||
+        fail "SYNOD_E2E_HOME is '$home', which has ${#home} characters; allowed: at most 64"
     if [[ -f $home/tier && -n $tier && $(cat "$home/tier") != "$tier" ]]; then
         fail "the cluster at $home has the tier $(cat "$home/tier"), not $tier; stop it first, or set SYNOD_E2E_HOME"
     fi

@@ -32,7 +32,7 @@ public final class LeaseBenchmark {
     /** The time in which a new replica connects and asks for the leadership. */
     private static final Duration SETTLE = Duration.ofSeconds(5);
     private static final Duration API_SERVER_AWAY = Duration.ofMinutes(1);
-    private static final double ROUND_SECONDS = 360;
+    private static final double ROUND_SECONDS = 400;
 
     /** @param agents one for each replica of each election, or none */
     private record Contender(
@@ -77,7 +77,8 @@ public final class LeaseBenchmark {
                     new LeaseBenchmark(work, Distribution.in(arguments[1]), Path.of(arguments[2]), options)
                             .run();
             System.out.print(Text.plain(List.of(table), List.of("Everything on one machine: " + machine + ".",
-                    "Rounds: %d, with %d faults of each kind.".formatted(options.rounds(), ELECTIONS))));
+                    "Rounds: %d, with %d faults of each kind.".formatted(options.rounds(), ELECTIONS),
+                    "bench/README.md describes the method and its limits.")));
             System.out.printf(Locale.ROOT, "%n%d passed, 0 failed%n", table.rows().size());
             System.exit(0);
         } catch (Exception e) {
@@ -111,6 +112,7 @@ public final class LeaseBenchmark {
 
     private Report.Table run() throws Exception {
         for (round = 0; round < options.rounds(); round++) {
+            idleServers();
             List<Election> elections = new ArrayList<>();
             for (Contender contender : contenders) {
                 elections.addAll(start(contender, 1));
@@ -153,7 +155,7 @@ public final class LeaseBenchmark {
     }
 
     private void failLeaders(List<Election> elections, Replicas.Fault fault) throws InterruptedException {
-        begin(fault.name().toLowerCase(Locale.ROOT), 0.08);
+        begin(fault.name().toLowerCase(Locale.ROOT), 0.07);
         Thread.sleep(SETTLE);
         Collections.shuffle(elections);
         List<CompletableFuture<?>> faults = new ArrayList<>();
@@ -173,7 +175,7 @@ public final class LeaseBenchmark {
 
     /** The API server is frozen, so that it needs no time to start again. */
     private void stopApiServer(List<Election> elections) throws IOException, InterruptedException {
-        begin("without the API server", 0.2);
+        begin("without the API server", 0.18);
         long began = Replicas.nowMicros();
         Kernel.signal(apiServer, "STOP");
         try {
@@ -189,7 +191,7 @@ public final class LeaseBenchmark {
     }
 
     private void idlePods(List<Election> elections) throws IOException, InterruptedException {
-        begin("idle pods", 0.11);
+        begin("idle pods", 0.1);
         Thread.sleep(SETTLE);
         List<Double> millicores =
                 millicores(elections.stream().map(election -> election.replicas().processes()).toList());
@@ -207,18 +209,23 @@ public final class LeaseBenchmark {
         }
     }
 
+    private void idleServers() throws InterruptedException {
+        begin("servers without elections", 0.09);
+        Thread.sleep(SETTLE);
+        List<Double> millicores = millicores(contenders.stream().map(Contender::servers).toList());
+        for (int i = 0; i < contenders.size(); i++) {
+            report.add(Row.IDLE_SERVERS, contenders.get(i).name(), round, millicores.get(i));
+        }
+    }
+
     private void idleElections(Contender contender) throws IOException, InterruptedException {
-        begin("idle elections with " + contender.name(), 0.15);
+        begin("idle elections with " + contender.name(), 0.14);
         List<Election> elections = start(contender, IDLE_ELECTIONS / ELECTIONS);
         Thread.sleep(SETTLE);
         report.add(Row.SERVERS, contender.name(), round, millicores(List.of(contender.servers())).getFirst());
         long begun =
                 elections.stream().mapToLong(election -> election.replicas().leaderships().begun()).sum();
-        if (begun > IDLE_ELECTIONS) {
-            throw new IllegalStateException(
-                    "%d idle elections with %s had %d leaders; the machine is too busy"
-                            .formatted(IDLE_ELECTIONS, contender.name(), begun));
-        }
+        report.add(Row.CHANGES, contender.name(), round, (double) (begun - IDLE_ELECTIONS));
         elections.forEach(election -> election.replicas().close());
     }
 

@@ -17,6 +17,8 @@ final class LeaseReport {
         FREEZE("it is frozen, with its sidecar, s"),
         API_SERVER("the API server is away for a minute, s"),
         SERVERS("processor time of the servers for 500 idle elections, millicores"),
+        IDLE_SERVERS("the same without elections, millicores"),
+        CHANGES("changes of the leader in the 500 elections"),
         POD_TIME("processor time of an idle pod, millicores"),
         POD_PRIVATE("private memory of a pod, MiB"),
         POD_RESIDENT("resident memory of a pod, MiB");
