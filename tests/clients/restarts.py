@@ -3,6 +3,7 @@
 import asyncio
 import itertools
 import os
+import re
 import signal
 from collections import Counter
 from contextlib import suppress
@@ -12,6 +13,8 @@ from typing import NamedTuple
 from cluster import Cluster, Sidecar, require, start, until
 
 RESTARTS, KILL_EACH = 20, 5
+# SIGKILL can end a write between two pages of the file. The next step then follows the remains in the same line.
+STEP = re.compile(r"((?:agent|member-\d)/\d+) (\d+) (\d+) (\w+)\n")
 
 
 class Step(NamedTuple):
@@ -88,8 +91,8 @@ async def run(cluster: Cluster, program: Path, logs: Path) -> str:
 
 
 def _read(file: Path, since: int = 0) -> list[Step]:
-    lines = map(str.split, file.read_text().split("\n")[since:-1])
-    return [Step(instance, int(pid), int(token), word) for instance, pid, token, word in lines]
+    steps = STEP.findall(file.read_text())[since:]
+    return [Step(instance, int(pid), int(token), word) for instance, pid, token, word in steps]
 
 
 def _check(file: Path) -> None:
