@@ -15,7 +15,8 @@ class CallbacksTest {
             Callbacks.Queue queue = callbacks.newQueue();
             CompletableFuture<String> next = new CompletableFuture<>();
 
-            queue.add(() -> CallbacksTest.<RuntimeException>fail(new IOException("of a listener")));
+            queue.add(() -> CallbacksTest.<RuntimeException>fail(
+                    ListenerFailure.expected(new IOException("of a listener"))));
             queue.add(() -> next.complete("called"));
 
             assertThat(next.get(20, TimeUnit.SECONDS)).isEqualTo("called");

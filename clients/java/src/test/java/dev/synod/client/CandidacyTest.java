@@ -126,7 +126,7 @@ class CandidacyTest {
             @Override
             public void onElected(Leadership leadership) {
                 if (seen.isEmpty()) {
-                    throw new IllegalStateException("the first start fails, as this test wants");
+                    throw ListenerFailure.expected();
                 }
                 recorder.onElected(leadership);
             }

@@ -165,7 +165,7 @@ class WatchTest {
 
             @Override
             public void onCompacted(long lowestRevision) {
-                throw expectedFailure();
+                throw ListenerFailure.expected();
             }
         });
 
@@ -199,7 +199,7 @@ class WatchTest {
             @Override
             public void onChanges(List<ValueChange> changes, long revision) {
                 revisions.add(revision);
-                throw expectedFailure();
+                throw ListenerFailure.expected();
             }
 
             @Override
@@ -222,7 +222,7 @@ class WatchTest {
 
         coordination.election("e").observe(view -> {
             leaders.add(view.leader().orElseThrow().claimant().owner());
-            throw expectedFailure();
+            throw ListenerFailure.expected();
         });
 
         await().untilAsserted(() -> assertThat(leaders).containsExactly("a", "b"));
@@ -302,11 +302,5 @@ class WatchTest {
 
     private static dev.synod.coordination.v1.Claimant who(String owner) {
         return dev.synod.coordination.v1.Claimant.newBuilder().setSessionId(1).setOwnerId(owner).build();
-    }
-
-    /** An exception for a listener to throw. It must not reach Awaitility, which would fail a later test. */
-    private static IllegalStateException expectedFailure() {
-        Thread.currentThread().setUncaughtExceptionHandler((thread, failure) -> {});
-        return new IllegalStateException("the listener fails");
     }
 }
