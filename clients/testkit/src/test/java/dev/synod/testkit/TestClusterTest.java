@@ -275,8 +275,10 @@ final class TestClusterTest {
     /** Takes its volume away and writes until it needs another file there. */
     static void breakTheDisk(TestCluster cluster) throws Exception {
         TestMember member = cluster.member(0);
+        Path removed = Path.of(cluster.folder() + "-removed");
         try (Coordination c = member.client().callTimeout(PATIENCE).withoutSession().connect()) {
-            Volumes.remove(cluster.folder());
+            // In one step, because the member may create a file while its folder is being emptied.
+            Files.move(cluster.folder(), removed);
             List<Value> large = new ArrayList<>();
             for (int i = 0; i < 4; i++) {
                 large.add(Value.of("x".repeat(900_000)));
@@ -293,5 +295,7 @@ final class TestClusterTest {
         }
         await().atMost(PATIENCE).until(() -> member.state() == TestMember.State.DOWN);
         assertThat(Files.exists(cluster.folder())).isFalse();
+        member.kill(); // waits for its threads
+        Volumes.remove(removed);
     }
 }
