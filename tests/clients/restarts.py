@@ -14,7 +14,7 @@ from cluster import Cluster, Sidecar, require, start, until
 
 RESTARTS, KILL_EACH = 20, 5
 # SIGKILL can end a write between two pages of the file. The next step then follows the remains in the same line.
-STEP = re.compile(r"((?:agent|member-\d)/\d+) (\d+) (\d+) (\w+)\n")
+STEP = re.compile(r"((?:agent|member-\d)/\d+) (\d+) (\d+) (\w+)$")
 
 
 class Step(NamedTuple):
@@ -91,8 +91,12 @@ async def run(cluster: Cluster, program: Path, logs: Path) -> str:
 
 
 def _read(file: Path, since: int = 0) -> list[Step]:
-    steps = STEP.findall(file.read_text())[since:]
-    return [Step(instance, int(pid), int(token), word) for instance, pid, token, word in steps]
+    steps = []
+    for line in file.read_text().split("\n")[since:-1]:
+        found = STEP.search(line)
+        require(found, f"the line '{line}' in {file} is not a step")
+        steps.append(Step(found[1], int(found[2]), int(found[3]), found[4]))
+    return steps
 
 
 def _check(file: Path) -> None:
