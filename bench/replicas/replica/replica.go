@@ -18,7 +18,8 @@ import (
 // Campaign stands in an election until ctx ends, and then resigns. It calls work for each leadership.
 type Campaign func(ctx context.Context, election, identity string, work func(context.Context)) error
 
-// Run campaigns until SIGTERM. It prints when each leadership begins and ends, in microseconds since 1970.
+// Run campaigns until SIGTERM. When a leadership begins or ends, it prints "leads" or "stops", the number of the
+// election, and the microseconds since 1970.
 func Run(campaign Campaign) {
 	election := flag.String("election", "", "the name of the election")
 	copies := flag.Int("copies", 1, "the number of elections, each with a client of its own")
@@ -30,7 +31,7 @@ func Run(campaign Campaign) {
 		running.Add(1)
 		go func() {
 			defer running.Done()
-			if err := campaign(ctx, *election+"-"+strconv.Itoa(i), strconv.Itoa(os.Getpid()), work); err != nil {
+			if err := campaign(ctx, *election+"-"+strconv.Itoa(i), strconv.Itoa(os.Getpid()), work(i)); err != nil {
 				log.Fatal(err)
 			}
 		}()
@@ -39,8 +40,10 @@ func Run(campaign Campaign) {
 	running.Wait()
 }
 
-func work(ctx context.Context) {
-	fmt.Println("leads", time.Now().UnixMicro())
-	<-ctx.Done()
-	fmt.Println("stops", time.Now().UnixMicro())
+func work(election int) func(context.Context) {
+	return func(ctx context.Context) {
+		fmt.Println("leads", election, time.Now().UnixMicro())
+		<-ctx.Done()
+		fmt.Println("stops", election, time.Now().UnixMicro())
+	}
 }

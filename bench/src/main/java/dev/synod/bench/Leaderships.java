@@ -2,8 +2,10 @@ package dev.synod.bench;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.Set;
 
 /** When the replicas of one election began and stopped to work as its leader. Thread-safe. */
 final class Leaderships {
@@ -21,6 +23,20 @@ final class Leaderships {
     /** The number of leaderships that have begun. */
     synchronized long begun() {
         return events.stream().filter(Event::leads).count();
+    }
+
+    /** The number of leaderships that began while another replica still worked as the leader. */
+    synchronized long overlaps() {
+        Set<Integer> working = new HashSet<>();
+        long overlaps = 0;
+        for (Event event : events) {
+            working.remove(event.replica());
+            if (event.leads()) {
+                overlaps += working.isEmpty() ? 0 : 1;
+                working.add(event.replica());
+            }
+        }
+        return overlaps;
     }
 
     /** The replica that began to lead last, unless it has stopped. */

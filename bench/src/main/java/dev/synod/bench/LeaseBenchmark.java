@@ -76,9 +76,13 @@ public final class LeaseBenchmark {
             Report.Table table =
                     new LeaseBenchmark(work, Distribution.in(arguments[1]), Path.of(arguments[2]), options)
                             .run();
-            System.out.print(Text.plain(List.of(table), List.of("Everything on one machine: " + machine + ".",
-                    "Rounds: %d, with %d faults of each kind.".formatted(options.rounds(), ELECTIONS),
-                    "bench/README.md describes the method and its limits.")));
+            List<String> conditions = List.of("Everything on one machine: " + machine + ".",
+                    "Rounds: %d, each with %d faults of each kind.".formatted(options.rounds(), ELECTIONS),
+                    "In brackets the lowest and the highest ratio of several rounds.");
+            System.out.print(Text.plain(List.of(table), conditions));
+            if (options.docs().isPresent()) {
+                Document.LEASE.replace(options.docs().get(), Text.markdown(List.of(table), conditions));
+            }
             System.out.printf(Locale.ROOT, "%n%d passed, 0 failed%n", table.rows().size());
             System.exit(0);
         } catch (Exception e) {
@@ -141,15 +145,16 @@ public final class LeaseBenchmark {
         List<Election> elections = new ArrayList<>();
         for (int i = 0; i < ELECTIONS; i++) {
             List<String> command = new ArrayList<>(contender.command());
-            command.addAll(List.of("-election=bench-" + started++, "-copies=" + copies));
+            command.add("-election=bench-" + started++);
             List<SidecarProcess> agents =
                     contender.agents().stream().skip((long) i * Replicas.COUNT).limit(Replicas.COUNT)
                             .toList();
-            elections.add(new Election(contender, new Replicas(command, agents, work.resolve("log"))));
+            elections
+                    .add(new Election(contender, new Replicas(command, copies, agents, work.resolve("log"))));
         }
         for (Election election : elections) {
             Await.until("the first leaders of " + contender.name(), Duration.ofMillis(100),
-                    () -> election.replicas().leaderships().begun() >= copies);
+                    () -> election.replicas().elections().stream().allMatch(one -> one.begun() > 0));
         }
         return elections;
     }
@@ -223,9 +228,12 @@ public final class LeaseBenchmark {
         List<Election> elections = start(contender, IDLE_ELECTIONS / ELECTIONS);
         Thread.sleep(SETTLE);
         report.add(Row.SERVERS, contender.name(), round, millicores(List.of(contender.servers())).getFirst());
-        long begun =
-                elections.stream().mapToLong(election -> election.replicas().leaderships().begun()).sum();
-        report.add(Row.CHANGES, contender.name(), round, (double) (begun - IDLE_ELECTIONS));
+        List<Leaderships> all =
+                elections.stream().flatMap(election -> election.replicas().elections().stream()).toList();
+        report.add(Row.CHANGES, contender.name(), round,
+                (double) all.stream().mapToLong(one -> one.begun() - 1).sum());
+        report.add(Row.OVERLAPS, contender.name(), round,
+                (double) all.stream().mapToLong(Leaderships::overlaps).sum());
         elections.forEach(election -> election.replicas().close());
     }
 

@@ -19,6 +19,7 @@ final class LeaseReport {
         SERVERS("processor time of the servers for 500 idle elections, millicores"),
         IDLE_SERVERS("the same without elections, millicores"),
         CHANGES("changes of the leader in the 500 elections"),
+        OVERLAPS("of these, changes with two working leaders"),
         POD_TIME("processor time of an idle pod, millicores"),
         POD_PRIVATE("private memory of a pod, MiB"),
         POD_RESIDENT("resident memory of a pod, MiB");

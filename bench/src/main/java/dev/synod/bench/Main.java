@@ -78,7 +78,7 @@ public final class Main {
                     copy, page);
             page = Files.copy(page, copy, StandardCopyOption.REPLACE_EXISTING);
         }
-        Document.replaceSummary(page, Text.markdownSummary(report));
+        Document.SUMMARY.replace(page, Text.markdown(report.summary(), report.conditions()));
         return !report.disturbed();
     }
 }

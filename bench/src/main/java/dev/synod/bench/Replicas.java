@@ -25,15 +25,17 @@ final class Replicas implements AutoCloseable {
     private final List<SidecarProcess> agents;
     private final Path log;
     private final List<ProcessHandle> processes = new ArrayList<>();
-    private final Leaderships leaderships = new Leaderships();
+    private final List<Leaderships> elections;
 
     /**
      * Starts the processes.
      *
+     * @param copies the number of elections
      * @param agents one for each process, or none
      */
-    Replicas(List<String> command, List<SidecarProcess> agents, Path log) throws IOException {
-        this.command = command;
+    Replicas(List<String> command, int copies, List<SidecarProcess> agents, Path log) throws IOException {
+        this.command = Stream.concat(command.stream(), Stream.of("-copies=" + copies)).toList();
+        this.elections = Stream.generate(Leaderships::new).limit(copies).toList();
         this.agents = agents;
         this.log = log;
         for (int replica = 0; replica < COUNT; replica++) {
@@ -48,8 +50,11 @@ final class Replicas implements AutoCloseable {
             builder.environment().put("SYNOD_ENDPOINT", agents.get(replica).endpoint());
         }
         Process process = builder.start();
-        Thread.ofPlatform().daemon().start(() -> process.inputReader().lines().forEach(line -> leaderships
-                .add(replica, line.startsWith("leads "), Long.parseLong(line.replaceAll("\\D", "")))));
+        Thread.ofPlatform().daemon().start(() -> process.inputReader().lines().forEach(line -> {
+            String[] words = line.split(" ", -1);
+            elections.get(Integer.parseInt(words[1]))
+                    .add(replica, words[0].equals("leads"), Long.parseLong(words[2]));
+        }));
         return process.toHandle();
     }
 
@@ -58,8 +63,13 @@ final class Replicas implements AutoCloseable {
         return ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
     }
 
+    List<Leaderships> elections() {
+        return elections;
+    }
+
+    /** The leaderships of the first election, in which the faults happen. */
     Leaderships leaderships() {
-        return leaderships;
+        return elections.getFirst();
     }
 
     /** The application and the agent of each replica. */
@@ -68,8 +78,8 @@ final class Replicas implements AutoCloseable {
     }
 
     int awaitLeader() {
-        Await.until("a leader; see " + log, LOOK, () -> leaderships.leader().isPresent());
-        return leaderships.leader().orElseThrow();
+        Await.until("a leader; see " + log, LOOK, () -> leaderships().leader().isPresent());
+        return leaderships().leader().orElseThrow();
     }
 
     /** Returns the seconds from a fault of the leader until its successor works. Then restarts the first. */
@@ -77,7 +87,7 @@ final class Replicas implements AutoCloseable {
         int leader = awaitLeader();
         ProcessHandle application = processes.get(leader);
         long began = nowMicros();
-        leaderships.add(leader, false, began);
+        leaderships().add(leader, false, began);
         switch (fault) {
             case SHUTDOWN -> application.destroy();
             case KILL -> application.destroyForcibly();
@@ -87,7 +97,7 @@ final class Replicas implements AutoCloseable {
             }
         }
         awaitLeader();
-        double seconds = leaderships.secondsWithoutLeader(began);
+        double seconds = leaderships().secondsWithoutLeader(began);
         application.destroyForcibly();
         if (fault == Fault.FREEZE) {
             signalAgent(leader, "CONT");

@@ -39,15 +39,9 @@ final class Text {
         return width < 0 ? cell + space : space + cell;
     }
 
-    /** The conditions of the run and the summary, as Markdown. */
-    static String markdownSummary(Report report) {
-        return String.join(" ", report.conditions()).replaceAll("(.{1," + COLUMNS + "})( |$)", "$1\n")
-                + markdown(report.summary());
-    }
-
-    /** Tables as Markdown. */
-    private static String markdown(List<Report.Table> tables) {
-        StringBuilder text = new StringBuilder();
+    static String markdown(List<Report.Table> tables, List<String> conditions) {
+        StringBuilder text = new StringBuilder(
+                String.join(" ", conditions).replaceAll("(.{1," + COLUMNS + "})( |$)", "$1\n"));
         for (Report.Table table : tables) {
             text.append("\n**").append(table.title()).append("**\n\n").append(row(table.header()))
                     .append('|');

@@ -14,21 +14,23 @@ final class DocumentTest {
 
     @Test
     void onlyTheTextBetweenTheTwoLinesIsReplaced() throws IOException {
-        String text = "before\n" + Document.BEGIN + "old\n" + Document.END + "after\n";
-        assertThat(Document.replaced(text, "new\n", PAGE))
-                .isEqualTo("before\n" + Document.BEGIN + "new\n" + Document.END + "after\n");
+        String text = "before\n" + Document.SUMMARY.firstLine + "old\n" + Document.END + "after\n";
+        assertThat(Document.SUMMARY.replaced(text, "new\n", PAGE))
+                .isEqualTo("before\n" + Document.SUMMARY.firstLine + "new\n" + Document.END + "after\n");
     }
 
     @Test
     void aPageWithoutTheTwoLinesIsNotChanged() {
-        assertThatThrownBy(() -> Document.replaced("figures\n", "new\n", PAGE))
+        assertThatThrownBy(() -> Document.SUMMARY.replaced("figures\n", "new\n", PAGE))
                 .isInstanceOf(IOException.class).hasMessageContaining("has no place for results");
     }
 
     @Test
-    void theDocumentationHasAPlaceForTheSummary(@TempDir Path folder) throws IOException {
+    void theDocumentationHasAPlaceForEachPart(@TempDir Path folder) throws IOException {
         Path copy = Files.copy(PAGE, folder.resolve("page.md"));
-        Document.replaceSummary(copy, "ten\n");
-        assertThat(Files.readString(copy)).contains(Document.BEGIN + "ten\n" + Document.END);
+        Document.SUMMARY.replace(copy, "ten\n");
+        Document.LEASE.replace(copy, "two\n");
+        assertThat(Files.readString(copy)).contains(Document.SUMMARY.firstLine + "ten\n" + Document.END,
+                Document.LEASE.firstLine + "two\n" + Document.END);
     }
 }

@@ -31,6 +31,17 @@ final class LeadershipsTest {
     }
 
     @Test
+    void aLeadershipOverlapsOnlyIfItBeginsBeforeThePreviousOneEnds() {
+        leaderships.add(0, true, 0);
+        leaderships.add(1, true, 2 * SECOND);
+        leaderships.add(0, false, SECOND); // its line arrives late
+        assertThat(leaderships.overlaps()).isZero();
+        leaderships.add(2, true, 3 * SECOND);
+        leaderships.add(1, false, 4 * SECOND);
+        assertThat(leaderships.overlaps()).isOne();
+    }
+
+    @Test
     void allGapsSinceAGivenTimeAreAdded() {
         for (long begins = 0; begins <= 30 * SECOND; begins += 10 * SECOND) {
             leaderships.add(0, true, begins);
