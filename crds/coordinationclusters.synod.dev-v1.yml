@@ -1509,6 +1509,14 @@ spec:
                       \ to 10s."
                     maxLength: 20
                     type: "string"
+                  optimizingCompiler:
+                    description: "Whether members use the optimizing compiler of the\
+                      \ JVM. Under a steady load, this saves processor time and shortens\
+                      \ requests. Members then need more memory, which the default\
+                      \ limit provides, and are slower after each start. If not set,\
+                      \ they do not use it. Remove this field before you go back to\
+                      \ an operator that does not have it."
+                    type: "boolean"
                   polling:
                     description: "Whether a busy member polls briefly for its next\
                       \ event instead of sleeping. This shortens requests but takes\

@@ -44,6 +44,10 @@ case $program:$number in
             *) size=$((number / 1024)) ;;
         esac
         heap=$((76 * 1024 + size * 13 / 4))
+        case "${SYNOD_OPTIMIZING_COMPILER:-} $*" in
+            *--optimizing-compiler=false*) ;;
+            true\ * | *--optimizing-compiler*) heap=$((heap + heap / 4)) ;;
+        esac
         case ${SYNOD_LISTEN_ZOOKEEPER:+--listen-zookeeper}$* in
             *--listen-zookeeper*) heap=$((heap + size / 4 - 4 * 1024)) ;;
         esac

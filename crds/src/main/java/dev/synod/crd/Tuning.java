@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param heartbeat time between two heartbeats of the leader
  * @param electionTimeout longest time without a message from the leader before a member starts an election
  * @param polling whether a busy member polls for its next event; null for the default of the members
+ * @param optimizingCompiler whether members use the optimizing compiler of the JVM; null means false
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @ValidationRule(
@@ -55,7 +56,13 @@ public record Tuning(
         @JsonPropertyDescription("""
                 Whether a busy member polls briefly for its next event instead of sleeping. This shortens \
                 requests but takes more processor time. If not set, members sleep. Remove this field before \
-                you go back to an operator that does not have it.""") @Nullable Boolean polling) {
+                you go back to an operator that does not have it.""") @Nullable Boolean polling,
+        @JsonPropertyDescription("""
+                Whether members use the optimizing compiler of the JVM. Under a steady load, this saves \
+                processor time and shortens requests. Members then need more memory, which the default limit \
+                provides, and are slower after each start. If not set, they do not use it. Remove this field \
+                before you go back to an operator that does not have \
+                it.""") @Nullable Boolean optimizingCompiler) {
     /** Format of a duration, as a regular expression that the CRD contains too. */
     static final String SPAN = "^(0|(([0-9]+([.][0-9]*)?|[.][0-9]+)(ns|us|ms|s|m|h))+)$";
 
@@ -63,11 +70,18 @@ public record Tuning(
     private static final String ELECTION_TIMEOUT = "1s";
 
     /** The defaults for a spec without this part. */
-    public static final Tuning DEFAULT = new Tuning(null, null, null);
+    public static final Tuning DEFAULT = new Tuning(null, null, null, null);
 
-    public Tuning(@Nullable String heartbeat, @Nullable String electionTimeout, @Nullable Boolean polling) {
+    public Tuning(@Nullable String heartbeat, @Nullable String electionTimeout, @Nullable Boolean polling,
+            @Nullable Boolean optimizingCompiler) {
         this.heartbeat = heartbeat == null ? HEARTBEAT : heartbeat;
         this.electionTimeout = electionTimeout == null ? ELECTION_TIMEOUT : electionTimeout;
         this.polling = polling;
+        this.optimizingCompiler = optimizingCompiler;
+    }
+
+    /** Whether members use the optimizing compiler. */
+    public boolean optimizes() {
+        return Boolean.TRUE.equals(optimizingCompiler);
     }
 }

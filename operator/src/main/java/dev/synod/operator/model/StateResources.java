@@ -14,8 +14,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * Settings of a member's container that depend on the size of its state. For the default size no variable is
- * set: the image has fitting defaults, and an upgrade of the operator restarts no member.
+ * Settings of a member's container that depend on the size of its state and on its compiler. By default no
+ * variable is set: the image has fitting defaults, and an upgrade of the operator restarts no member.
  */
 final class StateResources {
     private static final String MEMORY = "memory";
@@ -32,27 +32,28 @@ final class StateResources {
 
     /** The heap for all JVMs in the container. Only this variable overrides the options in the image. */
     static List<EnvVar> heap(DesiredObjects desired) {
-        long bytes = desired.provisionedBytes();
-        return bytes == SidecarMemory.STATE_BYTES_MIN
-                ? List.of()
-                : List.of(SidecarContainer.variable("_JAVA_OPTIONS",
-                        "-Xmx" + Mebibytes.of(SidecarMemory.heapBytes(bytes) + forZooKeeper(desired)) + "m"));
+        if (needsDefaultMemory(desired)) {
+            return List.of();
+        }
+        long state = desired.provisionedBytes();
+        long bytes = SidecarMemory.heapBytes(state) + forZooKeeper(desired)
+                + (desired.spec().tuning().optimizes() ? SidecarMemory.optimizingHeapBytes(state) : 0);
+        return List.of(SidecarContainer.variable("_JAVA_OPTIONS", "-Xmx" + Mebibytes.of(bytes) + "m"));
     }
 
-    /** The requested resources, with more memory if a larger state needs it. */
+    /** The requested resources, with more memory if a larger state or the compiler needs it. */
     static ResourceRequirements of(DesiredObjects desired) {
         Sidecar.Resources asked = desired.spec().sidecar().resources();
         Map<String, Quantity> requests = quantities(asked.requests());
         Map<String, Quantity> limits = quantities(asked.limits());
-        long bytes = desired.provisionedBytes();
-        long neededBytes = SidecarMemory.containerBytes(bytes) + forZooKeeper(desired);
+        long neededBytes = containerBytes(desired) + forZooKeeper(desired);
         // A request that equals the limit was chosen for the class Guaranteed.
         if (desired.headroom() && !Objects.equals(requests.get(MEMORY), limits.get(MEMORY))) {
             limits.computeIfPresent(MEMORY, (memory, limit) -> isSame(limit, Sidecar.Resources.MEMORY_LIMIT)
                     ? atLeast(Mebibytes.of(SidecarMemory.withHeadroom(neededBytes)), limit)
                     : limit);
         }
-        if (bytes != SidecarMemory.STATE_BYTES_MIN) {
+        if (!needsDefaultMemory(desired)) {
             long needed = Mebibytes.of(neededBytes);
             limits.computeIfPresent(MEMORY, (memory, limit) -> atLeast(needed, limit));
             // By default, the request is half of the limit. Another value of the user is kept.
@@ -64,6 +65,15 @@ final class StateResources {
         return new ResourceRequirementsBuilder().withRequests(requests).withLimits(limits).build();
     }
 
+    private static boolean needsDefaultMemory(DesiredObjects desired) {
+        return desired.provisionedBytes() == SidecarMemory.STATE_BYTES_MIN
+                && !desired.spec().tuning().optimizes();
+    }
+
+    private static long containerBytes(DesiredObjects desired) {
+        return SidecarMemory.containerBytes(desired.provisionedBytes(), desired.spec().tuning().optimizes());
+    }
+
     /** The additional memory for clients of ZooKeeper, as far as a limit that the user has set allows it. */
     private static long forZooKeeper(DesiredObjects desired) {
         Sidecar sidecar = desired.spec().sidecar();
@@ -73,7 +83,7 @@ final class StateResources {
         if (limit == null || isSame(limit, Sidecar.Resources.MEMORY_LIMIT)) {
             return wanted;
         }
-        return Math.clamp(bytes(limit).longValue() - SidecarMemory.containerBytes(state), 0, wanted);
+        return Math.clamp(bytes(limit).longValue() - containerBytes(desired), 0, wanted);
     }
 
     private static boolean isSame(Quantity quantity, String other) {

@@ -73,7 +73,7 @@ public final class SpecCheck {
         }
         SpecCheck check = new SpecCheck();
         check.resources(spec.sidecar().resources());
-        check.state(spec.sidecar(), spec.storage().size());
+        check.state(spec.sidecar(), spec.storage().size(), spec.tuning().optimizes());
         check.access(AccessObjects.policy(spec));
         check.keyVolume(spec);
         return List.copyOf(check.problems);
@@ -167,18 +167,19 @@ public final class SpecCheck {
         }
     }
 
-    private void state(Sidecar sidecar, String volume) {
+    private void state(Sidecar sidecar, String volume, boolean optimizes) {
         String size = sidecar.stateSize();
         long state = Mebibytes.roundedUp(amount(size).longValue());
-        if (state == SidecarMemory.STATE_BYTES_MIN) {
+        if (state == SidecarMemory.STATE_BYTES_MIN && !optimizes) {
             return; // lower limits were allowed before there was a size: warnings() reports them
         }
-        long needed = SidecarMemory.containerBytes(state);
+        long needed = SidecarMemory.containerBytes(state, optimizes);
         String limit = sidecar.resources().limits().get("memory");
         if (isBelow(limit, needed) && !isDefaultLimit(limit)) {
             wrong("spec.sidecar.resources.limits.memory",
-                    "at least %s for a spec.sidecar.stateSize of %s, or not set"
-                            .formatted(Mebibytes.text(needed), size),
+                    "at least %s for a spec.sidecar.stateSize of %s%s, or not set".formatted(
+                            Mebibytes.text(needed), size,
+                            optimizes ? " with spec.tuning.optimizingCompiler" : ""),
                     limit);
         }
         if (isBelow(volume, Desired.volumeBytesFor(state))) {

@@ -155,6 +155,16 @@ final class DesiredObjectsTest {
     }
 
     @Test
+    void theOptimizingCompilerGetsMoreMemory() {
+        String tuning = "tuning: {optimizingCompiler: true}";
+        Container sidecar = pod(tuning).getContainers().getFirst();
+        assertThat(env(sidecar)).containsEntry(Setting.OPTIMIZING_COMPILER.variable(), "true");
+        assertMemory(sidecar, "208Mi", "468Mi", "160m");
+        assertMemory(pod(tuning + "\nsidecar: {stateSize: 64Mi}").getContainers().getFirst(),
+                "305Mi", "688Mi", "355m");
+    }
+
+    @Test
     void resourcesInTheSpecApplyIfTheyAreLargeEnoughForTheState() {
         String spec = "sidecar: {stateSize: 64Mi, resources: {requests: {memory: %s}, limits: {memory: %s}}}";
         assertMemory(pod(spec.formatted("300Mi", "1Gi")).getContainers().getFirst(), "300Mi", "1Gi", "284m");

@@ -92,6 +92,15 @@ final class SpecCheckTest {
     }
 
     @Test
+    void aLimitWithoutSpaceForTheOptimizingCompilerIsRefused() {
+        String spec = "{tuning: {optimizingCompiler: true}, sidecar: {resources: {limits: {memory: %s}}}}";
+        assertThat(problems("orders", spec.formatted("415Mi"))).singleElement().asString()
+                .contains("at least 416Mi", "spec.tuning.optimizingCompiler");
+        assertThat(problems("orders", spec.formatted("416Mi"))).isEmpty();
+        assertThat(problems("orders", "tuning: {optimizingCompiler: true}")).isEmpty();
+    }
+
+    @Test
     void tooManyAccessRightsAreRefused() {
         String prefixes = String.join(", ", Collections.nCopies(16, "a"));
         String clients = String.join(", ", Collections.nCopies(16, "application"));

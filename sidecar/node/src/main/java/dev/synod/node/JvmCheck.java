@@ -18,7 +18,18 @@ final class JvmCheck {
     /** The JVM includes this word in its description if C1 is its only compiler. */
     private static final String C1_ALONE = "emulated-client";
 
+    private static final String INFO = System.getProperty("java.vm.info", "");
+
     private JvmCheck() {}
+
+    /** Whether the current JVM uses the C2 compiler. */
+    static boolean hasC2() {
+        return hasC2(INFO);
+    }
+
+    private static boolean hasC2(String info) {
+        return !info.contains(C1_ALONE) && !info.startsWith("interpreted");
+    }
 
     /**
      * Checks the current JVM.
@@ -26,20 +37,20 @@ final class JvmCheck {
      * @throws StartException if it can corrupt data; the message names the options to change
      */
     static void check() throws StartException {
-        check(Runtime.version().feature(), System.getProperty("java.vm.info", ""), JvmCheck::compactHeaders);
+        check(Runtime.version().feature(), INFO, JvmCheck::compactHeaders);
     }
 
     /** Calls {@code compactHeaders} only if C2 is enabled, because the call is slow. */
     static void check(int feature, String info, BooleanSupplier compactHeaders) throws StartException {
-        if (feature >= FIXED_IN || info.contains(C1_ALONE) || info.startsWith("interpreted")
-                || !compactHeaders.getAsBoolean()) {
+        if (feature >= FIXED_IN || !hasC2(info) || !compactHeaders.getAsBoolean()) {
             return;
         }
         throw new StartException(ExitCode.USAGE, """
                 the JVM runs with compact object headers and the C2 compiler, which together can corrupt \
                 data on JDK %d (JDK-8380060): remove -XX:TieredStopAtLevel or -XX:-TieredCompilation from \
                 SYNOD_JAVA_OPTIONS, JDK_JAVA_OPTIONS and _JAVA_OPTIONS, or add \
-                -XX:-UseCompactObjectHeaders there""".formatted(feature));
+                -XX:-UseCompactObjectHeaders there; --optimizing-compiler turns C2 on safely"""
+                .formatted(feature));
     }
 
     private static boolean compactHeaders() {

@@ -48,10 +48,11 @@ public final class Main {
                     settings.text(Setting.LOG_FORMAT).equals("json"));
             Running running;
             if (settings.isAgent()) {
-                AgentJvm.enter();
+                JvmRestart.AGENT.enter();
                 running = AgentNode.start(settings, halt);
             } else {
-                running = Node.start(MemoryBudget.fit(settings, Runtime.getRuntime().maxMemory()), halt);
+                running = Node.start(
+                        MemoryBudget.fit(chooseCompiler(settings), Runtime.getRuntime().maxMemory()), halt);
             }
             running.metrics().ofLog(log::dropped);
             sayStarted();
@@ -67,6 +68,22 @@ public final class Main {
             pause();
             collection.ifPresent(IdleCollection::check);
         }
+    }
+
+    /** Starts the JVM again if the optimizing compiler is requested. Returns the settings in effect. */
+    private static Settings chooseCompiler(Settings settings) throws StartException {
+        if (!settings.flag(Setting.OPTIMIZING_COMPILER)) {
+            return settings;
+        }
+        JvmRestart.OPTIMIZING.enter();
+        if (JvmCheck.hasC2()) {
+            LoggerFactory.getLogger(Main.class).info("the optimizing compiler is on");
+            return settings;
+        }
+        LoggerFactory.getLogger(Main.class).warn("""
+                --optimizing-compiler is ignored: use the image or bin/synod on Linux, and remove \
+                -XX:TieredStopAtLevel from your own JVM options""");
+        return settings.with(Setting.OPTIMIZING_COMPILER, "false");
     }
 
     private static void pause() {

@@ -66,6 +66,10 @@ public final class MemoryBudget {
                         "`--peer-queue-bytes` each"),
                 new HeapPart("connections", 6 * MIB, "the limit on their number")));
         FrontEndRegistry.ALL.forEach(front -> parts.addAll(front.memory(settings, member)));
+        if (settings.flag(Setting.OPTIMIZING_COMPILER)) {
+            parts.add(new HeapPart("larger object headers", SidecarMemory.optimizingHeapBytes(stateBytes),
+                    "measured"));
+        }
         return new MemoryBudget(stateBytes, List.copyOf(parts));
     }
 

@@ -87,6 +87,25 @@ final class MemoryBudgetTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"--optimizing-compiler, 355", "--optimizing-compiler=true, 355",
+        "--optimizing-compiler=false, 284"})
+    void theLauncherAddsTheHeapForTheOptimizingCompiler(String flag, long heapMib, @TempDir Path folder)
+            throws Exception {
+        assertThat(launched("64MiB", folder, flag)).contains(" -Xmx" + heapMib * 1_024 + "k ");
+        Settings settings = Settings.of(List.of(flag, "--state-size=64MiB", "--insecure-peers",
+                "--listen-peers=127.0.0.1:0", "--listen-admin=127.0.0.1:0"), Map.of());
+        assertThat(MemoryBudget.of(settings).bytes()).isEqualTo(heapMib * MIB);
+    }
+
+    @Test
+    void theOptimizingCompilerNeedsTheHeapOfItsOptions() throws Exception {
+        Settings settings = Settings.defaults().with(Setting.OPTIMIZING_COMPILER, "true");
+        assertThatThrownBy(() -> MemoryBudget.fit(settings, 128 * MIB)).hasMessageContaining("-Xmx160m");
+        assertThat(Files.readAllLines(TREE.resolve("sidecar/image/folder/lib/optimizing.options")))
+                .contains("-Xmx160m");
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"", "many", "08MiB", "1x2MiB", "99999999999MiB", "MiB"})
     void invalidSizesAreLeftToTheProgram(String size, @TempDir Path folder) throws Exception {
         assertThat(launched(size, folder)).doesNotContain("-Xmx");

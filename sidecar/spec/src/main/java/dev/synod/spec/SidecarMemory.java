@@ -20,6 +20,9 @@ public final class SidecarMemory {
     /** Classes, compiled code, buffers outside the heap, stacks, the collector's and the C library's own. */
     private static final long OUTSIDE_HEAP_BYTES = 128 * MIB;
 
+    /** With the optimizing compiler: its own memory, more code, and classes that are not in an AOT cache. */
+    private static final long OPTIMIZING_OUTSIDE_HEAP_BYTES = 128 * MIB;
+
     private SidecarMemory() {}
 
     /**
@@ -52,6 +55,26 @@ public final class SidecarMemory {
      */
     public static long containerBytes(long stateBytes) {
         return heapBytes(stateBytes) + OUTSIDE_HEAP_BYTES;
+    }
+
+    /**
+     * The smallest memory limit with or without the optimizing compiler, which needs 416 MiB for a state of
+     * 16 MiB.
+     *
+     * @param stateBytes the size of the state
+     */
+    public static long containerBytes(long stateBytes, boolean optimizingCompiler) {
+        return containerBytes(stateBytes)
+                + (optimizingCompiler ? optimizingHeapBytes(stateBytes) + OPTIMIZING_OUTSIDE_HEAP_BYTES : 0);
+    }
+
+    /**
+     * What the heap needs in addition with the optimizing compiler, because objects then have larger headers.
+     *
+     * @param stateBytes the size of the state
+     */
+    public static long optimizingHeapBytes(long stateBytes) {
+        return heapBytes(stateBytes) / 4;
     }
 
     /**

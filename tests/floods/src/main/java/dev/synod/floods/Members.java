@@ -17,6 +17,8 @@ import java.util.List;
  */
 final class Members implements AutoCloseable {
     private static final int MEMBERS = 3;
+    private static final boolean OPTIMIZING = Boolean.getBoolean("floods.optimizing");
+    private static final List<String> FLAGS = List.of("--optimizing-compiler=" + OPTIMIZING);
 
     private final Distribution distribution;
     private final Path work;
@@ -69,7 +71,7 @@ final class Members implements AutoCloseable {
 
     /** The memory limit of each process, as in a container. */
     long memoryMib() {
-        return SidecarMemory.containerBytes((long) stateMib << 20) >> 20;
+        return SidecarMemory.containerBytes((long) stateMib << 20, OPTIMIZING) >> 20;
     }
 
     /** Starts a process of {@link #flooded} on its volume. */
@@ -80,8 +82,7 @@ final class Members implements AutoCloseable {
     /** A further member, which does not run yet. The caller closes it. */
     SidecarProcess newcomer() throws IOException {
         return new SidecarProcess(
-                distribution, work.resolve("cluster-" + clusters).resolve("newcomer"), credentials,
-                List.of());
+                distribution, work.resolve("cluster-" + clusters).resolve("newcomer"), credentials, FLAGS);
     }
 
     /** Starts the {@link #newcomer}, and adds it to the cluster. */
@@ -121,7 +122,7 @@ final class Members implements AutoCloseable {
         Path folder = work.resolve("cluster-" + clusters);
         List<SidecarProcess> all = new ArrayList<>();
         for (int i = 0; i < MEMBERS; i++) {
-            all.add(new SidecarProcess(distribution, folder.resolve("member-" + i), credentials, List.of()));
+            all.add(new SidecarProcess(distribution, folder.resolve("member-" + i), credentials, FLAGS));
         }
         if (hasAgent) {
             all.add(new SidecarProcess(distribution, folder.resolve("agent"), credentials,

@@ -1157,6 +1157,8 @@ spec:
                     default: "100ms"
                     maxLength: 20
                     type: "string"
+                  optimizingCompiler:
+                    type: "boolean"
                   polling:
                     type: "boolean"
                 type: "object"

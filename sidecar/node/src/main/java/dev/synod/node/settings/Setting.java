@@ -96,6 +96,9 @@ public enum Setting {
     POLLING(new Kind.Flag(), "false", """
             let a busy member poll briefly for its next event instead of sleeping, which shortens requests \
             but takes more processor time; only with epoll"""),
+    OPTIMIZING_COMPILER(new Kind.Flag(), "false", """
+            let a member use the optimizing compiler of the JVM, which saves processor time under a steady \
+            load, but needs more memory and is slower at first; see docs/performance.md"""),
     STATE_SIZE(new Kind.Size(SidecarMemory.STATE_BYTES_MIN, SidecarMemory.STATE_BYTES_MAX), "16MiB", """
             size of the replicated state for which this member has memory; the smallest value of all \
             members applies, and the heap must be large enough, see docs/use/limits.md"""),

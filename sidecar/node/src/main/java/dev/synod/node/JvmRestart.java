@@ -18,22 +18,31 @@ import java.util.regex.Pattern;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces the JVM of an agent with one that has the options and the AOT cache for agents, which need a
- * quarter less memory. The image has one entry point and no shell, and a pod must also start with an older
- * image. So the JVM always starts with the files for members, and only the program can choose others.
+ * Replaces the JVM with one that has other options of the distribution. The image has one entry point and no
+ * shell, and a pod must also start with an older image. So the JVM always starts with the files for ordinary
+ * members, and only the program can choose others.
  */
-final class AgentJvm {
+enum JvmRestart {
+    /** The options and the AOT cache for agents, which need a quarter less memory. */
+    AGENT("agent"),
+    /** The options for members with the optimizing compiler. */
+    OPTIMIZING("optimizing");
+
     private static final Path COMMAND = Path.of("/proc/self/cmdline");
     private static final Pattern MEMBER_FILE =
             Pattern.compile("(@|-XX:AOTCache=)(.*/lib/)sidecar(\\.(?:options|start|aot))");
 
-    private AgentJvm() {}
+    private final String fileName;
+
+    JvmRestart(String fileName) {
+        this.fileName = fileName;
+    }
 
     /**
      * Starts the program again in this process. Returns if this JVM was not started with the files for
      * members of a distribution, or cannot be replaced. Call it before anything is opened.
      */
-    static void enter() {
+    void enter() {
         if (!Files.exists(COMMAND)) {
             return; // not Linux
         }
@@ -41,23 +50,23 @@ final class AgentJvm {
             // This character set keeps all bytes. Each word ends with a zero.
             List<String> words = List.of(Files.readString(COMMAND, ISO_8859_1).split("\0", -1));
             List<String> command = words.subList(0, words.size() - 1);
-            List<String> wanted = forAgent(command);
+            List<String> wanted = withOwnFiles(command);
             if (!wanted.equals(command)) {
                 execute(wanted);
             }
         } catch (IOException e) {
-            LoggerFactory.getLogger(AgentJvm.class).warn(
-                    "this agent continues with the JVM options of a member, and needs more memory: {}",
+            LoggerFactory.getLogger(JvmRestart.class).warn(
+                    "this process continues without the JVM options in {}.options: {}", fileName,
                     e.toString());
         }
     }
 
-    /** The command with the files for agents in place of those for members, if they exist. */
-    static List<String> forAgent(List<String> command) {
+    /** The command with these files in place of those for ordinary members, if they exist. */
+    List<String> withOwnFiles(List<String> command) {
         return command.stream().map(word -> {
             Matcher file = MEMBER_FILE.matcher(word);
-            return file.matches() && new File(file.group(2) + "agent" + file.group(3)).isFile()
-                    ? file.group(1) + file.group(2) + "agent" + file.group(3)
+            return file.matches() && new File(file.group(2) + fileName + file.group(3)).isFile()
+                    ? file.group(1) + file.group(2) + fileName + file.group(3)
                     : word;
         }).toList();
     }

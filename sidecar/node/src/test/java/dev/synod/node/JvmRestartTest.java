@@ -12,7 +12,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-final class AgentJvmTest {
+final class JvmRestartTest {
     private Path lib;
 
     @BeforeEach
@@ -25,7 +25,8 @@ final class AgentJvmTest {
     @Test
     void onlyFilesThatExistForAgentsAreReplaced() {
         String cache = "-XX:AOTCache=" + lib.resolve("sidecar.aot");
-        assertThat(AgentJvm.forAgent(List.of("java", "@" + lib.resolve("sidecar.options"), cache)))
+        assertThat(
+                JvmRestart.AGENT.withOwnFiles(List.of("java", "@" + lib.resolve("sidecar.options"), cache)))
                 .containsExactly("java", "@" + lib.resolve("agent.options"), cache);
     }
 
@@ -46,7 +47,7 @@ final class AgentJvmTest {
         private Program() {}
 
         public static void main(String[] arguments) {
-            AgentJvm.enter();
+            JvmRestart.AGENT.enter();
             System.out.println(
                     ProcessHandle.current().pid() + " " + System.getProperty("form") + " "
                             + List.of(arguments));
