@@ -35,7 +35,7 @@ func Run(campaign Campaign) {
 				log.Fatal(err)
 			}
 		}()
-		time.Sleep(100 * time.Millisecond) // real replicas do not renew at the same instant
+		time.Sleep(310 * time.Millisecond) // real replicas do not renew at the same instant
 	}
 	running.Wait()
 }

@@ -32,7 +32,12 @@ public final class LeaseBenchmark {
     /** The time in which a new replica connects and asks for the leadership. */
     private static final Duration SETTLE = Duration.ofSeconds(5);
     private static final Duration API_SERVER_AWAY = Duration.ofMinutes(1);
-    private static final double ROUND_SECONDS = 400;
+    private static final double ROUND_SECONDS = 370;
+    /**
+     * Real pods do not take the processors of the servers. Here, dozens of them with the same priority could
+     * leave so little to the members that they lose their leader.
+     */
+    private static final List<String> POD_PRIORITY = List.of("nice", "-n", "15");
 
     /** @param agents one for each replica of each election, or none */
     private record Contender(
@@ -103,9 +108,10 @@ public final class LeaseBenchmark {
             members.getLast().start(new Distribution.Start.Shipped());
         }
         SidecarProcess.formCluster(members);
+        Distribution ofPods = synod.startedBy(POD_PRIORITY, work.resolve("pods"));
         List<SidecarProcess> agents = new ArrayList<>();
         for (int i = 0; i < ELECTIONS * Replicas.COUNT; i++) {
-            agents.add(new SidecarProcess(synod, work.resolve("agent-" + i), certificate,
+            agents.add(new SidecarProcess(ofPods, work.resolve("agent-" + i), certificate,
                     SidecarProcess.agentFlags(members)));
             agents.getLast().start(new Distribution.Start.Shipped());
             agents.getLast().awaitReady();
@@ -144,11 +150,13 @@ public final class LeaseBenchmark {
     private List<Election> start(Contender contender, int copies) throws IOException {
         List<Election> elections = new ArrayList<>();
         for (int i = 0; i < ELECTIONS; i++) {
-            List<String> command = new ArrayList<>(contender.command());
+            List<String> command = new ArrayList<>(POD_PRIORITY);
+            command.addAll(contender.command());
             command.add("-election=bench-" + started++);
+            // Two processors cannot compile the code of 30 busy agents, so many elections share three.
+            long first = copies == 1 ? (long) i * Replicas.COUNT : 0;
             List<SidecarProcess> agents =
-                    contender.agents().stream().skip((long) i * Replicas.COUNT).limit(Replicas.COUNT)
-                            .toList();
+                    contender.agents().stream().skip(first).limit(Replicas.COUNT).toList();
             elections
                     .add(new Election(contender, new Replicas(command, copies, agents, work.resolve("log"))));
         }

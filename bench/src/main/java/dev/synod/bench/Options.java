@@ -24,20 +24,21 @@ import picocli.CommandLine.ParameterException;
  * @param members the number of members of each system
  * @param tls whether members use TLS between each other
  * @param rules whether Synod is also measured with access rules
+ * @param optimizingCompiler whether Synod is also measured with the optimizing compiler
  * @param against a folder distribution of another build of Synod
  * @param docs the page whose results are replaced
  */
 record Options(
         Set<Scenario> scenarios, Set<String> systems, int rounds, int seconds, int longSeconds, int faults,
-        int warmUpSeconds, int members, boolean tls, boolean rules,
+        int warmUpSeconds, int members, boolean tls, boolean rules, boolean optimizingCompiler,
         Optional<Path> json, Optional<Path> html, Optional<Path> against, Optional<Path> docs) {
     /** All systems, in the order of the report. */
     static final List<String> SYSTEMS = List.of("synod", "etcd", "zookeeper");
 
     private static final int ROUNDS = 3;
     private static final int SECONDS = 2;
-    private static final int LONG_SECONDS = 30;
-    private static final int WARM_UP_SECONDS = 15;
+    private static final int LONG_SECONDS = 20;
+    private static final int WARM_UP_SECONDS = 25;
     private static final int QUICK_SECONDS = 1;
     private static final int MOST = 1_000;
 
@@ -54,6 +55,7 @@ record Options(
         @Option(names = "--tls") boolean tls;
         @Option(names = "--no-tls") boolean noTls;
         @Option(names = "--rules") boolean rules;
+        @Option(names = "--optimizing-compiler") boolean optimizingCompiler;
         @Option(names = "--json") Optional<String> json = Optional.empty();
         @Option(names = "--html") Optional<String> html = Optional.empty();
         @Option(names = "--against") Optional<Path> against = Optional.empty();
@@ -84,7 +86,7 @@ record Options(
                 new LinkedHashSet<>(systems.isEmpty() ? SYSTEMS : systems),
                 rounds, seconds.orElse(SECONDS), seconds.orElse(LONG_SECONDS), faults,
                 warmUp, members,
-                !given.noTls, given.rules,
+                !given.noTls, given.rules, given.optimizingCompiler,
                 given.json.map(name -> file("--json", name)), given.html.map(name -> file("--html", name)),
                 given.against, given.docs.map(name -> file("--docs", name)));
     }

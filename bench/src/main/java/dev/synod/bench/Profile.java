@@ -34,7 +34,7 @@ public final class Profile {
             Path work = Path.of(arguments[0]);
             try (Cluster cluster =
                     new SynodCluster(Report.SYNOD, Path.of(arguments[1]), work.resolve("synod"),
-                            options.members(), new SynodCluster.Settings(Certificate.make(work), false,
+                            options.members(), new SynodCluster.Settings(Certificate.make(work), false, false,
                                     Systems.zooKeeperPort(options, 0), 0))) {
                 Runtime.getRuntime().addShutdownHook(new Thread(cluster::close));
                 Path recording = work.resolve("member.jfr");

@@ -21,6 +21,8 @@ record Report(Machine machine, Map<String, String> systems, Options options, Fig
     static final String OTHER_BUILD = "other build";
     /** The same build, with access rules. */
     static final String WITH_RULES = "cluster with access rules";
+    /** The same build, with {@code --optimizing-compiler}. */
+    static final String OPTIMIZING = "optimizing compiler";
     /** If other processes use more of the processors, they may have changed the results. */
     private static final double OTHERS_MOST_PERCENT = 10;
     /** The writes with a fixed rate follow those at full speed, so this is the memory after both. */
@@ -162,7 +164,7 @@ record Report(Machine machine, Map<String, String> systems, Options options, Fig
 
     /** The measured variants of Synod. */
     private List<String> variants() {
-        return Stream.of(OTHER_BUILD, WITH_RULES).filter(systems::containsKey).toList();
+        return Stream.of(OTHER_BUILD, WITH_RULES, OPTIMIZING).filter(systems::containsKey).toList();
     }
 
     private List<String> cells(Row row, boolean ranges) {

@@ -49,14 +49,17 @@ final class Systems {
         Path folder = work.resolve(name);
         List<Cluster> clusters = new ArrayList<>();
         if (options.systems().contains("synod")) {
-            clusters.add(synod(Report.SYNOD, synod, folder.resolve("synod"), false, 0, stateMib));
+            clusters.add(synod(Report.SYNOD, synod, folder.resolve("synod"), 0, stateMib));
         }
         if (options.against().isPresent()) {
-            clusters.add(synod(Report.OTHER_BUILD, options.against().get(), folder.resolve("other"), false, 1,
+            clusters.add(synod(Report.OTHER_BUILD, options.against().get(), folder.resolve("other"), 1,
                     stateMib));
         }
         if (options.rules()) {
-            clusters.add(synod(Report.WITH_RULES, synod, folder.resolve("rules"), true, 2, stateMib));
+            clusters.add(synod(Report.WITH_RULES, synod, folder.resolve("rules"), 2, stateMib));
+        }
+        if (options.optimizingCompiler()) {
+            clusters.add(synod(Report.OPTIMIZING, synod, folder.resolve("optimizing"), 3, stateMib));
         }
         if (options.systems().contains("etcd")) {
             clusters.add(new EtcdCluster(etcd, folder.resolve("etcd"), options.members(), credentials));
@@ -68,11 +71,12 @@ final class Systems {
         return clusters;
     }
 
-    private Cluster synod(String name, Path home, Path folder, boolean rules, int number, int stateMib)
-            throws Exception {
+    private Cluster synod(String name, Path home, Path folder, int number, int stateMib) throws Exception {
+        boolean rules = name.equals(Report.WITH_RULES);
         int port = rules ? 0 : zooKeeperPort(options, number);
         return new SynodCluster(name, home, folder, options.members(),
-                new SynodCluster.Settings(credentials, rules, port, stateMib));
+                new SynodCluster.Settings(credentials, rules, name.equals(Report.OPTIMIZING), port,
+                        stateMib));
     }
 
     /** The first port for clients of ZooKeeper of a cluster of Synod; 0 if no scenario has such clients. */

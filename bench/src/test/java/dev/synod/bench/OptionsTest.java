@@ -33,7 +33,7 @@ final class OptionsTest {
 
     @Test
     void fixedRatesLastLongerUnlessTheSecondsAreGiven() {
-        assertThat(Options.parse(List.of()).longSeconds()).isEqualTo(30);
+        assertThat(Options.parse(List.of()).longSeconds()).isEqualTo(20);
         assertThat(Options.parse(List.of("--seconds", "4")).longSeconds()).isEqualTo(4);
     }
 

@@ -3,7 +3,6 @@ package dev.synod.bench.cluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -48,14 +47,5 @@ public final class OwnUser {
         String[] all = users.strip().split("\\s+", -1);
         return System.getProperty("user.name").equals("root") && all.length == 3
                 && Long.parseLong(all[2]) > FIRST;
-    }
-
-    /** Writes a program that runs {@code command} as a new user, with its own arguments added. */
-    static void writeProgram(Path file, List<String> command) throws IOException {
-        StringBuilder script = new StringBuilder("#!/bin/sh\nexec");
-        command(command).forEach(word -> script.append(" '").append(word).append('\''));
-        Files.createDirectories(file.getParent());
-        Files.writeString(file, script.append(" \"$@\"\n"));
-        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 }

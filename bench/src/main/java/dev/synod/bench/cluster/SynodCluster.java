@@ -47,11 +47,14 @@ public final class SynodCluster implements Cluster {
      *
      * @param credentials the credentials that members use between each other
      * @param rules whether the members have access rules, so that clients must send a token
+     * @param optimizingCompiler whether the members use the optimizing compiler
      * @param zooKeeperPort the port of the first member for clients of ZooKeeper, and the others have the
      *     next ones; 0 for none. An earlier release without such a port ignores it
      * @param stateMib the size of the state; 0 for the default
      */
-    public record Settings(Credentials credentials, boolean rules, int zooKeeperPort, int stateMib) {}
+    public record Settings(
+            Credentials credentials, boolean rules, boolean optimizingCompiler, int zooKeeperPort,
+            int stateMib) {}
 
     private final String name;
     private final String version;
@@ -81,19 +84,21 @@ public final class SynodCluster implements Cluster {
         } else {
             token = Optional.empty();
         }
-        List<String> command = new ArrayList<>(List.of(distribution.home().resolve("bin/synod").toString()));
-        if (settings.stateMib() > 0) {
-            command.addAll(0, List.of("env", "SYNOD_STATE_SIZE=" + settings.stateMib() + "MiB"));
+        if (settings.optimizingCompiler()) {
+            flags.add("--optimizing-compiler=true");
         }
+        List<String> sized = settings.stateMib() > 0
+                ? List.of("env", "SYNOD_STATE_SIZE=" + settings.stateMib() + "MiB")
+                : List.of();
         for (int i = 0; i < count; i++) {
             List<String> own = new ArrayList<>(flags);
             if (zooKeeperPort > 0) {
                 own.add(ZOOKEEPER_FLAG + "=" + zooKeeperAddress(i));
             }
-            Path started = work.resolve("started-" + i);
-            OwnUser.writeProgram(started.resolve("bin/synod"), command);
-            members.add(new SidecarProcess(Distribution.in(started.toString()), work.resolve("member-" + i),
-                    settings.credentials(), own));
+            Distribution started =
+                    distribution.startedBy(OwnUser.command(sized), work.resolve("started-" + i));
+            members.add(
+                    new SidecarProcess(started, work.resolve("member-" + i), settings.credentials(), own));
         }
         agent = new SidecarProcess(distribution, work.resolve("agent"), settings.credentials(),
                 SidecarProcess.agentFlags(members));

@@ -2,6 +2,8 @@ package dev.synod.bench.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.launcher.Distribution;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -16,7 +18,8 @@ final class OwnUserTest {
     @Test
     void aWrittenProgramPassesItsArgumentsOnUnchanged(@TempDir Path folder) throws Exception {
         Path script = folder.resolve("started/bin/synod");
-        OwnUser.writeProgram(script, List.of("/usr/bin/printf"));
+        Files.writeString(Files.createDirectory(folder.resolve("bin")).resolve("synod"), "printf \"$@\"");
+        new Distribution(folder).startedBy(OwnUser.command(List.of("sh")), folder.resolve("started"));
         Process printed = new ProcessBuilder(List.of(script.toString(), "<%s>", "one word", "$HOME"))
                 .redirectErrorStream(true).start();
         assertThat(printed.getInputStream().readAllBytes()).asString().isEqualTo("<one word><$HOME>");

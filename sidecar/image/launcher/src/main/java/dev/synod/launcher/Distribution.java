@@ -1,7 +1,9 @@
 package dev.synod.launcher;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +39,20 @@ public record Distribution(Path home) {
                     .formatted(home));
         }
         return new Distribution(home);
+    }
+
+    /**
+     * Writes a distribution that has only the sidecar, and starts it through another program.
+     *
+     * @param prefix the words before the command of the sidecar, such as {@code nice -n 5}
+     */
+    public Distribution startedBy(List<String> prefix, Path folder) throws IOException {
+        List<String> command = new ArrayList<>(prefix);
+        command.add(home.resolve("bin/synod").toString());
+        Path file = Files.createDirectories(folder.resolve("bin")).resolve("synod");
+        Files.writeString(file, "#!/bin/sh\nexec '" + String.join("' '", command) + "' \"$@\"\n");
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
+        return in(folder.toString());
     }
 
     /** The sidecar. */
