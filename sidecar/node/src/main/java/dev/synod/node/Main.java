@@ -55,8 +55,8 @@ public final class Main {
                         MemoryBudget.fit(chooseCompiler(settings), Runtime.getRuntime().maxMemory()), halt);
             }
             running.metrics().ofLog(log::dropped);
-            sayStarted();
             Runtime.getRuntime().addShutdownHook(new Thread(() -> end(running, log), "synod-end"));
+            sayStarted();
         } catch (StartException e) {
             log.flush(FLUSH);
             complain(System.err, e);
