@@ -153,7 +153,7 @@ public final class LeaseBenchmark {
             List<String> command = new ArrayList<>(POD_PRIORITY);
             command.addAll(contender.command());
             command.add("-election=bench-" + started++);
-            // Two processors cannot compile the code of 30 busy agents, so many elections share three.
+            // The idle elections share three agents, because 30 busy JVMs would overload two processors.
             long first = copies == 1 ? (long) i * Replicas.COUNT : 0;
             List<SidecarProcess> agents =
                     contender.agents().stream().skip(first).limit(Replicas.COUNT).toList();
