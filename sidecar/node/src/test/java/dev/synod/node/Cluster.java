@@ -9,6 +9,7 @@ import dev.synod.node.core.StartException;
 import dev.synod.node.settings.Setting;
 import dev.synod.node.settings.Settings;
 import dev.synod.node.tls.CertificateFiles;
+import dev.synod.paxos.Ballot;
 import dev.synod.paxos.Bytes;
 import dev.synod.paxos.Configuration;
 import dev.synod.paxos.Role;
@@ -17,15 +18,18 @@ import dev.synod.state.KeyRange;
 import dev.synod.state.Operation;
 import dev.synod.state.Reply;
 import dev.synod.state.Request;
+import dev.synod.state.StateMachine;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** A cluster of members in this JVM, each with its own folder, ports and Unix socket. */
@@ -88,26 +92,27 @@ final class Cluster implements AutoCloseable {
         nodes.set(index, members.get(index).restart());
     }
 
-    /** The leader, as soon as all running members agree on it. */
+    /**
+     * The leader, as soon as all running members have applied the start of its term. Members are ready before
+     * that, while a new cluster is still at its first level and the leader refuses some changes.
+     */
     int awaitLeader(Integer... without) {
-        List<Integer> gone = List.of(without);
-        await().atMost(PATIENCE).pollInterval(Duration.ofMillis(5)).until(() -> leader(gone) >= 0);
-        return leader(gone);
+        List<Node> running = IntStream.range(0, nodes.size()).filter(i -> !List.of(without).contains(i))
+                .mapToObj(nodes::get).toList();
+        return nodes.indexOf(await().atMost(PATIENCE).pollInterval(Duration.ofMillis(5))
+                .until(() -> running.stream().filter(node -> leads(node, running)).findAny(),
+                        Optional::isPresent)
+                .orElseThrow());
     }
 
-    private int leader(List<Integer> gone) {
-        int leader = -1;
-        for (int i = 0; i < nodes.size(); i++) {
-            if (!gone.contains(i)) {
-                var status = nodes.get(i).status();
-                if (status.role() == Role.LEADER && status.ready()) {
-                    leader = i;
-                } else if (!status.ready()) {
-                    return -1;
-                }
-            }
-        }
-        return leader;
+    private static boolean leads(Node leader, List<Node> running) {
+        var status = leader.status();
+        return status.role() == Role.LEADER && running.stream()
+                .allMatch(node -> node.status().ready() && termOf(node).equals(status.promised()));
+    }
+
+    private static Ballot termOf(Node node) {
+        return node.coordinator().read(Consistency.stale(), PATIENCE, StateMachine::term).join();
     }
 
     /** Writes a value through a member. */

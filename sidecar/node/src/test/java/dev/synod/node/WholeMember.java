@@ -58,7 +58,7 @@ public final class WholeMember implements AutoCloseable {
         cluster = new Cluster(folder, voters, 1, null, own);
         node = cluster.nodes.getFirst();
         if (voters == 1) {
-            await().atMost(Cluster.PATIENCE).until(() -> node.status().ready());
+            cluster.awaitLeader();
         }
         socket = folder.resolve(form == Form.MEMBER ? "s0" : "agent");
         if (form == Form.MEMBER) {
