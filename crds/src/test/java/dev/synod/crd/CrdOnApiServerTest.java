@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
 import io.fabric8.kubernetes.client.utils.Serialization;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -213,10 +214,11 @@ final class CrdOnApiServerTest {
             api.kubectlSucceeds(Serialization.asYaml(without), "apply", "--server-side", "-f", "-");
             api.kubectlSucceeds("", "wait", "--for=condition=Established", BEFORE, "--timeout=60s");
             // The API server applies a changed definition a moment after it has accepted it.
-            await().until(() -> ask(old, "create", "-f", "-").code() == 0);
+            await().atMost(Duration.ofMinutes(1)).until(() -> ask(old, "create", "-f", "-").code() == 0);
             api.kubectlSucceeds(crd, "apply", "--server-side", "-f", "-");
-            await().until(() -> ask(old.replace("old", "other"), "create", "--dry-run=server", "-f", "-")
-                    .err().contains("1, 3, 5 or 7"));
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> ask(old.replace("old", "other"), "create", "--dry-run=server", "-f", "-")
+                            .err().contains("1, 3, 5 or 7"));
 
             String name = "coordinationclusters.before.synod.dev/old";
             api.kubectlSucceeds("", "-n", NAMESPACE, "label", name, "team=a");

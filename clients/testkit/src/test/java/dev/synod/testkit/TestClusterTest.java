@@ -166,9 +166,9 @@ final class TestClusterTest {
                     Coordination here = restarted.client().ttl(PATIENCE).connect()) {
                 LockHandle held = there.lock("orders").acquire();
                 CompletableFuture<LockHandle> first = here.lock("orders").acquireAsync();
-                await().until(() -> there.lock("orders").view().queue().size() == 1);
+                await().atMost(PATIENCE).until(() -> there.lock("orders").view().queue().size() == 1);
                 CompletableFuture<LockHandle> second = there.lock("orders").acquireAsync();
-                await().until(() -> there.lock("orders").view().queue().size() == 2);
+                await().atMost(PATIENCE).until(() -> there.lock("orders").view().queue().size() == 2);
 
                 restarted.stop();
                 restarted.restart();

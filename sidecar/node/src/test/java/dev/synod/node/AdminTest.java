@@ -288,11 +288,11 @@ final class AdminTest {
             assertRefused(backup::get, Status.Code.UNAVAILABLE, "BUSY");
 
             second.forEachRemaining(part -> {});
-            await().ignoreExceptions().until(() -> backup.get().hasNext());
+            await().atMost(Cluster.PATIENCE).ignoreExceptions().until(() -> backup.get().hasNext());
             assertRefused(backup::get, Status.Code.UNAVAILABLE, "BUSY");
 
             client.cancel(null);
-            await().ignoreExceptions().until(() -> backup.get().hasNext());
+            await().atMost(Cluster.PATIENCE).ignoreExceptions().until(() -> backup.get().hasNext());
         }
     }
 

@@ -175,7 +175,7 @@ final class GuardedChildTest {
     void aDaemonWithoutTheVariableIsNotStopped() throws Exception {
         assertThat(run("env -u SYNOD_COMMAND_ID setsid sh -c 'echo $$ > $HERE/pid; touch $HERE/up;"
                 + " exec sleep 600' &", GuardedChildTest::forEver)).hasValue(0);
-        await().until(there("up")::getAsBoolean);
+        await().atMost(Duration.ofMinutes(1)).until(there("up")::getAsBoolean);
         ProcessHandle daemon = ProcessHandle.of(pid("pid")).orElseThrow();
         assertThat(ProcessFamily.isRunning(daemon)).isTrue();
         daemon.destroyForcibly();

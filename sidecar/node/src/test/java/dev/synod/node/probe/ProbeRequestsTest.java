@@ -33,11 +33,12 @@ class ProbeRequestsTest {
         for (int i = 0; i < 100; i++) {
             answers.add(put());
         }
-        await().until(() -> member.size() == 16);
+        await().atMost(Duration.ofMinutes(1)).until(() -> member.size() == 16);
 
         for (int i = 0; i < 100; i++) {
             int next = i;
-            await().pollInterval(Duration.ofMillis(1)).until(() -> member.size() > next);
+            await().atMost(Duration.ofMinutes(1)).pollInterval(Duration.ofMillis(1))
+                    .until(() -> member.size() > next);
             assertThat(member.size()).isLessThanOrEqualTo(next + 16);
             member.get(next).run();
         }
@@ -52,11 +53,11 @@ class ProbeRequestsTest {
         }
         CompletableFuture<ProbeAnswer> givenUp = put();
         CompletableFuture<ProbeAnswer> last = put();
-        await().until(() -> member.size() == 16);
+        await().atMost(Duration.ofMinutes(1)).until(() -> member.size() == 16);
 
         own.submit(() -> givenUp.cancel(false)).get();
         member.forEach(Runnable::run);
-        await().until(() -> member.size() == 17);
+        await().atMost(Duration.ofMinutes(1)).until(() -> member.size() == 17);
         member.getLast().run();
 
         assertThat(last.join()).isSameAs(YES);

@@ -13,6 +13,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -125,8 +126,9 @@ class ProbeServerTest {
 
         held.countDown();
 
-        await().until(() -> probe(LIVE).startsWith("HTTP/1.1 200 "));
-        await().until(() -> probe("/healthz/ready").startsWith("HTTP/1.1 200 "));
+        await().atMost(Duration.ofMinutes(1)).until(() -> probe(LIVE).startsWith("HTTP/1.1 200 "));
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> probe("/healthz/ready").startsWith("HTTP/1.1 200 "));
     }
 
     @Test

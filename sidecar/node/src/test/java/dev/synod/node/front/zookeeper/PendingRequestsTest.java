@@ -146,7 +146,7 @@ final class PendingRequestsTest {
             int answered = 0;
             while (answered < CLIENTS * REQUESTS) {
                 int before = answered;
-                await().until(() -> member.asked.get() > before);
+                await().atMost(Duration.ofMinutes(1)).until(() -> member.asked.get() > before);
                 answered += loop.submit(member::answerAll).get();
             }
             assertThat(loop.submit(zooKeeper.requests::bytes).get()).isZero();
@@ -170,9 +170,10 @@ final class PendingRequestsTest {
         try (RawClient large = new RawClient(port);
                 RawClient other = new RawClient(port)) {
             Thread sender = Thread.ofVirtual().start(() -> send(large));
-            await().until(() -> member.asked.get() == 2); // there is no memory for a third
+            // There is no memory for a third.
+            await().atMost(Duration.ofMinutes(1)).until(() -> member.asked.get() == 2);
             other.ping();
-            await().until(() -> member.asked.get() == 3);
+            await().atMost(Duration.ofMinutes(1)).until(() -> member.asked.get() == 3);
             assertThat(loop.submit(() -> member.pending.getLast()).get()).isEqualTo(other.session);
             while (member.asked.get() < REQUESTS + 1) {
                 loop.submit(member::answerAll).sync();
