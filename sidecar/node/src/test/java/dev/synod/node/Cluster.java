@@ -14,6 +14,7 @@ import dev.synod.paxos.Bytes;
 import dev.synod.paxos.Configuration;
 import dev.synod.paxos.Role;
 import dev.synod.state.Command;
+import dev.synod.state.InitialState;
 import dev.synod.state.KeyRange;
 import dev.synod.state.Operation;
 import dev.synod.state.Reply;
@@ -77,7 +78,8 @@ final class Cluster implements AutoCloseable {
             uuids.add(UUID.randomUUID());
             addresses.add("peer-" + i + ".invalid:7401");
         }
-        LoopbackMember.createCluster(id, Configuration.initial(uuids, addresses), members, PATIENCE);
+        LoopbackMember.createCluster(id, Configuration.initial(uuids, addresses), InitialState.LOCAL, members,
+                PATIENCE);
     }
 
     /** Returns settings for a process that often takes snapshots. */
@@ -94,7 +96,7 @@ final class Cluster implements AutoCloseable {
 
     /**
      * The leader, as soon as all running members have applied the start of its term. Members are ready before
-     * that, while a new cluster is still at its first level and the leader refuses some changes.
+     * that, while the leader still refuses some changes.
      */
     int awaitLeader(Integer... without) {
         List<Node> running = IntStream.range(0, nodes.size()).filter(i -> !List.of(without).contains(i))

@@ -175,7 +175,8 @@ final class ClusterTest {
                 }
             }
             CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new)).get(60, TimeUnit.SECONDS);
-            assertThat(cluster.nodes.get(leader).status().base()).isPositive();
+            assertThat(cluster.nodes.get(leader).status().base()).as("after the initial state")
+                    .isGreaterThan(1);
             cluster.restart(away);
             cluster.awaitLeader();
             assertThat(cluster.get(away, "key-49")).isEqualTo("v1999");

@@ -1,6 +1,5 @@
 package dev.synod.faults;
 
-import dev.synod.admin.port.AdminPort;
 import dev.synod.launcher.Await;
 import dev.synod.launcher.Certificate;
 import dev.synod.launcher.Distribution;
@@ -57,9 +56,6 @@ final class Cluster implements AutoCloseable {
         }
         awaitStarted();
         SidecarProcess.formCluster(members);
-        // On a slow machine, the first leader may not hear from every member in time to start at this level.
-        await("the newest level",
-                () -> members.stream().anyMatch(each -> each.isDone(AdminPort::raiseLevel)));
     }
 
     /** Waits for a condition while no fault is active. Throws at once if a process has ended. */
@@ -84,7 +80,7 @@ final class Cluster implements AutoCloseable {
 
     /** The number of entries that snapshots have replaced in the log of the first member. */
     long entriesInSnapshots() {
-        return members.getFirst().status().getBaseIndex();
+        return members.getFirst().status().getBaseIndex() - 1; // index 1 is the initial state
     }
 
     /** Returns the address of a new proxy to a port. */

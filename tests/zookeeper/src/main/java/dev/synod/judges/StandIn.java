@@ -9,6 +9,7 @@ import dev.synod.node.loop.MemberHost.Formatted;
 import dev.synod.node.settings.Setting;
 import dev.synod.node.settings.Settings;
 import dev.synod.paxos.Configuration;
+import dev.synod.state.InitialState;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -131,7 +132,7 @@ public final class StandIn implements AutoCloseable {
         List<UUID> members = peers.stream().map(StandIn::named).toList();
         List<String> addresses = peers.size() == 1 ? List.of("alone.invalid:7401") : peers;
         Formatted outcome = node.format(named(String.join(",", peers)), members.get(index),
-                Configuration.initial(members, addresses));
+                Configuration.initial(members, addresses), InitialState.LOCAL);
         if (!(outcome instanceof Formatted.Done)) {
             node.close();
             throw new IllegalStateException("the volume cannot be formatted: " + outcome);

@@ -3,6 +3,8 @@ package dev.synod.launcher;
 import dev.synod.admin.port.AdminPort;
 import dev.synod.admin.v1.InitialMember;
 import dev.synod.admin.v1.MemberStatus;
+import dev.synod.state.InitialState;
+import dev.synod.state.Level;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -309,9 +311,12 @@ public final class SidecarProcess implements AutoCloseable {
                 .map(member -> InitialMember.newBuilder()
                         .setMemberId(member.id.toString()).setAddress(member.peerAddress()).build())
                 .toList();
+        // A benchmark also runs other builds, which may support another level.
+        int level = Math.clamp(members.getFirst().status().getLevelSupported(), Level.FIRST, Level.KNOWN);
+        InitialState state = new InitialState(level, InitialState.LOCAL.revision());
         for (SidecarProcess member : members) {
             Await.until("a volume to be formatted; see " + member.log(),
-                    () -> member.isDone(admin -> admin.format(cluster, member.id, voters)));
+                    () -> member.isDone(admin -> admin.format(cluster, member.id, voters, state)));
         }
         for (SidecarProcess member : members) {
             Await.until("a member to be activated; see " + member.log(),
