@@ -112,6 +112,19 @@ final class HoldTest {
     }
 
     @Test
+    void clientsThatLeaveWhileTheirSessionsOpenDoNotStopTheSidecar() throws Exception {
+        // A member uses epoll only if it has no Unix socket.
+        sidecar = new WholeMember(form, folder, Map.of(Setting.NATIVE_SOCKET, ""));
+        for (int i = 0; i < 20; i++) {
+            HoldLines client = connect();
+            client.send("{'open':{}}\n{'ping':{'sequence':1}}");
+            client.socket.shutdownOutput();
+            until(client::hasEnded);
+        }
+        assertThat(connect().open("next").ping()).isPositive();
+    }
+
+    @Test
     void aCandidateWaitsLeadsAndLeavesAfterATransfer() throws Exception {
         HoldLines first = connect().open("web@0");
         HoldLines second = connect().open("web@1");

@@ -63,7 +63,8 @@ public final class Polling implements SelectStrategy {
             SingleThreadEventExecutor loop = (SingleThreadEventExecutor) executor;
             SelectStrategyFactory polling =
                     () -> new Polling(() -> loop.pendingTasks() > 0, System::nanoTime);
-            return EpollIoHandler.newFactory(ANY_NUMBER_OF_EVENTS, polling).newHandler(executor);
+            return new EpollHandler(
+                    EpollIoHandler.newFactory(ANY_NUMBER_OF_EVENTS, polling).newHandler(executor));
         };
     }
 

@@ -6,6 +6,7 @@ import io.netty.channel.IoEventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollIoHandle;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
@@ -27,12 +28,14 @@ public enum Sockets {
 
     /** The implementation that these event loops were created for. */
     public static Sockets of(EventLoopGroup loops) {
-        return loops instanceof IoEventLoopGroup io && io.isIoType(EpollIoHandler.class) ? EPOLL : NIO;
+        return loops instanceof IoEventLoopGroup io && io.isCompatible(EpollIoHandle.class) ? EPOLL : NIO;
     }
 
     /** The part of an event loop that waits for such sockets. */
     public IoHandlerFactory handlers() {
-        return this == EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+        return this == EPOLL
+                ? executor -> new EpollHandler(EpollIoHandler.newFactory().newHandler(executor))
+                : NioIoHandler.newFactory();
     }
 
     /** Creates a channel that accepts connections. */

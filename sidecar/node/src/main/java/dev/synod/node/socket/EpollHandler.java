@@ -1,0 +1,77 @@
+package dev.synod.node.socket;
+
+import io.netty.channel.IoHandle;
+import io.netty.channel.IoHandler;
+import io.netty.channel.IoHandlerContext;
+import io.netty.channel.IoOps;
+import io.netty.channel.IoRegistration;
+import io.netty.channel.epoll.EpollIoOps;
+
+/**
+ * Netty's handler for epoll, except that a socket stays registered while it waits for no event. That happens
+ * when a client has closed its end of a connection.
+ *
+ * <p>Netty 4.2.17 removes such a socket from epoll, and never adds it again. The next attempt to resume
+ * reading, or to wait for space for an answer, then throws an exception that would stop the process.
+ */
+record EpollHandler(IoHandler netty) implements IoHandler {
+    @Override
+    public IoRegistration register(IoHandle handle) throws Exception {
+        return new Registration(netty.register(handle));
+    }
+
+    @Override
+    public void initialize() {
+        netty.initialize();
+    }
+
+    @Override
+    public int run(IoHandlerContext context) {
+        return netty.run(context);
+    }
+
+    @Override
+    public void prepareToDestroy() {
+        netty.prepareToDestroy();
+    }
+
+    @Override
+    public void destroy() {
+        netty.destroy();
+    }
+
+    @Override
+    public void wakeup() {
+        netty.wakeup();
+    }
+
+    @Override
+    public boolean isCompatible(Class<? extends IoHandle> type) {
+        return netty.isCompatible(type);
+    }
+
+    private record Registration(IoRegistration netty) implements IoRegistration {
+        /** Linux always reports a hang-up. With EPOLLET it does so once, and not in each turn of the loop. */
+        @Override
+        public long submit(IoOps events) {
+            boolean isEmpty = events instanceof EpollIoOps wanted && wanted.value() == 0;
+            return netty.submit(isEmpty ? EpollIoOps.EPOLLET : events);
+        }
+
+        @Override
+        @SuppressWarnings("TypeParameterUnusedInFormals") // Netty's signature
+        public <T> T attachment() {
+            return netty.attachment();
+        }
+
+        @Override
+        public boolean isValid() {
+            return netty.isValid();
+        }
+
+        @Override
+        public boolean cancel() {
+            return netty.cancel();
+        }
+    }
+}
