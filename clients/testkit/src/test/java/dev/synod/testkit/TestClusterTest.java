@@ -148,7 +148,7 @@ final class TestClusterTest {
     void aStoppingLeaderNotifiesApplicationsAndTransfersTheLeadership() throws Exception {
         try (TestCluster cluster = TestCluster.start(3)) {
             TestMember first = cluster.leader();
-            try (Coordination c = first.client().callTimeout(TTL).connect()) {
+            try (Coordination c = first.client().ttl(PATIENCE).callTimeout(TTL).connect()) {
                 CompletableFuture<Duration> notified = new CompletableFuture<>();
                 c.session().onDraining(notified::complete);
                 first.stop();
