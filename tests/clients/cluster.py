@@ -8,6 +8,7 @@ import signal
 import socket
 import subprocess
 import time
+import urllib.error
 import urllib.request
 from contextlib import suppress
 from dataclasses import astuple, dataclass
@@ -39,10 +40,15 @@ def require(condition, message):
 async def until(what, condition):
     """Returns the first true result of a coroutine function."""
     deadline = time.monotonic() + PATIENCE_SECONDS
-    while not (result := await condition()):
+    while True:
+        try:
+            if result := await condition():
+                return result
+        except urllib.error.HTTPError as error:
+            if error.code != 503:  # on a busy machine, the members can be without a leader for a while
+                raise
         require(time.monotonic() < deadline, f"waited in vain for {what}")
         await asyncio.sleep(0.05)
-    return result
 
 
 def micros():
