@@ -234,7 +234,7 @@ public final class TestMember {
 
     /**
      * Stops the member as SIGTERM does: it transfers the leadership, notifies its applications, gives them a
-     * second to end their calls, and closes its ports.
+     * second to end their calls, and closes its ports. A slow transfer or call can extend that to 10 s.
      *
      * @throws IllegalStateException if the member is paused, because a paused process does not react to the
      *     signal
