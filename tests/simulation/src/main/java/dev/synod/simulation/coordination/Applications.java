@@ -300,8 +300,9 @@ final class Applications {
             if (answer instanceof Answer.Replied replied
                     && replied.reply() instanceof Reply.Attached attached) {
                 machine.count("attached for nobody");
-                owner.happened(
-                        new MemberEvent.Detach(attached.session(), attached.attachGeneration(), 0));
+                // As in the sidecar: the application may rely on a guarantee of another member.
+                owner.happened(new MemberEvent.Detach(attached.session(), attached.attachGeneration(),
+                        attached.ttlMillis() * 1_000_000L));
             }
             return;
         }
