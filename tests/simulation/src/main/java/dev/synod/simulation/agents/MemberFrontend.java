@@ -252,8 +252,7 @@ final class MemberFrontend implements Frontend, Sidecar, Host {
             socket.send(new Frame.Answer(id, reply, isClaim && reply instanceof Reply.Granted));
             socket.send(new Frame.End(id, Ending.COMPLETED, false));
             if (reply instanceof Reply.Attached opened) {
-                process.happened(new MemberEvent.Detach(
-                        opened.session(), opened.attachGeneration(), opened.ttlMillis() * MILLISECOND_NANOS));
+                process.detachAfterTtl(opened);
             }
         }
     }

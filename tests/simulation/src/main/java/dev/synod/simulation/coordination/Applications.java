@@ -300,9 +300,7 @@ final class Applications {
             if (answer instanceof Answer.Replied replied
                     && replied.reply() instanceof Reply.Attached attached) {
                 machine.count("attached for nobody");
-                // As in the sidecar: the application may rely on a guarantee of another member.
-                owner.happened(new MemberEvent.Detach(attached.session(), attached.attachGeneration(),
-                        attached.ttlMillis() * 1_000_000L));
+                owner.detachAfterTtl(attached);
             }
             return;
         }

@@ -33,6 +33,7 @@ import dev.synod.simulation.port.Program;
 import dev.synod.simulation.port.ProgramView;
 import dev.synod.state.Level;
 import dev.synod.state.Limits;
+import dev.synod.state.Reply;
 import dev.synod.state.Restore;
 import dev.synod.state.StateMachine;
 import dev.synod.state.pages.PagePool;
@@ -297,6 +298,12 @@ public final class CoordinationMember
             step();
         }
         schedule();
+    }
+
+    /** Detaches a session as the sidecar does if its application may still rely on a guarantee. */
+    public void detachAfterTtl(Reply.Attached attached) {
+        happened(new MemberEvent.Detach(attached.session(), attached.attachGeneration(),
+                attached.ttlMillis() * 1_000_000L));
     }
 
     /** Passes several events to the member in one step. */

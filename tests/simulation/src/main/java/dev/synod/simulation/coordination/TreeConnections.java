@@ -192,8 +192,7 @@ final class TreeConnections {
     private void leave(Caller caller) {
         Reply.Attached attached = caller.attached;
         if (attached != null) {
-            owner.happened(new MemberEvent.Detach(attached.session(), attached.attachGeneration(),
-                    attached.ttlMillis() * MILLISECOND_NANOS));
+            owner.detachAfterTtl(attached);
         }
     }
 
