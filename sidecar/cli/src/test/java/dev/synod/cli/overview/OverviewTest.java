@@ -72,8 +72,9 @@ final class OverviewTest {
             assertThat(OverviewViews.table(queued.getLocksList(), "lock", "holder")).containsPattern(
                     "default +job +first +%s +\\S+ m?s +%s +1: web-1".formatted(first.session().number(),
                             token));
-            assertThat(queued.getSessionsList()).extracting(Session::getSessionId)
-                    .containsExactly(first.session().number(), second.session().number());
+            // A member repeats an unanswered request for a session, which can leave an unused one.
+            assertThat(queued.getSessionsList()).extracting(Session::getSessionId).doesNotHaveDuplicates()
+                    .containsSubsequence(first.session().number(), second.session().number());
             assertThat(queued.getMembersList()).hasSize(3).filteredOn(Member::getAnswering).hasSize(1);
 
             cluster.expireSession(first.session());
