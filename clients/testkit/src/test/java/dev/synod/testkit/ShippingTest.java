@@ -19,7 +19,7 @@ final class ShippingTest {
     @Test
     void aWorkerWithADisconnectedSidecarLosesItsOrderToAnotherOne(TestCluster cluster) throws Exception {
         TestMember lonely = cluster.follower();
-        try (Coordination a = lonely.client().ttl(Duration.ofSeconds(1)).connect();
+        try (Coordination a = lonely.client().ttl(Duration.ofSeconds(5)).connect();
                 Coordination b = cluster.leader().connect()) {
             LockHandle held = a.lock("orders/42").acquire();
             CompletableFuture<LockHandle> waiting = b.lock("orders/42").acquireAsync();

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 final class TestClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final Duration TTL = Duration.ofSeconds(1);
+    private static final Duration SHORT = Duration.ofSeconds(1);
 
     private static String text(Optional<KeyValue> found) {
         return found.map(one -> one.value().text()).orElse("");
@@ -37,7 +37,7 @@ final class TestClusterTest {
     void aLockHeldThroughAPausedLeaderIsGrantedAgainWithALargerToken() throws Exception {
         try (TestCluster cluster = TestCluster.start(3)) {
             TestMember first = cluster.leader();
-            try (Coordination a = first.client().ttl(TTL).connect();
+            try (Coordination a = first.client().ttl(Duration.ofSeconds(5)).connect();
                     Coordination b = cluster.follower().connect()) {
                 LockHandle held = a.lock("orders").acquire();
                 CompletableFuture<LockHandle> waiting = b.lock("orders").acquireAsync();
@@ -76,9 +76,11 @@ final class TestClusterTest {
     @Test
     void aDisconnectedMemberRefusesCallsUntilItIsReconnected() {
         try (TestCluster cluster = TestCluster.start(3)) {
+            try (Coordination before = cluster.connect(0)) {
+                before.values().put("a", Value.of("before"));
+            }
             TestMember cut = cluster.leader();
-            try (Coordination here = cut.client().callTimeout(TTL).ttl(PATIENCE).connect()) {
-                here.values().put("a", Value.of("before"));
+            try (Coordination here = cut.client().callTimeout(SHORT).ttl(PATIENCE).connect()) {
                 cut.partition();
                 assertThatThrownBy(() -> here.values().put("a", Value.of("alone")))
                         .isInstanceOf(CoordinationException.class);
@@ -148,7 +150,7 @@ final class TestClusterTest {
     void aStoppingLeaderNotifiesApplicationsAndTransfersTheLeadership() throws Exception {
         try (TestCluster cluster = TestCluster.start(3)) {
             TestMember first = cluster.leader();
-            try (Coordination c = first.client().ttl(PATIENCE).callTimeout(TTL).connect()) {
+            try (Coordination c = first.client().ttl(PATIENCE).callTimeout(SHORT).connect()) {
                 CompletableFuture<Duration> notified = new CompletableFuture<>();
                 c.session().onDraining(notified::complete);
                 first.stop();
