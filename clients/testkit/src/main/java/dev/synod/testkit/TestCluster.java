@@ -128,7 +128,7 @@ public final class TestCluster implements AutoCloseable {
         List<UUID> uuids = new ArrayList<>();
         List<String> names = new ArrayList<>();
         for (int i = 0; i < size; i++) {
-            TestMember member = new TestMember(this, i, settings("member-" + i));
+            TestMember member = new TestMember(this, i, settings("member-" + i, size));
             members.add(member);
             uuids.add(member.uuid());
             names.add(member.name());
@@ -145,7 +145,7 @@ public final class TestCluster implements AutoCloseable {
         awaitReady();
     }
 
-    private Settings settings(String name) throws StartException {
+    private Settings settings(String name, int size) throws StartException {
         Settings settings = LoopbackMember.settings(folder.resolve(name), name, "127.0.0.1")
                 .with(Setting.CLUSTER_NAME, "test");
         if (clients != null) {
@@ -153,7 +153,7 @@ public final class TestCluster implements AutoCloseable {
                 settings = settings.with(setting.getKey(), setting.getValue());
             }
         }
-        return settings;
+        return size == 1 ? LoopbackMember.withSteadyLeader(settings) : settings;
     }
 
     // ---- members ------------------------------------------------------------------------------------------
@@ -239,13 +239,16 @@ public final class TestCluster implements AutoCloseable {
         await("every member to be ready", () -> {
             requireMajority();
             TestMember leader = leaderNow();
-            return leader != null && connected().stream().allMatch(TestCluster::isReady) ? leader : null;
+            return leader != null && connected().stream().allMatch(one -> isReady(one, leader))
+                    ? leader
+                    : null;
         });
     }
 
-    private static boolean isReady(TestMember member) {
+    /** A member that still follows a replaced leader reports that it is ready, but its requests wait. */
+    private static boolean isReady(TestMember member, TestMember leader) {
         NodeStatus status = member.status();
-        return status != null && status.ready();
+        return status != null && status.ready() && leader.uuid().equals(status.leader());
     }
 
     private @Nullable TestMember leaderNow() {
