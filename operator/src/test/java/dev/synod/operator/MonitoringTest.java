@@ -95,7 +95,7 @@ final class MonitoringTest {
                 apiVersion: synod.dev/v1alpha1
                 kind: CoordinationCluster
                 metadata: {name: orders}
-                spec: {}
+                spec: {tuning: {electionTimeout: 5s}}
                 """, "create", "--namespace", namespace, "-f", "-");
         soon(() -> {
             pods.turn();

@@ -1,6 +1,7 @@
 package dev.synod.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.synod.member.Answer;
@@ -403,11 +404,12 @@ final class PodsInJvm implements AutoCloseable {
 
     // ---- An application
 
-    /** Writes a value through one of the members. */
+    /** Writes a value through one of the members, and repeats that if the leader changes. */
     void put(String key, String value) {
         Bytes bytes = Bytes.of(value.getBytes(StandardCharsets.UTF_8));
-        assertThat(member().submit(Command.Commit.of(Request.NONE, new Operation.Put(key, bytes)), PATIENCE)
-                .join()).isInstanceOf(Answer.Replied.class);
+        Command put = Command.Commit.of(Request.NONE, new Operation.Put(key, bytes));
+        await().atMost(PATIENCE).pollInSameThread().untilAsserted(
+                () -> assertThat(member().submit(put, PATIENCE).join()).isInstanceOf(Answer.Replied.class));
     }
 
     /** Reads it through one of the members; empty for none. */

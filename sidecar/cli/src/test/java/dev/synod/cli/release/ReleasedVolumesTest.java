@@ -128,7 +128,6 @@ final class ReleasedVolumesTest {
     private void start(Map<Setting, String> settings) throws StartException {
         nodes.forEach(Node::close);
         Map<Setting, String> all = new HashMap<>(ReleasedVolumes.settings(folder));
-        all.put(Setting.ELECTION_TIMEOUT, "5s"); // so that a slow sync fails no write
         all.putAll(settings);
         nodes = SampleCluster.start(folder, all);
     }

@@ -121,6 +121,7 @@ final class SampleCluster {
                     .with(Setting.INSECURE_PEERS, "true")
                     .with(Setting.SEGMENT_BYTES, "256KiB")
                     .with(Setting.SNAPSHOT_ENTRIES, "100")
+                    .with(Setting.ELECTION_TIMEOUT, "5s") // so that a slow sync fails no write
                     .with(Setting.DRAIN_TIMEOUT, "1s");
             for (Setting port : List.of(Setting.LISTEN_NATIVE, Setting.LISTEN_HTTP, Setting.LISTEN_PEERS,
                     Setting.LISTEN_ADMIN, Setting.LISTEN_PROBES)) {
