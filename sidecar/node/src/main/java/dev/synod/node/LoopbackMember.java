@@ -77,14 +77,14 @@ public final class LoopbackMember implements AutoCloseable {
     }
 
     /**
-     * Returns the same settings for a test that never waits for the end of a silent leader. By default, a
+     * Returns the same settings with a long election timeout, for tests of one leader. By default, a
      * sync that takes a second ends a leadership, even in a cluster of one, and requests fail.
      */
     public static Settings withSteadyLeader(Settings settings) throws StartException {
         return settings.with(Setting.ELECTION_TIMEOUT, "5s");
     }
 
-    /** Starts the only member of a new cluster, with settings as for a new member. */
+    /** Starts the only member of a new cluster, with the election timeout of {@link #withSteadyLeader}. */
     public static LoopbackMember alone(Settings wanted, Halt halt) throws StartException {
         LoopbackMember member = new LoopbackMember(withSteadyLeader(wanted), halt, Resolver.SYSTEM);
         Configuration initial =
