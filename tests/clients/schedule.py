@@ -199,6 +199,7 @@ class Schedule:
     async def _fault_pause_member(self):
         self._cluster.pause(self._random.choice((self._cluster.leader, *self._cluster.members)))
         yield
+        await asyncio.sleep(self._random.uniform(1, 2))  # so that most pauses last long enough for an election
 
     @asynccontextmanager
     async def _fault_pause_agent(self):

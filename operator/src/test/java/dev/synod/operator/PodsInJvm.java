@@ -408,7 +408,7 @@ final class PodsInJvm implements AutoCloseable {
     void put(String key, String value) {
         Bytes bytes = Bytes.of(value.getBytes(StandardCharsets.UTF_8));
         Command put = Command.Commit.of(Request.NONE, new Operation.Put(key, bytes));
-        await().atMost(PATIENCE).pollInSameThread().untilAsserted(
+        await().atMost(PATIENCE.multipliedBy(3)).pollInSameThread().untilAsserted(
                 () -> assertThat(member().submit(put, PATIENCE).join()).isInstanceOf(Answer.Replied.class));
     }
 

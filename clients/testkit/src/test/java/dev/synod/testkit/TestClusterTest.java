@@ -76,11 +76,10 @@ final class TestClusterTest {
     @Test
     void aDisconnectedMemberRefusesCallsUntilItIsReconnected() {
         try (TestCluster cluster = TestCluster.start(3)) {
-            try (Coordination before = cluster.connect(0)) {
-                before.values().put("a", Value.of("before"));
-            }
             TestMember cut = cluster.leader();
             try (Coordination here = cut.client().callTimeout(SHORT).ttl(PATIENCE).connect()) {
+                await().atMost(PATIENCE).ignoreExceptionsInstanceOf(CoordinationException.class)
+                        .until(() -> here.values().put("a", Value.of("before")) > 0);
                 cut.partition();
                 assertThatThrownBy(() -> here.values().put("a", Value.of("alone")))
                         .isInstanceOf(CoordinationException.class);

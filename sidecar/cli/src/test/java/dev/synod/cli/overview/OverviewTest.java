@@ -75,6 +75,8 @@ final class OverviewTest {
             // A member repeats an unanswered request for a session, which can leave an unused one.
             assertThat(queued.getSessionsList()).extracting(Session::getSessionId).doesNotHaveDuplicates()
                     .containsSubsequence(first.session().number(), second.session().number());
+            assertThat(queued.getSessionsList()).extracting(Session::getIdentity)
+                    .containsOnly("first", "second");
             assertThat(queued.getMembersList()).hasSize(3).filteredOn(Member::getAnswering).hasSize(1);
 
             cluster.expireSession(first.session());
