@@ -77,8 +77,8 @@ public final class LoopbackMember implements AutoCloseable {
     }
 
     /**
-     * Returns the same settings with a long election timeout, for tests of one leader. By default, a
-     * sync that takes a second ends a leadership, even in a cluster of one, and requests fail.
+     * Returns the same settings with a long election timeout, for tests of one leader. By default, a sync
+     * that takes a second ends a leadership, even in a cluster of one, and requests fail.
      */
     public static Settings withSteadyLeader(Settings settings) throws StartException {
         return settings.with(Setting.ELECTION_TIMEOUT, "5s");
