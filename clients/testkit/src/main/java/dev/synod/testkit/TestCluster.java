@@ -248,7 +248,11 @@ public final class TestCluster implements AutoCloseable {
     /** A member that still follows a replaced leader reports that it is ready, but its requests wait. */
     private static boolean isReady(TestMember member, TestMember leader) {
         NodeStatus status = member.status();
-        return status != null && status.ready() && leader.uuid().equals(status.leader());
+        return status != null && status.ready() && follows(status, leader);
+    }
+
+    private static boolean follows(@Nullable NodeStatus status, TestMember leader) {
+        return status != null && leader.uuid().equals(status.leader());
     }
 
     private @Nullable TestMember leaderNow() {
@@ -263,8 +267,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     private long followersOf(TestMember leader) {
-        return connected().stream().map(TestMember::status)
-                .filter(status -> status != null && leader.uuid().equals(status.leader())).count();
+        return connected().stream().filter(member -> follows(member.status(), leader)).count();
     }
 
     private List<TestMember> connected() {
