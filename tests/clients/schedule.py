@@ -143,6 +143,8 @@ class Schedule:
             fault = deck.pop()
             name = fault.__name__.removeprefix("_fault_")
             lasting = self._random.uniform(0.5, 3 * TTL_SECONDS if self._full else TTL_SECONDS)
+            if fault == self._fault_pause_member:
+                lasting += self._random.uniform(1, 2)  # so that most pauses last long enough for an election
             self._faults[name] += 1
             self._note(f"{name} for {lasting:.1f} s")
             self._jump()
@@ -199,7 +201,6 @@ class Schedule:
     async def _fault_pause_member(self):
         self._cluster.pause(self._random.choice((self._cluster.leader, *self._cluster.members)))
         yield
-        await asyncio.sleep(self._random.uniform(1, 2))  # so that most pauses last long enough for an election
 
     @asynccontextmanager
     async def _fault_pause_agent(self):
