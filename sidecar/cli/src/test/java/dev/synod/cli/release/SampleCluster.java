@@ -4,6 +4,7 @@ import dev.synod.admin.v1.AdminServiceGrpc;
 import dev.synod.admin.v1.RaiseLevelRequest;
 import dev.synod.member.Answer;
 import dev.synod.member.Consistency;
+import dev.synod.node.LoopbackMember;
 import dev.synod.node.Node;
 import dev.synod.node.core.Resolver;
 import dev.synod.node.core.StartException;
@@ -116,12 +117,11 @@ final class SampleCluster {
                     nodes.get(member).ports().ofPeers());
         };
         for (int i = 0; i < MEMBERS; i++) {
-            Settings settings = Settings.defaults()
+            Settings settings = LoopbackMember.withSteadyLeader(Settings.defaults())
                     .with(Setting.VOLUME, folder.resolve(name(i)).toString())
                     .with(Setting.INSECURE_PEERS, "true")
                     .with(Setting.SEGMENT_BYTES, "256KiB")
                     .with(Setting.SNAPSHOT_ENTRIES, "100")
-                    .with(Setting.ELECTION_TIMEOUT, "5s") // so that a slow sync fails no write
                     .with(Setting.DRAIN_TIMEOUT, "1s");
             for (Setting port : List.of(Setting.LISTEN_NATIVE, Setting.LISTEN_HTTP, Setting.LISTEN_PEERS,
                     Setting.LISTEN_ADMIN, Setting.LISTEN_PROBES)) {
