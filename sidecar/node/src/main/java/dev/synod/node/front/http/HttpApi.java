@@ -43,6 +43,7 @@ public final class HttpApi {
     private final Routes routes;
     private final Routes probes;
     private final StreamConnection.Api streams;
+    private final ByteBudget bodies = ByteBudget.of(BodyMemory.BYTES_MAX);
     private final ConnectionLimit connectionLimit =
             new ConnectionLimit(CONNECTIONS_MAX, CONNECTIONS_MAX, WhenAllAreServed.REFUSE);
 
@@ -74,7 +75,6 @@ public final class HttpApi {
                     127.0.0.1"""
                     .formatted(address));
         }
-        ByteBudget bodies = ByteBudget.of(BodyMemory.BYTES_MAX);
         return new ServerBootstrap()
                 .group(loop)
                 .channelFactory(Sockets.of(loop)::newServer)
@@ -85,13 +85,13 @@ public final class HttpApi {
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        enter(channel, bodies);
+                        enter(channel);
                     }
                 })
                 .bind(address);
     }
 
-    private void enter(Channel channel, ByteBudget bodies) {
+    private void enter(Channel channel) {
         ConnectionLimit.Place place = connectionLimit.take(channel);
         if (place == null) {
             channel.close();

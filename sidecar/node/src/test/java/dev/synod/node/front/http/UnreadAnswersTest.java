@@ -16,6 +16,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,6 +45,7 @@ class UnreadAnswersTest {
     private final Form form;
     private final Sockets kind;
     private ServedCoordinator served;
+    private HttpApi httpApi;
     private int port;
 
     UnreadAnswersTest(Form form, Sockets kind) {
@@ -57,14 +59,10 @@ class UnreadAnswersTest {
      */
     private void open(long patienceMillis) {
         served = new ServedCoordinator(form, ApiSettings.of("orders", "orders-0", null), kind);
-        HttpApi httpApi =
-                CompletableFuture
-                        .supplyAsync(() -> new HttpApi(served.sidecar, patienceMillis), served.group())
-                        .join();
-        var channel =
-                httpApi.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), served.group())
-                        .syncUninterruptibly().channel();
-        port = ((InetSocketAddress) channel.localAddress()).getPort();
+        httpApi = CompletableFuture
+                .supplyAsync(() -> new HttpApi(served.sidecar, patienceMillis), served.group())
+                .join();
+        port = listen();
         for (int i = 0; i < 3; i++) {
             byte[] value = new byte[VALUE_BYTES + i];
             new Random(i).nextBytes(value);
@@ -72,6 +70,13 @@ class UnreadAnswersTest {
                     PutValueRequest.newBuilder().setKey("v" + i).setValue(ByteString.copyFrom(value))
                             .build());
         }
+    }
+
+    private int listen() {
+        var channel =
+                httpApi.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), served.group())
+                        .syncUninterruptibly().channel();
+        return ((InetSocketAddress) channel.localAddress()).getPort();
     }
 
     @AfterEach
@@ -174,6 +179,21 @@ class UnreadAnswersTest {
         }
 
         awaitAnswer(put + "x".repeat(1_000_000), body -> body.contains("\"revision\":"));
+    }
+
+    @Test
+    void allAddressesShareTheMemoryForBodies() throws IOException {
+        open(SOON);
+        String put = "PUT /v1/values/new HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1000000\r\n\r\n";
+        Socket stalled = send(put);
+        stalled.setSoTimeout(1);
+        port = listen();
+
+        await().atMost(Duration.ofSeconds(HttpApi.IDLE_SECONDS / 2)).pollInSameThread()
+                .ignoreException(SocketTimeoutException.class).until(() -> {
+                    send(put);
+                    return stalled.getInputStream().read() == -1;
+                });
     }
 
     @Test
