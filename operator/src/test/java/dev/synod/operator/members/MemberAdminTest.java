@@ -174,7 +174,7 @@ final class MemberAdminTest {
         try (RealMembers members = RealMembers.running(folder, 3)) {
             Slot down = members.leader();
             members.crash(down);
-            InetAddress elsewhere = InetAddress.getLoopbackAddress();
+            InetAddress elsewhere = InetAddress.ofLiteral(OwnAddress.of(248)); // the port is free there
             try (ServerSocket mute = new ServerSocket(members.target().adminPort(), 5, elsewhere)) {
                 members.hosts.put(Slot.voter(9), mute.getInetAddress().getHostAddress());
                 assertThat(confirmed(members).leader()).isNotEqualTo(members.initial.get(down.ordinal()));
