@@ -438,6 +438,7 @@ public final class TestCluster implements AutoCloseable {
         }
         closed = true;
         members.forEach(TestMember::kill);
+        members.forEach(member -> member.process().close());
         try {
             links.close();
             Volumes.remove(folder);

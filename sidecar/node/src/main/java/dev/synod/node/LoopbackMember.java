@@ -1,5 +1,6 @@
 package dev.synod.node;
 
+import dev.synod.node.core.ExitCode;
 import dev.synod.node.core.Halt;
 import dev.synod.node.core.HostPort;
 import dev.synod.node.core.Resolver;
@@ -11,8 +12,10 @@ import dev.synod.node.settings.Settings;
 import dev.synod.node.tls.CertificateFiles;
 import dev.synod.paxos.Configuration;
 import dev.synod.state.InitialState;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -30,6 +33,7 @@ public final class LoopbackMember implements AutoCloseable {
     private final UUID id = UUID.randomUUID();
     private final Halt halt;
     private final Resolver resolver;
+    private final PortBlock block;
     private final Settings settings;
     private volatile Node node;
 
@@ -41,14 +45,35 @@ public final class LoopbackMember implements AutoCloseable {
     public LoopbackMember(Settings wanted, Halt halt, Resolver resolver) throws StartException {
         this.halt = halt;
         this.resolver = resolver;
-        node = Node.start(wanted, halt, resolver);
-        Settings bound = wanted;
-        for (Setting listener : LISTENERS) {
-            HostPort address = new HostPort(
-                    wanted.address(listener).host(), node.ports().port(listener));
-            bound = bound.with(listener, address.toString());
+        block = reservePorts();
+        try {
+            settings = withPorts(wanted, block.ports().iterator());
+            node = Node.start(settings, halt, resolver);
+        } catch (StartException | RuntimeException e) {
+            block.close();
+            throw e;
         }
-        settings = bound;
+    }
+
+    private static PortBlock reservePorts() throws StartException {
+        try {
+            return PortBlock.reserve();
+        } catch (IOException e) {
+            throw new StartException(ExitCode.UNAVAILABLE,
+                    "no free port on loopback: " + e.getMessage() + "; close the members of earlier tests",
+                    e);
+        }
+    }
+
+    private static Settings withPorts(Settings wanted, Iterator<Integer> free) throws StartException {
+        Settings settings = wanted;
+        for (Setting listener : LISTENERS) {
+            HostPort address = wanted.address(listener);
+            if (address.port() == 0) {
+                settings = settings.with(listener, new HostPort(address.host(), free.next()).toString());
+            }
+        }
+        return settings;
     }
 
     /**
@@ -140,8 +165,10 @@ public final class LoopbackMember implements AutoCloseable {
         return node;
     }
 
+    /** Ends the member and releases its ports. To start it again later, end only its {@link #node}. */
     @Override
     public void close() {
         node.close();
+        block.close();
     }
 }

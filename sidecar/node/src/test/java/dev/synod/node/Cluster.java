@@ -141,6 +141,6 @@ final class Cluster implements AutoCloseable {
 
     @Override
     public void close() {
-        nodes.forEach(Node::close);
+        members.forEach(LoopbackMember::close);
     }
 }

@@ -57,7 +57,7 @@ final class InitialStateTest {
         InitialState state = new InitialState(Level.KNOWN, REVISION);
         LoopbackMember late = members.getLast();
         late.node().format(cluster, late.id(), initial, state);
-        late.close();
+        late.node().close();
         LoopbackMember.createCluster(cluster, initial, state, members.subList(0, 2), Cluster.PATIENCE);
 
         Node first = members.getFirst().node();

@@ -4,6 +4,7 @@ import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.cli.child.ProcessFamily;
 import dev.synod.cli.dev.LocalCluster.LocalMember;
+import dev.synod.node.PortBlock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -232,7 +233,7 @@ public final class DevCommand implements Callable<Integer> {
     }
 
     private static List<String> usualPeers() {
-        return USUAL_PEERS.stream().filter(port -> !Ports.isFree(port)).map(Ports::loopback).toList();
+        return USUAL_PEERS.stream().filter(port -> !PortBlock.isFree(port)).map(Ports::loopback).toList();
     }
 
     private static Path agentLog() throws IOException {
@@ -277,7 +278,7 @@ public final class DevCommand implements Callable<Integer> {
 
     private static void awaitAgent(Supervised agent, Ports ports) throws InterruptedException {
         long until = System.nanoTime() + AGENT_MAX.toNanos();
-        while (Ports.isFree(ports.api())) {
+        while (PortBlock.isFree(ports.api())) {
             String why = agent.givenUp();
             if (why != null || System.nanoTime() - until > 0) {
                 throw new CommandException(ExitStatus.UNAVAILABLE, "the agent did not start"

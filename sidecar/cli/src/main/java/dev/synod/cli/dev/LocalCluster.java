@@ -7,6 +7,7 @@ import dev.synod.admin.v1.MemberStatus;
 import dev.synod.admin.v1.Phase;
 import dev.synod.admin.v1.Role;
 import dev.synod.cli.command.Spans;
+import dev.synod.node.PortBlock;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.time.Duration;
@@ -131,7 +132,7 @@ public final class LocalCluster implements AutoCloseable {
     private void refuseTakenPorts() {
         for (MemberPlan member : plan.members()) {
             for (int port : member.ports().all()) {
-                if (!Ports.isFree(port)) {
+                if (!PortBlock.isFree(port)) {
                     throw new CommandException(ExitStatus.UNAVAILABLE, """
                             port %s of %s is used by another program: stop it, or create a cluster in \
                             another folder"""

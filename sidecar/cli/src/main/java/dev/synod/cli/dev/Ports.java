@@ -2,12 +2,10 @@ package dev.synod.cli.dev;
 
 import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
+import dev.synod.node.PortBlock;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 
 /**
@@ -24,6 +22,8 @@ record Ports(int api, int peers, int admin, int probes, int http) {
     private static final int FIRST = 7_400;
     private static final int STEP = 10;
     private static final int MEMBERS_MAX = 71;
+    /** One block for each process that this command starts, kept until the command ends. */
+    private static final List<PortBlock> RESERVED = new CopyOnWriteArrayList<>();
 
     /** Ports in the order of {@link #all}. */
     static Ports of(List<Integer> all) {
@@ -52,43 +52,19 @@ record Ports(int api, int peers, int admin, int probes, int http) {
     static Ports ofMember(int place) {
         int first = FIRST + STEP * place;
         List<Integer> wanted = IntStream.range(first, first + COUNT).boxed().toList();
-        return place < MEMBERS_MAX && wanted.stream().allMatch(Ports::isFree) ? of(wanted) : any();
+        return place < MEMBERS_MAX && wanted.stream().allMatch(PortBlock::isFree) ? of(wanted) : any();
     }
 
     /** Ports that no program uses. */
     static Ports any() {
-        List<ServerSocket> sockets = new ArrayList<>();
         try {
-            for (int i = 0; i < COUNT; i++) {
-                sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-            }
-            return of(sockets.stream().map(ServerSocket::getLocalPort).toList());
+            PortBlock block = PortBlock.reserve();
+            RESERVED.add(block);
+            return of(block.ports());
         } catch (IOException e) {
             throw new CommandException(ExitStatus.UNAVAILABLE,
                     "no free port on 127.0.0.1: " + e.getMessage() + "; stop other programs and try again",
                     e);
-        } finally {
-            sockets.forEach(Ports::close);
-        }
-    }
-
-    private static void close(ServerSocket socket) {
-        try {
-            socket.close();
-        } catch (IOException e) {
-            throw new CommandException(ExitStatus.UNAVAILABLE, "cannot release a port: " + e.getMessage(),
-                    e);
-        }
-    }
-
-    /** Whether a program could listen on this port now. */
-    static boolean isFree(int port) {
-        try (ServerSocket socket = new ServerSocket()) {
-            socket.setReuseAddress(true);
-            socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 1);
-            return true;
-        } catch (IOException e) {
-            return false;
         }
     }
 }

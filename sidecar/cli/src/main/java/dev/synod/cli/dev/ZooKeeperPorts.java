@@ -2,6 +2,7 @@ package dev.synod.cli.dev;
 
 import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
+import dev.synod.node.PortBlock;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +35,7 @@ final class ZooKeeperPorts {
                     ? "is above " + PORT_MAX
                     : others.contains(port)
                             ? "is another port of the cluster"
-                            : Ports.isFree(port) ? "" : "is used by another program";
+                            : PortBlock.isFree(port) ? "" : "is used by another program";
             if (!problem.isEmpty()) {
                 throw new CommandException(ExitStatus.UNAVAILABLE, """
                         port %s of %s for ZooKeeper's protocol %s: choose another first port with \

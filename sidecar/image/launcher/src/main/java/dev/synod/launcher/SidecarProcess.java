@@ -3,15 +3,14 @@ package dev.synod.launcher;
 import dev.synod.admin.port.AdminPort;
 import dev.synod.admin.v1.InitialMember;
 import dev.synod.admin.v1.MemberStatus;
+import dev.synod.node.PortBlock;
 import dev.synod.state.InitialState;
 import dev.synod.state.Level;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.net.BindException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -19,10 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -38,16 +34,12 @@ public final class SidecarProcess implements AutoCloseable {
     }
 
     private static final long PROBE_SECONDS = 60;
-    private static final int PORT_LEAST = 20_000;
-    private static final int PORT_MOST = 32_000;
-    /** The ports of all members. Those of a member that does not run are not in use, but not free either. */
-    private static final Set<Integer> CHOSEN = ConcurrentHashMap.newKeySet();
 
     private final Distribution distribution;
     private final Path folder;
     private final Credentials credentials;
     private final List<String> flags;
-    private final List<Integer> ports;
+    private final PortBlock block;
     private final AdminPort admin;
     private final UUID id = UUID.randomUUID();
 
@@ -68,34 +60,8 @@ public final class SidecarProcess implements AutoCloseable {
         this.folder = Files.createDirectories(folder);
         this.credentials = credentials;
         this.flags = flags;
-        ports = freePorts();
+        block = PortBlock.reserve();
         admin = credentials.adminPort(address(Port.ADMIN));
-    }
-
-    /**
-     * The ports are below those of outgoing connections, because such a connection could take a port before
-     * the member listens there.
-     */
-    private static List<Integer> freePorts() throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        try {
-            while (sockets.size() < Port.values().length) {
-                int port = ThreadLocalRandom.current().nextInt(PORT_LEAST, PORT_MOST);
-                if (!CHOSEN.add(port)) {
-                    continue;
-                }
-                try {
-                    sockets.add(new ServerSocket(port, 1, InetAddress.getLoopbackAddress()));
-                } catch (BindException e) {
-                    // Another process uses this port, so try the next one.
-                }
-            }
-            return sockets.stream().map(ServerSocket::getLocalPort).toList();
-        } finally {
-            for (ServerSocket socket : sockets) {
-                socket.close();
-            }
-        }
     }
 
     /** The settings that make a process an agent of these members. */
@@ -127,7 +93,7 @@ public final class SidecarProcess implements AutoCloseable {
 
     /** The number of one of its ports. */
     public int port(Port port) {
-        return ports.get(port.ordinal());
+        return block.ports().get(port.ordinal());
     }
 
     /** The address of one of its ports. */
@@ -373,5 +339,6 @@ public final class SidecarProcess implements AutoCloseable {
         if (current != null) {
             current.destroyForcibly();
         }
+        block.close();
     }
 }

@@ -1,6 +1,7 @@
 package dev.synod.cli.dev;
 
 import dev.synod.cli.dev.LocalCluster.LocalMember;
+import dev.synod.node.PortBlock;
 import dev.synod.testkit.link.LinkProxy;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -42,7 +43,7 @@ final class ProxiedCluster implements AutoCloseable {
         agent = new Supervised(9, "agent", JavaProgram.agent("processes", peers, agentPorts),
                 state.log("agent"), console);
         agent.start();
-        local.await("the agent", Duration.ofSeconds(30), () -> !Ports.isFree(agentPorts.api()));
+        local.await("the agent", Duration.ofSeconds(30), () -> !PortBlock.isFree(agentPorts.api()));
     }
 
     /**

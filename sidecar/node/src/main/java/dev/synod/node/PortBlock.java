@@ -1,0 +1,82 @@
+package dev.synod.node;
+
+import java.io.IOException;
+import java.net.BindException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Free TCP ports of loopback, for a process that starts later or starts again.
+ *
+ * <p>They are below the range from which the system serves outgoing connections and listeners on port 0. A
+ * UDP socket with the number of the first port shows all users of this class that the block is taken, also
+ * those in other processes.
+ */
+public final class PortBlock implements AutoCloseable {
+    private static final int FIRST = 20_000;
+    private static final int SIZE = 8;
+    private static final int BLOCKS = 1_250;
+
+    private final DatagramSocket marker;
+    private final List<Integer> ports;
+
+    private PortBlock(int first) throws IOException {
+        ports = IntStream.range(first, first + SIZE).boxed().toList();
+        marker = new DatagramSocket(first, InetAddress.getLoopbackAddress());
+    }
+
+    /** Reserves a block until it is closed. The caller must keep a reference to it. */
+    public static PortBlock reserve() throws IOException {
+        int start = ThreadLocalRandom.current().nextInt(BLOCKS);
+        for (int i = 0; i < BLOCKS; i++) {
+            PortBlock block = reserveAt(FIRST + (start + i) % BLOCKS * SIZE);
+            if (block != null) {
+                return block;
+            }
+        }
+        throw new BindException(
+                "the ports from %s to %s are in use".formatted(FIRST, FIRST + BLOCKS * SIZE - 1));
+    }
+
+    /** Reserves the block that begins with this port; null if it is taken, or if a port is in use. */
+    static @Nullable PortBlock reserveAt(int first) throws IOException {
+        try {
+            var block = new PortBlock(first);
+            if (block.ports.stream().allMatch(PortBlock::isFree)) {
+                return block;
+            }
+            block.close();
+            return null;
+        } catch (BindException e) {
+            return null;
+        }
+    }
+
+    /** Whether a program could listen on this port now. */
+    public static boolean isFree(int port) {
+        // A socket that listens would block a program that opens the port at this moment.
+        try (var probe = new Socket()) {
+            probe.setReuseAddress(true);
+            probe.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** Returns its eight ports. */
+    public List<Integer> ports() {
+        return ports;
+    }
+
+    @Override
+    public void close() {
+        marker.close();
+    }
+}
