@@ -99,6 +99,8 @@ public final class Ports implements AutoCloseable {
     private static final int IDLE_MIN = 8;
     private static final int IDLE_PART = 16;
     private static final int CLOSE_SECONDS = 2;
+    /** Attempts to find a port that is free on both addresses of localhost. */
+    private static final int ATTEMPTS_MAX = 50;
 
     private final Settings settings;
     private final EventLoopGroup loops;
@@ -253,7 +255,8 @@ public final class Ports implements AutoCloseable {
         }
     }
 
-    private void listen(Offers.TcpPort port) throws StartException {
+    /** Opens a port of a front end. For localhost, it has the same number on 127.0.0.1 and ::1. */
+    void listen(Offers.TcpPort port) throws StartException {
         Setting setting = port.address();
         InetSocketAddress address = address(setting);
         if (!settings.address(setting).host().equalsIgnoreCase("localhost") || !hasIpv6Loopback()) {
@@ -261,8 +264,19 @@ public final class Ports implements AutoCloseable {
             return;
         }
         // Some clients pick one of the addresses of localhost at random, and wait up to 1 s if it is refused.
-        listen(setting, port.listen().apply(new InetSocketAddress(NetUtil.LOCALHOST6, address.getPort())));
-        listen(setting, port.listen().apply(new InetSocketAddress(NetUtil.LOCALHOST4, port(setting))));
+        for (int attempt = 1;; attempt++) {
+            listen(setting,
+                    port.listen().apply(new InetSocketAddress(NetUtil.LOCALHOST6, address.getPort())));
+            ChannelFuture ipv4 =
+                    port.listen().apply(new InetSocketAddress(NetUtil.LOCALHOST4, port(setting)));
+            if (ipv4.awaitUninterruptibly().isSuccess() || address.getPort() != 0
+                    || attempt == ATTEMPTS_MAX) {
+                listen(setting, ipv4);
+                return;
+            }
+            // The system chose a port that is free on ::1 only.
+            channels.removeLast().close().awaitUninterruptibly();
+        }
     }
 
     /** Opens the port of the gate. The caller closes it with the campaign. */

@@ -20,7 +20,7 @@ public final class Offers {
     /** Serves the native API over gRPC, on a port or on a Unix socket. */
     public record GrpcPort(Setting address) implements Port {}
 
-    /** Serves another protocol. {@code listen} is called once for each address of the host. */
+    /** Serves another protocol. {@code listen} is called at least once for each address of the host. */
     public record TcpPort(Setting address, Function<InetSocketAddress, ChannelFuture> listen)
             implements Port {}
 
