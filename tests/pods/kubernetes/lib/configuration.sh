@@ -42,7 +42,7 @@ claim_home() {
     fi
 }
 
-# Chooses a free port for each server when the cluster starts, below the range that the kernel uses for clients.
+# Chooses a free port for each server when the cluster starts, below the ranges of PortBlock and of the kernel.
 draw_ports() {
     [[ ! -s $home/ports ]] || return 0
     local name candidate taken=' ' hexadecimal
@@ -50,7 +50,7 @@ draw_ports() {
         taken+="$((16#$hexadecimal)) "
     done
     for name in etcd etcd-peer apiserver controller-manager scheduler; do
-        until candidate=$((20000 + RANDOM % 10000)) && [[ $taken != *" $candidate "* ]]; do :; done
+        until candidate=$((12000 + RANDOM % 8000)) && [[ $taken != *" $candidate "* ]]; do :; done
         taken+="$candidate "
         echo "$name $candidate"
     done >"$home/ports.new"

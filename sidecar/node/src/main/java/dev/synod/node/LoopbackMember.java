@@ -60,7 +60,7 @@ public final class LoopbackMember implements AutoCloseable {
             return PortBlock.reserve();
         } catch (IOException e) {
             throw new StartException(ExitCode.UNAVAILABLE,
-                    "no free port on loopback: " + e.getMessage() + "; close the members of earlier tests",
+                    "no free port on loopback: " + e.getMessage() + "; free or allow some of them",
                     e);
         }
     }

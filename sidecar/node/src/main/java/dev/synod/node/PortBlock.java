@@ -14,9 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Free TCP ports of loopback, for a process that starts later or starts again.
  *
- * <p>They are below the range from which the system serves outgoing connections and listeners on port 0. A
- * UDP socket with the number of the first port shows all users of this class that the block is taken, also
- * those in other processes.
+ * <p>The ports are below the ephemeral range. A UDP socket on the first port marks the block as reserved,
+ * also for other processes.
  */
 public final class PortBlock implements AutoCloseable {
     private static final int FIRST = 20_000;
@@ -31,7 +30,7 @@ public final class PortBlock implements AutoCloseable {
         marker = new DatagramSocket(first, InetAddress.getLoopbackAddress());
     }
 
-    /** Reserves a block until it is closed. The caller must keep a reference to it. */
+    /** Reserves a block until it is closed. Keep a reference, or the garbage collector closes it. */
     public static PortBlock reserve() throws IOException {
         int start = ThreadLocalRandom.current().nextInt(BLOCKS);
         for (int i = 0; i < BLOCKS; i++) {
@@ -41,7 +40,8 @@ public final class PortBlock implements AutoCloseable {
             }
         }
         throw new BindException(
-                "the ports from %s to %s are in use".formatted(FIRST, FIRST + BLOCKS * SIZE - 1));
+                "the TCP or UDP ports from %s to %s are in use or forbidden".formatted(FIRST,
+                        FIRST + BLOCKS * SIZE - 1));
     }
 
     /** Reserves the block that begins with this port; null if it is taken, or if a port is in use. */
@@ -60,7 +60,7 @@ public final class PortBlock implements AutoCloseable {
 
     /** Whether a program could listen on this port now. */
     public static boolean isFree(int port) {
-        // A socket that listens would block a program that opens the port at this moment.
+        // Without listening, so that on Linux a program can open the port at the same moment.
         try (var probe = new Socket()) {
             probe.setReuseAddress(true);
             probe.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));

@@ -74,7 +74,7 @@ final class PortsTest {
     }
 
     @Test
-    void aFixedPortIsRefused() throws Exception {
+    void aFixedPortInUseIsRefusedWithoutARetry() throws Exception {
         try (PortBlock block = PortBlock.reserve()) {
             int port = block.ports().getFirst();
 

@@ -3,6 +3,7 @@ package dev.synod.node.leader;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.node.PortBlock;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -12,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,7 +23,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class ApplicationCheckTest {
     private static final long PATIENCE_MILLIS = 60_000;
 
-    private final ServerSocket server = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
+    @AutoClose private final PortBlock block = PortBlock.reserve();
+    private final ServerSocket server =
+            new ServerSocket(block.ports().getFirst(), 10, InetAddress.getLoopbackAddress());
     private final InetSocketAddress address = (InetSocketAddress) server.getLocalSocketAddress();
 
     ApplicationCheckTest() throws IOException {}

@@ -3,6 +3,7 @@ package dev.synod.node.leader;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.synod.node.PortBlock;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -16,6 +17,7 @@ import java.util.Random;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -26,13 +28,15 @@ final class TcpGateTest {
 
     private final AtomicBoolean leads = new AtomicBoolean(true);
     private final List<Socket> sockets = new ArrayList<>();
+    @AutoClose private PortBlock block;
     private ServerSocket application;
     private TcpGate gate;
     private Thread thread;
 
     @BeforeEach
     void start() throws IOException {
-        application = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
+        block = PortBlock.reserve();
+        application = new ServerSocket(block.ports().getFirst(), 10, InetAddress.getLoopbackAddress());
         application.setSoTimeout(PATIENCE_MILLIS);
         open(Duration.ofHours(1));
     }

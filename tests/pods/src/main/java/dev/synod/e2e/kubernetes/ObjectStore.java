@@ -2,10 +2,10 @@ package dev.synod.e2e.kubernetes;
 
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import dev.synod.node.PortBlock;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +21,8 @@ public final class ObjectStore implements AutoCloseable {
     private final String secret = UUID.randomUUID().toString();
     private final Path folder;
     private final InetAddress address;
-    private final int port;
+    private final PortBlock block = PortBlock.reserve();
+    private final int port = block.ports().getFirst();
     private volatile @Nullable Process process;
 
     /** Starts the server with the bucket {@code backups}. Skips the scenario if pods could not reach it. */
@@ -31,9 +32,6 @@ public final class ObjectStore implements AutoCloseable {
                 .getItems().getFirst().getStatus().getAddresses().stream()
                 .filter(it -> it.getType().equals("InternalIP")).findAny().orElseThrow().getAddress());
         assumeThat(NetworkInterface.getByInetAddress(address)).as("a node on this machine").isNotNull();
-        try (ServerSocket free = new ServerSocket(0, 1, address)) {
-            port = free.getLocalPort();
-        }
         folder = Files.createTempDirectory(stage.traces(), "s3-");
         Files.createDirectories(object(""));
         Runtime.getRuntime().addShutdownHook(new Thread(this::close, "s3-end"));
