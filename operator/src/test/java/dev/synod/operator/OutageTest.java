@@ -4,18 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.synod.crd.CoordinationCluster;
+import dev.synod.node.PortBlock;
 import dev.synod.operator.act.ScriptedApi;
 import dev.synod.operator.model.Clusters;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.StandardSocketOptions;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -43,15 +40,13 @@ final class OutageTest {
     private final ScriptedApi api = new ScriptedApi();
     private final List<String> ends = new CopyOnWriteArrayList<>();
     private final HttpClient http = HttpClient.newHttpClient();
-    /** Keeps the port for the operator, which may listen on it because this socket does not. */
-    private SocketChannel reserved;
+    private PortBlock block;
     private int port;
 
     @BeforeEach
     void start() throws IOException {
-        reserved = SocketChannel.open().setOption(StandardSocketOptions.SO_REUSEADDR, true)
-                .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-        port = reserved.socket().getLocalPort();
+        block = PortBlock.reserve();
+        port = block.ports().getFirst();
         create("first");
     }
 
@@ -59,7 +54,7 @@ final class OutageTest {
     void stop() throws IOException {
         http.close();
         api.close();
-        reserved.close();
+        block.close();
     }
 
     @Test

@@ -15,14 +15,11 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.net.StandardSocketOptions;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,7 +28,6 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -46,27 +42,18 @@ final class ProgramTest {
     @TempDir Path folder;
 
     private final List<Process> processes = new ArrayList<>();
-    /** Keep the ports for the processes, which may listen on them because these sockets do not. */
-    private final List<SocketChannel> reserved = new ArrayList<>();
+    private final PortBlock block = PortBlock.reserve();
+
+    ProgramTest() throws IOException {}
 
     @AfterEach
-    void endAll() throws IOException {
+    void endAll() {
         processes.forEach(Process::destroyForcibly);
-        for (SocketChannel each : reserved) {
-            each.close();
-        }
-    }
-
-    @BeforeEach
-    void reservePorts() throws IOException {
-        for (int i = 0; i < 6; i++) {
-            reserved.add(SocketChannel.open().setOption(StandardSocketOptions.SO_REUSEADDR, true)
-                    .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)));
-        }
+        block.close();
     }
 
     private int port(int index) {
-        return reserved.get(index).socket().getLocalPort();
+        return block.ports().get(index);
     }
 
     private Process start(String... more) throws IOException {
