@@ -15,8 +15,9 @@ public final class Floods {
     private static final int STATE_MIB = Integer.getInteger("floods.stateMib", 16);
     /** By default, about 2,000 values fill a state of any size. */
     private static final int VALUE_BYTES = Integer.getInteger("floods.valueBytes", STATE_MIB * 512);
-    private static final List<Flood> ALL = Stream.of(ConnectionFloods.all(), WaitFloods.all(),
-            ValueFloods.all(), ValueFloods.filling(), List.of(FullState.flood(VALUE_BYTES)))
+    private static final List<Flood> ALL = Stream
+            .of(ConnectionFloods.all(), WaitFloods.all(), OpenCallFloods.all(),
+                    ValueFloods.all(), ValueFloods.filling(), List.of(FullState.flood(VALUE_BYTES)))
             .flatMap(List::stream).toList();
     /** How long the members are observed after a flood, because its effects may still end them. */
     private static final long AFTER_SECONDS = 2;

@@ -32,6 +32,9 @@ public record CallLimits(
     /** The limit for the other calls of one connection, which are short. */
     private static final int SHORT_CALLS_MAX = 1_024;
 
+    /** The limit for the reflection service, whose unread answers are not counted. */
+    static final int REFLECTION_CALLS_MAX = 128;
+
     /** The heap for answers, watches, holds and requests at the ports for applications. */
     public static final int HEAP_BYTES = 12 << 20;
 
@@ -53,6 +56,11 @@ public record CallLimits(
     /** Maximum number of connections of agents with an open call, beside those of applications. */
     public int agentsMax() {
         return 2 * connectionsMax;
+    }
+
+    /** Maximum number of open calls of the health service: a watch and a check for each connection. */
+    int healthCallsMax() {
+        return 2 * (connectionsMax + agentsMax());
     }
 
     /**

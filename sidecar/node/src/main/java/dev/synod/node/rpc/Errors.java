@@ -17,6 +17,7 @@ import dev.synod.state.SessionKey;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,10 @@ public final class Errors {
      * client reports a transport error. The list is sent in Base64, and the message is sent twice.
      */
     private static final int VIOLATIONS_BYTES_MAX = 3_000;
+    /** Maximum size of a message. One of its two copies takes three bytes for each byte that is not ASCII. */
+    private static final int TEXT_BYTES_MAX = 1_500;
+    /** The characters that remain at each end of a longer message. One takes up to four bytes. */
+    private static final int TEXT_END_LENGTH = 180;
 
     private Errors() {}
 
@@ -349,11 +354,18 @@ public final class Errors {
     }
 
     /** The limit of open calls is reached. */
-    static StatusRuntimeException tooManyCalls(int bound) {
+    static StatusRuntimeException tooManyCalls(String what, int bound) {
         return new Problem(new Row(Status.Code.RESOURCE_EXHAUSTED, ErrorReason.ERROR_REASON_OVERLOADED),
-                "this sidecar has %s open calls, which is the maximum for all connections; wait and try again"
-                        .formatted(bound))
+                "this sidecar has %s open %s, which is the maximum for all connections; wait and try again"
+                        .formatted(bound, what))
                 .with("current", Integer.toString(bound)).retryable().raise();
+    }
+
+    /** A request to the health or the reflection service is too large. */
+    static StatusRuntimeException requestTooLarge(String service, int bound) {
+        return invalid(ErrorReason.ERROR_REASON_REQUEST_TOO_LARGE, List.of(violation("",
+                "a request to the %s service may have at most %s bytes; check the name in it"
+                        .formatted(service, bound))));
     }
 
     /** There is no memory for another hold. */
@@ -482,9 +494,19 @@ public final class Errors {
         private final ErrorInfo.Builder info;
 
         Problem(Row row, String text) {
-            status = com.google.rpc.Status.newBuilder().setCode(row.code().value()).setMessage(text);
+            status = com.google.rpc.Status.newBuilder().setCode(row.code().value())
+                    .setMessage(shortened(text));
             info = ErrorInfo.newBuilder().setDomain(DOMAIN)
                     .setReason(row.reason().name().substring(PREFIX.length()));
+        }
+
+        /** Removes the middle of a long message, because its end says what to do. */
+        private static String shortened(String text) {
+            if (text.getBytes(StandardCharsets.UTF_8).length <= TEXT_BYTES_MAX) {
+                return text;
+            }
+            return text.substring(0, text.offsetByCodePoints(0, TEXT_END_LENGTH)) + "…"
+                    + text.substring(text.offsetByCodePoints(text.length(), -TEXT_END_LENGTH));
         }
 
         Problem with(String key, String value) {

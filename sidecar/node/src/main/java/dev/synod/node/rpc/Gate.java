@@ -5,12 +5,12 @@ import dev.synod.node.access.AuditLog;
 import dev.synod.node.access.CallCheck;
 import dev.synod.node.access.Caller;
 import dev.synod.node.core.ByteBudget;
-import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.StatusRuntimeException;
+import io.grpc.health.v1.HealthGrpc;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -42,6 +42,8 @@ final class Gate {
     private final ByteBudget answers;
     private final Backlog backlog;
     private final PartialRequests requests;
+    private final PublicCalls health;
+    private final PublicCalls reflection = new PublicCalls("reflection", CallLimits.REFLECTION_CALLS_MAX);
     private final RefusedCalls refused = new RefusedCalls();
     /** The kind and check of each method, so that they are not looked up by name for each call. */
     private final IdentityHashMap<MethodDescriptor<?, ?>, Entry> methods = new IdentityHashMap<>();
@@ -67,6 +69,7 @@ final class Gate {
         this.answers = OpenCall.budget(limits.answerBytesMax());
         this.backlog = new Backlog(limits);
         this.requests = new PartialRequests(limits.requestBytesMax(), eventLoop);
+        this.health = new PublicCalls("health", limits.healthCallsMax());
     }
 
     /** The connection of a call that has not been accepted yet. */
@@ -86,9 +89,7 @@ final class Gate {
         Entry method = methods.computeIfAbsent(call.getMethodDescriptor(), this::entry);
         CallKind kind = method.kind;
         if (kind == CallKind.PUBLIC) {
-            enter(connection);
-            PartialRequests.onRefused(() -> refuse(call, caller, Errors.tooManyRequests()));
-            return new Counted<>(next.startCall(call, headers), connection);
+            return enterPublic(call, headers, next, connection, caller);
         }
         StatusRuntimeException wrong = wrong(kind, connection);
         if (wrong != null) {
@@ -100,6 +101,21 @@ final class Gate {
                 new Authorization(caller, method.check, audit, refused), next);
         open.add(opened);
         return opened.begin(headers);
+    }
+
+    private <Q, R> ServerCall.Listener<Q> enterPublic(ServerCall<Q, R> call, Metadata headers,
+            ServerCallHandler<Q, R> next, Connection connection, Caller caller) {
+        PublicCalls calls =
+                HealthGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())
+                        ? health
+                        : reflection;
+        StatusRuntimeException full = calls.refusal();
+        if (full != null) {
+            return refuse(call, caller, full);
+        }
+        enter(connection);
+        return calls.begin(next.startCall(call, headers), why -> refuse(call, caller, why),
+                () -> leave(connection));
     }
 
     private Entry entry(MethodDescriptor<?, ?> descriptor) {
@@ -123,28 +139,6 @@ final class Gate {
         }
     }
 
-    /** A call of the health or reflection service. It only counts as a call of its connection. */
-    private final class Counted<Q> extends SimpleForwardingServerCallListener<Q> {
-        private final Connection connection;
-
-        Counted(ServerCall.Listener<Q> handler, Connection connection) {
-            super(handler);
-            this.connection = connection;
-        }
-
-        @Override
-        public void onCancel() {
-            leave(connection);
-            super.onCancel();
-        }
-
-        @Override
-        public void onComplete() {
-            leave(connection);
-            super.onComplete();
-        }
-    }
-
     /** The reason why a call is refused; null if it is accepted. */
     private @Nullable StatusRuntimeException wrong(CallKind kind, Connection connection) {
         if (draining && kind != CallKind.RELEASE) {
@@ -153,7 +147,7 @@ final class Gate {
         // Calls that free something or keep a session alive are still accepted when others are refused.
         int callsMax = limits.callsMax() + (kind.isCommand() ? limits.callsMax() / 8 : 0);
         if (open.size() >= callsMax && kind != CallKind.SESSION) {
-            return Errors.tooManyCalls(callsMax);
+            return Errors.tooManyCalls("calls", callsMax);
         }
         return connection.wrong(kind);
     }

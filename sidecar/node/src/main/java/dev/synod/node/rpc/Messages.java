@@ -2,9 +2,14 @@ package dev.synod.node.rpc;
 
 import com.google.protobuf.MessageLite;
 
-/** The sizes of answers, which are messages in a member and encoded bytes in an agent. */
+/** The sizes of requests and answers, which are messages in a member and encoded bytes in an agent. */
 final class Messages {
     private Messages() {}
+
+    /** Whether a request is larger than this. One that could not be decoded has no size. */
+    static boolean exceeds(Object request, int bytesMax) {
+        return (request instanceof MessageLite || request instanceof byte[]) && bytes(request) > bytesMax;
+    }
 
     static int bytes(Object message) {
         return switch (message) {

@@ -38,6 +38,8 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private static final int SMALL_BYTES_MAX = 4_096;
     /** The part of the memory that is reserved for small answers. */
     private static final int RESERVE_PART = 8;
+    /** A read with a larger request is not repeated, because kept requests are not counted. */
+    private static final int REPEATED_BYTES_MAX = 2_048;
 
     private final Gate gate;
     private final ByteBudget answers;
@@ -47,6 +49,7 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private final Authorization authorization;
     private final ServerCallHandler<Q, R> handler;
     private final @Nullable CancellableContext context = PartialRequests.contextOfCall();
+    private final Runnable delivered;
     private ServerCall.Listener<Q> listener = new ServerCall.Listener<>() {};
     /** Starts the handler again, to repeat a read. */
     private @Nullable Runnable restart;
@@ -86,7 +89,7 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         if (kind.usesBudget() && !isUnary()) {
             call.setOnReadyThreshold(READY_BYTES);
         }
-        PartialRequests.onRefused(() -> giveUp(Errors.tooManyRequests()));
+        delivered = PartialRequests.onRefused(() -> giveUp(Errors.tooManyRequests()));
     }
 
     /** The budget for the unsent answers of all connections. */
@@ -368,12 +371,13 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
 
         @Override
         public void onMessage(Q message) {
+            delivered.run();
             StatusRuntimeException denial = over ? null : authorization.denial(message);
             if (denial != null) {
                 giveUp(denial);
                 return;
             }
-            if (kind.isRead()) {
+            if (kind.isRead() && !Messages.exceeds(message, REPEATED_BYTES_MAX)) {
                 request = message;
             }
             run(() -> super.onMessage(message));

@@ -1,6 +1,5 @@
 package dev.synod.node.rpc;
 
-import dev.synod.node.core.ByteBudget;
 import io.grpc.Context;
 import io.grpc.Context.CancellableContext;
 import io.grpc.Metadata;
@@ -17,21 +16,24 @@ import org.jspecify.annotations.Nullable;
  * <p>Call it on the event loop.
  */
 final class PartialRequests extends ServerStreamTracer.Factory {
-    /** Requests up to this size are never refused, because they arrive at once. */
-    private static final int SMALL_BYTES_MAX = 65_536;
+    /** Requests up to this size, such as heartbeats and releases, are never refused. */
+    private static final int SMALL_BYTES_MAX = 1_024;
+    /** Requests up to this size may use twice the memory, so that large ones are refused first. */
+    private static final int MEDIUM_BYTES_MAX = 65_536;
 
     private static final Context.Key<Arriving> ARRIVING = Context.key("synod-arriving-request");
 
-    private final ByteBudget budget;
+    private final long bytesMax;
     private final Executor eventLoop;
+    private long bytes;
 
     PartialRequests(int bytesMax, Executor eventLoop) {
-        this.budget = ByteBudget.of(bytesMax);
+        this.bytesMax = bytesMax;
         this.eventLoop = eventLoop;
     }
 
     long bytes() {
-        return budget.bytes();
+        return bytes;
     }
 
     @Override
@@ -40,14 +42,24 @@ final class PartialRequests extends ServerStreamTracer.Factory {
     }
 
     /**
-     * Runs {@code refuse} when the request of the current call finds no memory. It never runs after the whole
-     * request has arrived, because the request may have been applied by then.
+     * Runs {@code refuse} when the request of the current call finds no memory.
+     *
+     * @return what the call must run with each request, before it applies it. That request is then no longer
+     *     refused or counted. gRPC keeps even a whole request until the client has ended its side of the
+     *     call.
      */
-    static void onRefused(Runnable refuse) {
+    static Runnable onRefused(Runnable refuse) {
         Arriving request = ARRIVING.get();
-        if (request != null) {
-            request.refuse = refuse;
+        if (request == null) {
+            return () -> {};
         }
+        request.refuse = refuse;
+        return request::delivered;
+    }
+
+    private boolean hasMemoryFor(long requestBytes) {
+        return requestBytes <= SMALL_BYTES_MAX
+                || bytes <= (requestBytes <= MEDIUM_BYTES_MAX ? 2 * bytesMax : bytesMax);
     }
 
     /**
@@ -72,7 +84,7 @@ final class PartialRequests extends ServerStreamTracer.Factory {
 
     /** The request of one call. */
     private final class Arriving extends ServerStreamTracer {
-        private final ByteBudget.Share arrived = new ByteBudget.Share();
+        private long arrivedBytes;
         private boolean refused;
         private @Nullable Runnable refuse;
         private @Nullable CancellableContext context;
@@ -94,11 +106,12 @@ final class PartialRequests extends ServerStreamTracer.Factory {
             if (refused) {
                 return;
             }
-            budget.take(arrived, more);
+            arrivedBytes += more;
+            bytes += more;
             Runnable refusal = refuse;
-            if (budget.isExceeded() && arrived.bytes() > SMALL_BYTES_MAX && refusal != null) {
+            if (!hasMemoryFor(arrivedBytes) && refusal != null) {
                 refused = true;
-                whole(); // so that other requests need not be refused as well
+                giveBack(); // so that other requests need not be refused as well
                 eventLoop.execute(() -> { // later, because gRPC is about to read the received bytes
                     if (refused) {
                         refusal.run();
@@ -109,17 +122,24 @@ final class PartialRequests extends ServerStreamTracer.Factory {
 
         @Override
         public void inboundMessageRead(int number, long wireBytes, long messageBytes) {
-            refused = false; // these were the last bytes, and the handler has the request now
-            whole();
+            if (refuse == null) { // a call that does not pass the gate, such as the link of a member
+                giveBack();
+            }
+        }
+
+        void delivered() {
+            refused = false;
+            giveBack();
         }
 
         @Override
         public void streamClosed(Status status) {
-            whole();
+            giveBack();
         }
 
-        private void whole() {
-            budget.giveBack(arrived, arrived.bytes());
+        private void giveBack() {
+            bytes -= arrivedBytes;
+            arrivedBytes = 0;
         }
     }
 }

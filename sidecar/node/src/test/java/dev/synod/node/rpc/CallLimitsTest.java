@@ -221,8 +221,8 @@ class CallLimitsTest {
                 .newStub(served.channel).check(
                         HealthCheckRequest.newBuilder().setService("x".repeat(LARGE)).build(), received));
 
-        assertThat(checks.stream().map(check -> check.error().getMessage()))
-                .anyMatch(text -> text.contains("too many large requests"));
+        assertThat(checks.stream().map(check -> Shown.of(check.error()).reason()))
+                .contains("OVERLOADED").isSubsetOf("OVERLOADED", "REQUEST_TOO_LARGE");
         HealthGrpc.newBlockingStub(served.channel).check(HealthCheckRequest.getDefaultInstance());
     }
 }

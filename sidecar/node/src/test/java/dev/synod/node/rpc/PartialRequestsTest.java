@@ -15,10 +15,12 @@ final class PartialRequestsTest {
     private final Queue<Runnable> eventLoop = new ArrayDeque<>();
     private final PartialRequests requests = new PartialRequests(LARGE, eventLoop::add);
     private int refused;
+    /** Delivers the request of the last call. */
+    private Runnable deliver;
 
     private ServerStreamTracer call() {
         ServerStreamTracer tracer = requests.newServerStreamTracer("service/method", new Metadata());
-        tracer.filterContext(Context.ROOT).run(() -> PartialRequests.onRefused(() -> refused++));
+        tracer.filterContext(Context.ROOT).run(() -> deliver = PartialRequests.onRefused(() -> refused++));
         return tracer;
     }
 
@@ -42,9 +44,34 @@ final class PartialRequestsTest {
         ServerStreamTracer call = call();
         call.inboundWireSize(LARGE + 1);
         call.inboundMessageRead(0, LARGE + 1, LARGE);
+        deliver.run();
         runEventLoop();
 
         assertThat(refused).isZero();
         assertThat(requests.bytes()).isZero();
+    }
+
+    @Test
+    void aWholeRequestCountsUntilItIsDelivered() {
+        ServerStreamTracer call = call();
+        call.inboundWireSize(LARGE);
+        call.inboundMessageRead(0, LARGE, LARGE);
+        assertThat(requests.bytes()).isEqualTo(LARGE);
+
+        deliver.run();
+
+        assertThat(requests.bytes()).isZero();
+    }
+
+    @Test
+    void mediumRequestsGetTwiceTheSpaceAndSmallOnesAreNeverRefused() {
+        for (int i = 0; i < 5; i++) {
+            call().inboundWireSize(LARGE / 2);
+        }
+        call().inboundWireSize(1_000);
+        runEventLoop();
+
+        assertThat(refused).isEqualTo(1);
+        assertThat(requests.bytes()).isEqualTo(2 * LARGE + 1_000);
     }
 }

@@ -99,6 +99,16 @@ final class AccessTest {
     }
 
     @Test
+    void aDenialOfVeryLongNamesStillReachesTheClient() {
+        String text = "語".repeat(300);
+        var bounds = KeyRange.Bounds.newBuilder().setFrom(text).setEnd(text);
+
+        assertDenied(() -> values("app").deleteRange(DeleteRangeRequest.newBuilder().setNamespace(text)
+                .setRange(KeyRange.newBuilder().setBounds(bounds)).build()), "may not write 語",
+                "--access-file");
+    }
+
+    @Test
     void aDenialNamesTheMissingRightAndTheClientsRights() {
         assertThat(values("app").putValue(put("config/level")).getRevision()).isPositive();
         assertDenied(() -> values("app").putValue(put("flags/new")), name + " may not write",
