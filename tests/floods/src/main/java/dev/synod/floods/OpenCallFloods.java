@@ -31,7 +31,8 @@ final class OpenCallFloods {
 
     static List<Flood> all() {
         return List.of(
-                new Flood("public", "6,200 open calls of health and reflection", OpenCallFloods::publicCalls),
+                new Flood("public", "12,200 unread calls of health and reflection",
+                        OpenCallFloods::publicCalls),
                 new Flood("padded", "400 unread calls with unknown fields of 1 MB", OpenCallFloods::padded),
                 new Flood("unfinished", "1,200 writes whose requests never end", OpenCallFloods::unfinished));
     }
@@ -39,6 +40,8 @@ final class OpenCallFloods {
     private static void publicCalls(Members members, Tally tally) throws InterruptedException {
         var health = HealthCheckRequest.newBuilder().setService("x".repeat(LARGE)).build();
         repeat(members, 1, calls -> start(calls, tally, HealthGrpc.getWatchMethod(), health).halfClose());
+        var small = HealthCheckRequest.newBuilder().setService("x".repeat(1_000)).build();
+        repeat(members, 30, calls -> start(calls, tally, HealthGrpc.getWatchMethod(), small).halfClose());
         var symbol =
                 ServerReflectionRequest.newBuilder().setFileContainingSymbol(ValueServiceGrpc.SERVICE_NAME)
                         .build();

@@ -2,10 +2,7 @@ package dev.synod.node.agent;
 
 import com.google.protobuf.Message;
 import dev.synod.coordination.v1.LockServiceGrpc;
-import dev.synod.member.Answer;
-import dev.synod.member.Failure;
 import dev.synod.node.rpc.Backlog;
-import dev.synod.node.rpc.Errors;
 import dev.synod.node.rpc.Feed;
 import dev.synod.node.rpc.Uncaught;
 import dev.synod.node.rpc.Viewer;
@@ -57,7 +54,6 @@ final class Forwarding {
     private final CoreDriver driver;
     private final Supplier<Viewer> application;
     private final Backlog backlog;
-    private final HeldRequests requests = new HeldRequests();
     private final CallWindow window = new CallWindow();
     private final StreamAnswers.Copies copies = new StreamAnswers.Copies();
 
@@ -125,11 +121,6 @@ final class Forwarding {
         private void forward(ServerCall<byte[], byte[]> call, byte[] request,
                 StreamObserver<byte[]> answers) {
             var out = (ServerCallStreamObserver<byte[]>) answers;
-            Runnable release = requests.hold(request.length);
-            if (release == null) {
-                out.onError(Errors.failed(new Answer.Failed(Failure.BUSY, false, null, 0)));
-                return;
-            }
             var ended = new CompletableFuture<Boolean>();
             ServerCall<byte[], byte[]> app;
             if (method.descriptor().getType() == MethodType.UNARY) {
@@ -137,13 +128,10 @@ final class Forwarding {
                 app = new UnaryAnswer(call, () -> ended.complete(true));
             } else {
                 var feed = new Feed<>(out, backlog, () -> ended.complete(true));
-                app = new StreamAnswers(call, feed, parser, copies, release);
+                app = new StreamAnswers(call, feed, parser, copies);
             }
             var forwarded = new ForwardedCall(driver, app, method, application.get());
-            Uncaught.then(ended, over -> {
-                release.run();
-                forwarded.onCancel();
-            });
+            Uncaught.then(ended, over -> forwarded.onCancel());
             forwarded.onMessage(request);
             Runnable start = forwarded::onHalfClose;
             if (isShort) {

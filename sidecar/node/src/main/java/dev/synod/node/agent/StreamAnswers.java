@@ -67,20 +67,14 @@ final class StreamAnswers extends SimpleForwardingServerCall<byte[], byte[]> {
     private final Feed<byte[]> feed;
     private final Function<byte[], Message> parser;
     private final Copies copies;
-    private final Runnable answered;
 
-    /**
-     * Passes messages to {@code feed}, which writes to {@code call}.
-     *
-     * @param answered runs with each message
-     */
+    /** Passes messages to {@code feed}, which writes to {@code call}. */
     StreamAnswers(ServerCall<byte[], byte[]> call, Feed<byte[]> feed, Function<byte[], Message> parser,
-            Copies copies, Runnable answered) {
+            Copies copies) {
         super(call);
         this.feed = feed;
         this.parser = parser;
         this.copies = copies;
-        this.answered = answered;
     }
 
     @Override
@@ -93,7 +87,6 @@ final class StreamAnswers extends SimpleForwardingServerCall<byte[], byte[]> {
 
     @Override
     public void sendMessage(byte[] message) {
-        answered.run();
         Summary summary = Summary.of(parser.apply(message));
         if (summary.events == 0) {
             feed.addIfIdle(message, summary.revision);

@@ -13,7 +13,7 @@ import java.time.Duration;
  * @param backlogEventsMax unsent events of one stream
  * @param backlogBytesMax unsent bytes of one stream
  * @param backlogSumBytesMax unsent bytes of all streams; a message for several streams counts once
- * @param requestBytesMax bytes of partly received requests of all connections
+ * @param requestBytesMax bytes of unfinished requests of all connections; see {@link PartialRequests}
  * @param answerBytesMax bytes of unsent answers of all connections
  * @param unreadMax how long a client may read nothing of its answers while other clients wait for the memory
  */
@@ -31,9 +31,6 @@ public record CallLimits(
         Duration unreadMax) {
     /** The limit for the other calls of one connection, which are short. */
     private static final int SHORT_CALLS_MAX = 1_024;
-
-    /** The limit for the reflection service, whose unread answers are not counted. */
-    static final int REFLECTION_CALLS_MAX = 128;
 
     /** The heap for answers, watches, holds and requests at the ports for applications. */
     public static final int HEAP_BYTES = 12 << 20;
@@ -56,11 +53,6 @@ public record CallLimits(
     /** Maximum number of connections of agents with an open call, beside those of applications. */
     public int agentsMax() {
         return 2 * connectionsMax;
-    }
-
-    /** Maximum number of open calls of the health service: a watch and a check for each connection. */
-    int healthCallsMax() {
-        return 2 * (connectionsMax + agentsMax());
     }
 
     /**

@@ -37,9 +37,9 @@ public final class Errors {
      * client reports a transport error. The list is sent in Base64, and the message is sent twice.
      */
     private static final int VIOLATIONS_BYTES_MAX = 3_000;
-    /** Maximum size of a message. One of its two copies takes three bytes for each byte that is not ASCII. */
+    /** Maximum size of a message. In the trailer grpc-message, each byte outside ASCII takes three. */
     private static final int TEXT_BYTES_MAX = 1_500;
-    /** The characters that remain at each end of a longer message. One takes up to four bytes. */
+    /** How many characters, of up to four bytes each, remain at each end of a longer message. */
     private static final int TEXT_END_LENGTH = 180;
 
     private Errors() {}
@@ -362,10 +362,10 @@ public final class Errors {
     }
 
     /** A request to the health or the reflection service is too large. */
-    static StatusRuntimeException requestTooLarge(String service, int bound) {
+    static StatusRuntimeException requestTooLarge(String method, int bound) {
         return invalid(ErrorReason.ERROR_REASON_REQUEST_TOO_LARGE, List.of(violation("",
-                "a request to the %s service may have at most %s bytes; check the name in it"
-                        .formatted(service, bound))));
+                "a request of %s may have at most %s bytes; check the name in it"
+                        .formatted(method, bound))));
     }
 
     /** There is no memory for another hold. */
@@ -382,6 +382,14 @@ public final class Errors {
                 this sidecar is receiving too many large requests at the same time; nothing was changed; \
                 try again with fewer requests at a time""")
                 .retryable().raise();
+    }
+
+    /** The same for a stream of requests, whose earlier requests may have taken effect. */
+    static StatusRuntimeException tooManyRequestsForStream() {
+        return new Problem(new Row(Status.Code.RESOURCE_EXHAUSTED, ErrorReason.ERROR_REASON_OVERLOADED), """
+                this sidecar is receiving too many large requests at the same time; earlier requests of this \
+                stream may have been applied: repeat them only with the same request ids""")
+                .with("maybe_applied", "true").retryable().raise();
     }
 
     /** The answer must wait for unread answers, and too many answers are waiting already. */

@@ -10,7 +10,6 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.StatusRuntimeException;
-import io.grpc.health.v1.HealthGrpc;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -42,8 +41,8 @@ final class Gate {
     private final ByteBudget answers;
     private final Backlog backlog;
     private final PartialRequests requests;
-    private final PublicCalls health;
-    private final PublicCalls reflection = new PublicCalls("reflection", CallLimits.REFLECTION_CALLS_MAX);
+    private final HeldRequests held = new HeldRequests();
+    private final PublicCalls publicCalls = new PublicCalls();
     private final RefusedCalls refused = new RefusedCalls();
     /** The kind and check of each method, so that they are not looked up by name for each call. */
     private final IdentityHashMap<MethodDescriptor<?, ?>, Entry> methods = new IdentityHashMap<>();
@@ -69,7 +68,6 @@ final class Gate {
         this.answers = OpenCall.budget(limits.answerBytesMax());
         this.backlog = new Backlog(limits);
         this.requests = new PartialRequests(limits.requestBytesMax(), eventLoop);
-        this.health = new PublicCalls("health", limits.healthCallsMax());
     }
 
     /** The connection of a call that has not been accepted yet. */
@@ -105,16 +103,15 @@ final class Gate {
 
     private <Q, R> ServerCall.Listener<Q> enterPublic(ServerCall<Q, R> call, Metadata headers,
             ServerCallHandler<Q, R> next, Connection connection, Caller caller) {
-        PublicCalls calls =
-                HealthGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())
-                        ? health
-                        : reflection;
-        StatusRuntimeException full = calls.refusal();
+        MethodDescriptor<Q, R> method = call.getMethodDescriptor();
+        var group =
+                new PublicCalls.Group(method.getFullMethodName(), method.getType(), connection.isOfAgent());
+        StatusRuntimeException full = publicCalls.refusal(group);
         if (full != null) {
             return refuse(call, caller, full);
         }
         enter(connection);
-        return calls.begin(next.startCall(call, headers), why -> refuse(call, caller, why),
+        return publicCalls.begin(group, next.startCall(call, headers), why -> refuse(call, caller, why),
                 () -> leave(connection));
     }
 
@@ -189,6 +186,10 @@ final class Gate {
 
     PartialRequests requests() {
         return requests;
+    }
+
+    HeldRequests held() {
+        return held;
     }
 
     Backlog backlog() {

@@ -6,15 +6,11 @@ import com.google.protobuf.MessageLite;
 final class Messages {
     private Messages() {}
 
-    /** Whether a request is larger than this. One that could not be decoded has no size. */
-    static boolean exceeds(Object request, int bytesMax) {
-        return (request instanceof MessageLite || request instanceof byte[]) && bytes(request) > bytesMax;
-    }
-
     static int bytes(Object message) {
         return switch (message) {
             case MessageLite whole -> whole.getSerializedSize();
             case byte[] encoded -> encoded.length;
+            case ReadableRequests.Unreadable _ -> 0;
             default -> throw new IllegalArgumentException("not a message: " + message.getClass());
         };
     }

@@ -38,8 +38,6 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private static final int SMALL_BYTES_MAX = 4_096;
     /** The part of the memory that is reserved for small answers. */
     private static final int RESERVE_PART = 8;
-    /** A read with a larger request is not repeated, because kept requests are not counted. */
-    private static final int REPEATED_BYTES_MAX = 2_048;
 
     private final Gate gate;
     private final ByteBudget answers;
@@ -57,6 +55,8 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private @Nullable Q request;
     /** The memory that its unsent answers take. */
     private int cost;
+    /** The memory that its request takes until the first answer. */
+    private int heldBytes;
     private boolean headersSent;
     private ByteBudget.@Nullable Waiter waits;
     /** Whether the answer was discarded, so that further messages of the handler are ignored. */
@@ -89,7 +89,7 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         if (kind.usesBudget() && !isUnary()) {
             call.setOnReadyThreshold(READY_BYTES);
         }
-        delivered = PartialRequests.onRefused(() -> giveUp(Errors.tooManyRequests()));
+        delivered = PartialRequests.onRefused(getMethodDescriptor().getType(), this::giveUp);
     }
 
     /** The budget for the unsent answers of all connections. */
@@ -125,6 +125,23 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
             run(() -> listener = handler.startCall(this, headers)); // gRPC runs it in this context already
         }
         return new Guard();
+    }
+
+    /** Returns false if there is no memory for the request. Streams of requests have their own limits. */
+    private boolean holdRequest(Q message) {
+        if (over || !getMethodDescriptor().getType().clientSendsOneMessage()) {
+            return true;
+        }
+        int bytes = Messages.bytes(message);
+        boolean fits = gate.held().hold(bytes);
+        heldBytes += fits ? bytes : 0;
+        return fits;
+    }
+
+    private void releaseRequest() {
+        request = null;
+        gate.held().release(heldBytes);
+        heldBytes = 0;
     }
 
     // ---- answers ------------------------------------------------------------------------------------------
@@ -169,7 +186,6 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     }
 
     private void send(R message, int needed) {
-        request = null;
         take(needed);
         pass(message);
     }
@@ -180,6 +196,7 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     }
 
     private void pass(R message) {
+        releaseRequest();
         try {
             super.sendMessage(message);
         } catch (OutOfMemoryError e) {
@@ -267,6 +284,7 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
 
     private void finish(Status status, Metadata trailers) {
         closed = true;
+        releaseRequest();
         authorization.ended(status);
         super.close(status, trailers);
     }
@@ -334,7 +352,7 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         if (!over) {
             over = true;
             authorization.ended(Status.CANCELLED);
-            request = null;
+            releaseRequest();
             forgetKept();
             if (waits != null) {
                 answers.cancel(waits);
@@ -377,7 +395,11 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
                 giveUp(denial);
                 return;
             }
-            if (kind.isRead() && !Messages.exceeds(message, REPEATED_BYTES_MAX)) {
+            if (!holdRequest(message)) {
+                giveUp(Errors.failed(new Answer.Failed(Failure.BUSY, false, null, 0)));
+                return;
+            }
+            if (kind.isRead()) {
                 request = message;
             }
             run(() -> super.onMessage(message));

@@ -3,22 +3,28 @@ package dev.synod.node.rpc;
 import io.grpc.Context;
 import io.grpc.Context.CancellableContext;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The memory for requests that have only partly arrived, over all connections. gRPC collects their bytes in
- * the buffers of the sockets, which other members need too. A large request that finds no memory is refused
- * before any handler sees it.
+ * The memory for unfinished requests, over all connections. gRPC collects their bytes in the buffers of the
+ * sockets, which other members need too. It keeps even a whole request there until the client has ended its
+ * side of the call. A request that finds no memory is refused before any handler sees it.
  *
  * <p>Call it on the event loop.
  */
 final class PartialRequests extends ServerStreamTracer.Factory {
     /** Requests up to this size, such as heartbeats and releases, are never refused. */
     private static final int SMALL_BYTES_MAX = 1_024;
-    /** Requests up to this size may use twice the memory, so that large ones are refused first. */
+    /**
+     * Requests up to this size may use twice the memory, so that large ones are refused first. In a stream of
+     * requests, they are never refused, because that would end its other calls and holds.
+     */
     private static final int MEDIUM_BYTES_MAX = 65_536;
 
     private static final Context.Key<Arriving> ARRIVING = Context.key("synod-arriving-request");
@@ -44,22 +50,17 @@ final class PartialRequests extends ServerStreamTracer.Factory {
     /**
      * Runs {@code refuse} when the request of the current call finds no memory.
      *
-     * @return what the call must run with each request, before it applies it. That request is then no longer
-     *     refused or counted. gRPC keeps even a whole request until the client has ended its side of the
-     *     call.
+     * @return an action that the call must run before it handles each request, so that a request that may
+     *     have been applied is never refused
      */
-    static Runnable onRefused(Runnable refuse) {
+    static Runnable onRefused(MethodType type, Consumer<StatusRuntimeException> refuse) {
         Arriving request = ARRIVING.get();
         if (request == null) {
             return () -> {};
         }
         request.refuse = refuse;
+        request.isStream = !type.clientSendsOneMessage();
         return request::delivered;
-    }
-
-    private boolean hasMemoryFor(long requestBytes) {
-        return requestBytes <= SMALL_BYTES_MAX
-                || bytes <= (requestBytes <= MEDIUM_BYTES_MAX ? 2 * bytesMax : bytesMax);
     }
 
     /**
@@ -86,7 +87,8 @@ final class PartialRequests extends ServerStreamTracer.Factory {
     private final class Arriving extends ServerStreamTracer {
         private long arrivedBytes;
         private boolean refused;
-        private @Nullable Runnable refuse;
+        private boolean isStream;
+        private @Nullable Consumer<StatusRuntimeException> refuse;
         private @Nullable CancellableContext context;
 
         Arriving part() {
@@ -108,13 +110,14 @@ final class PartialRequests extends ServerStreamTracer.Factory {
             }
             arrivedBytes += more;
             bytes += more;
-            Runnable refusal = refuse;
-            if (!hasMemoryFor(arrivedBytes) && refusal != null) {
+            Consumer<StatusRuntimeException> refusal = refuse;
+            if (!fits() && refusal != null) {
                 refused = true;
                 giveBack(); // so that other requests need not be refused as well
                 eventLoop.execute(() -> { // later, because gRPC is about to read the received bytes
                     if (refused) {
-                        refusal.run();
+                        refusal.accept(
+                                isStream ? Errors.tooManyRequestsForStream() : Errors.tooManyRequests());
                     }
                 });
             }
@@ -125,6 +128,13 @@ final class PartialRequests extends ServerStreamTracer.Factory {
             if (refuse == null) { // a call that does not pass the gate, such as the link of a member
                 giveBack();
             }
+        }
+
+        private boolean fits() {
+            if (arrivedBytes > MEDIUM_BYTES_MAX) {
+                return bytes <= bytesMax;
+            }
+            return isStream || arrivedBytes <= SMALL_BYTES_MAX || bytes <= 2 * bytesMax;
         }
 
         void delivered() {

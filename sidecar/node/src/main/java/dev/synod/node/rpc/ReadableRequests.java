@@ -16,7 +16,7 @@ import java.io.InputStream;
  */
 public final class ReadableRequests {
     /** Replaces a message that could not be decoded. */
-    private record Unreadable(String why) {}
+    record Unreadable(String why) {}
 
     private ReadableRequests() {}
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Context;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerStreamTracer;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -19,8 +20,13 @@ final class PartialRequestsTest {
     private Runnable deliver;
 
     private ServerStreamTracer call() {
+        return call(MethodType.UNARY);
+    }
+
+    private ServerStreamTracer call(MethodType type) {
         ServerStreamTracer tracer = requests.newServerStreamTracer("service/method", new Metadata());
-        tracer.filterContext(Context.ROOT).run(() -> deliver = PartialRequests.onRefused(() -> refused++));
+        tracer.filterContext(Context.ROOT)
+                .run(() -> deliver = PartialRequests.onRefused(type, why -> refused++));
         return tracer;
     }
 
@@ -61,6 +67,18 @@ final class PartialRequestsTest {
         deliver.run();
 
         assertThat(requests.bytes()).isZero();
+    }
+
+    @Test
+    void aStreamOfRequestsOnlyEndsForALargeOne() {
+        for (int i = 0; i < 5; i++) {
+            call(MethodType.BIDI_STREAMING).inboundWireSize(LARGE / 2);
+        }
+        call(MethodType.BIDI_STREAMING).inboundWireSize(LARGE);
+        runEventLoop();
+
+        assertThat(refused).isEqualTo(1);
+        assertThat(requests.bytes()).isEqualTo(5 * LARGE / 2);
     }
 
     @Test

@@ -13,7 +13,6 @@ import io.grpc.health.v1.HealthGrpc;
 import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.reflection.v1.ServerReflectionResponse;
-import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -25,14 +24,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 @ParameterizedClass
 @EnumSource(Form.class)
 class PublicCallsTest {
-    private static final CallLimits FOUR_CONNECTIONS =
-            new CallLimits(4, 32, 256, 64, 64, 1_000, 4 << 20, 8 << 20, 4 << 20, 4 << 20,
-                    Duration.ofSeconds(5));
-
     private final ServedCoordinator served;
 
     PublicCallsTest(Form form) {
-        served = new ServedCoordinator(form, ApiSettings.of("c", "m", null).with(FOUR_CONNECTIONS));
+        served = new ServedCoordinator(form);
     }
 
     @AfterEach
@@ -64,14 +59,16 @@ class PublicCallsTest {
     }
 
     @Test
-    void eachServiceHasItsOwnLimitOfOpenCalls() {
-        assertLimit(CallLimits.REFLECTION_CALLS_MAX, () -> reflect(HealthGrpc.SERVICE_NAME));
-        assertLimit(FOUR_CONNECTIONS.healthCallsMax(), () -> watch("ready"));
+    void eachMethodHasItsOwnLimitOfOpenCalls() {
+        assertLimit(PublicCalls.REFLECTION_CALLS_MAX, () -> reflect(HealthGrpc.SERVICE_NAME));
+        assertLimit(PublicCalls.HEALTH_CALLS_MAX, () -> watch("ready"));
 
+        assertThat(HealthGrpc.newBlockingStub(served.channel).check(HealthCheckRequest.getDefaultInstance())
+                .getStatus()).isEqualTo(HealthCheckResponse.ServingStatus.SERVING);
         assertThat(served.session("a").received().any()).isNotInstanceOf(Throwable.class);
     }
 
-    /** Leaves the service at its limit. */
+    /** Leaves the method at its limit. */
     private static void assertLimit(int callsMax, Supplier<Received<?>> start) {
         List<Received<?>> open = Stream.generate(start).limit(callsMax).toList();
         open.forEach(Received::next);

@@ -107,8 +107,12 @@ public final class UnaryCalls {
             Viewer client) {
         var result = new CompletableFuture<T>();
         Context context = Context.current();
+        // The lookup outlives a cancelled call, and must not keep its request, which is no longer counted.
+        var waiting = new AtomicReference<@Nullable Function<RequestFields, CompletableFuture<T>>>(question);
+        result.whenComplete((value, error) -> waiting.set(null));
         Uncaught.whenDone(sessions.find(unknown), (more, error) -> {
-            if (result.isDone()) {
+            Function<RequestFields, CompletableFuture<T>> asked = waiting.get();
+            if (asked == null) {
                 return;
             }
             if (more == null) {
@@ -116,7 +120,7 @@ public final class UnaryCalls {
                 return;
             }
             more.putAll(found);
-            context.run(() -> pass(ask(question, more, client), result));
+            context.run(() -> pass(ask(asked, more, client), result));
         });
         return result;
     }
