@@ -120,6 +120,30 @@ final class SharedLinkTest {
     }
 
     @Test
+    void largeRequestsAreRefusedWhileTooManyWaitForTheMemberAndAcceptedAfterwards() {
+        served.coordinator.fallSilent();
+        var large = PutValueRequest.newBuilder().setKey("a")
+                .setValue(ByteString.copyFrom(new byte[1_000_000])).build();
+        var values = ValueServiceGrpc.newStub(served.channel).withDeadlineAfter(2, TimeUnit.MINUTES);
+        List<Received<PutValueResponse>> waiting = new ArrayList<>();
+        Runnable put = () -> {
+            waiting.add(new Received<>());
+            values.putValue(large, waiting.getLast());
+            awaitCallsAtMember(waiting.size());
+        };
+        int heldBytesMax = 8 << 20;
+        while (waiting.size() < heldBytesMax / large.getSerializedSize()) {
+            put.run();
+        }
+
+        assertThat(Shown.of(() -> served.values().putValue(large)).reason()).isEqualTo("OVERLOADED");
+
+        waiting.removeFirst().cancel();
+        awaitCallsAtMember(waiting.size());
+        put.run();
+    }
+
+    @Test
     void callsBeyondTheWindowWaitInTheAgentAndAreAnsweredLater() {
         served.coordinator.fallSilent();
         var values = ValueServiceGrpc.newStub(served.channel).withDeadlineAfter(2, TimeUnit.MINUTES);

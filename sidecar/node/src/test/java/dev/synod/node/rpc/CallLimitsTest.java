@@ -221,7 +221,9 @@ class CallLimitsTest {
                 .newStub(served.channel).check(
                         HealthCheckRequest.newBuilder().setService("x".repeat(LARGE)).build(), received));
 
-        assertThat(checks.stream().map(check -> Shown.of(check.error()).reason()))
+        List<Shown> errors = checks.stream().map(check -> Shown.of(check.error())).toList();
+        assertThat(errors).anyMatch(error -> error.text().contains("too many large requests"));
+        assertThat(errors).map(Shown::reason)
                 .contains("OVERLOADED").isSubsetOf("OVERLOADED", "REQUEST_TOO_LARGE");
         HealthGrpc.newBlockingStub(served.channel).check(HealthCheckRequest.getDefaultInstance());
     }
