@@ -32,6 +32,7 @@ clean_up() {
         kill "$run" 2>/dev/null || true
         wait "$run" || true
     fi
+    rmdir /sys/fs/cgroup/{,cpu/}synod-bench-* 2>/dev/null || true # the quotas of an interrupted scenario
     # Deletes the volumes, but keeps the logs.
     find "$work" \( -type f -o -type l \) ! -name log -delete
     find "$work" -type d -empty -delete

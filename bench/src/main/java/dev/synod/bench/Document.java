@@ -7,7 +7,8 @@ import java.nio.file.Path;
 /** The parts of a documentation page that contain results. */
 enum Document {
     SUMMARY("<!-- summary: bench/run --write-docs -->\n"),
-    LEASE("<!-- summary: bench/run --lease --write-docs -->\n");
+    LEASE("<!-- summary: bench/run --lease --write-docs -->\n"),
+    SLOW("<!-- summary: bench/run --slow --write-docs -->\n");
 
     static final String END = "<!-- end of figures -->\n";
 

@@ -10,15 +10,15 @@ import java.util.List;
 /** Runs the benchmark and prints the report. {@code bench/run} builds the programs and starts this. */
 public final class Main {
     private static final int USAGE = 64;
-    private static final int OWN_ARGUMENTS = 3;
+    private static final int OWN_ARGUMENTS = 4;
 
     private Main() {}
 
     /**
      * Runs the benchmark.
      *
-     * @param arguments an empty working folder, a folder distribution of Synod, the program etcd, and the
-     *     options of the user. {@code --check} in place of the first three only checks the options
+     * @param arguments an empty working folder, a folder distribution of Synod, the programs etcd and slowdisk, and the
+     *     options of the user. {@code --check} in place of the first four only checks the options
      */
     public static void main(String[] arguments) {
         try {
@@ -48,8 +48,13 @@ public final class Main {
         Options options =
                 Options.parse(Arrays.asList(arguments).subList(OWN_ARGUMENTS, arguments.length));
         Machine machine = Machine.look(work, options.members());
-        Systems systems = new Systems(options, work, Path.of(arguments[1]), Path.of(arguments[2]));
-        Benchmark benchmark = new Benchmark(systems, options, Boolean.getBoolean("synod.bench.terminal"));
+        Systems systems = new Systems(options, work, Path.of(arguments[1]), Path.of(arguments[2]),
+                Path.of(arguments[3]));
+        boolean terminal = Boolean.getBoolean("synod.bench.terminal");
+        if (!options.slowScenarios().isEmpty()) {
+            return new SlowBenchmark(systems, options, terminal).run(machine);
+        }
+        Benchmark benchmark = new Benchmark(systems, options, terminal);
         benchmark.run();
         Report report = new Report(machine, benchmark.versions(), options, benchmark.figures());
         System.out.print(Text.plain(report.tables(), report.conditions()));

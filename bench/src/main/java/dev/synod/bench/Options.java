@@ -13,12 +13,14 @@ import java.util.Set;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 
 /**
  * The options of the command line, as described in {@code bench/run --help}.
  *
+ * @param slowScenarios the scenarios of {@code --slow}, which replace the others
  * @param seconds the time for each load in each round
- * @param longSeconds the time for each load with a fixed rate
+ * @param longSeconds the time for each load with a fixed rate, and for each slow scenario
  * @param faults how often the leader of Synod is killed and stopped
  * @param warmUpSeconds how long each load with a fixed rate runs at full speed before the first round
  * @param members the number of members of each system
@@ -29,15 +31,19 @@ import picocli.CommandLine.ParameterException;
  * @param docs the page whose results are replaced
  */
 record Options(
-        Set<Scenario> scenarios, Set<String> systems, int rounds, int seconds, int longSeconds, int faults,
-        int warmUpSeconds, int members, boolean tls, boolean rules, boolean optimizingCompiler,
-        Optional<Path> json, Optional<Path> html, Optional<Path> against, Optional<Path> docs) {
+        Set<Scenario> scenarios, Set<Slowness> slowScenarios, Set<String> systems, int rounds, int seconds,
+        int longSeconds, int faults, int warmUpSeconds, int members, boolean tls, boolean rules,
+        boolean optimizingCompiler, Optional<Path> json, Optional<Path> html, Optional<Path> against,
+        Optional<Path> docs) {
     /** All systems, in the order of the report. */
     static final List<String> SYSTEMS = List.of("synod", "etcd", "zookeeper");
 
     private static final int ROUNDS = 3;
     private static final int SECONDS = 2;
     private static final int LONG_SECONDS = 20;
+    private static final int SLOW_SECONDS = 30;
+    private static final List<String> WITH_SLOW =
+            List.of("--slow", "--scenario", "--system", "--seconds", "--against", "--docs");
     private static final int WARM_UP_SECONDS = 25;
     private static final int QUICK_SECONDS = 1;
     private static final int MOST = 1_000;
@@ -51,6 +57,7 @@ record Options(
         @Option(names = "--warm-up") Optional<String> warmUp = Optional.empty();
         @Option(names = "--members") String members = "3";
         @Option(names = "--quick") boolean quick;
+        @Option(names = "--slow") boolean slow;
         @Option(names = "--faults") Optional<String> faults = Optional.empty();
         @Option(names = "--tls") boolean tls;
         @Option(names = "--no-tls") boolean noTls;
@@ -65,8 +72,13 @@ record Options(
     static Options parse(List<String> arguments) {
         Given given = new Given();
         try {
-            new CommandLine(given).setOverwrittenOptionsAllowed(true).setExpandAtFiles(false)
-                    .parseArgs(arguments.toArray(String[]::new));
+            ParseResult parsed = new CommandLine(given).setOverwrittenOptionsAllowed(true)
+                    .setExpandAtFiles(false).parseArgs(arguments.toArray(String[]::new));
+            if (given.slow && !parsed.matchedOptions().stream()
+                    .allMatch(option -> WITH_SLOW.contains(option.longestName()))) {
+                throw new UsageException(
+                        "--slow takes only --scenario, --system, --seconds, --against and --write-docs");
+            }
         } catch (ParameterException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
         }
@@ -82,9 +94,10 @@ record Options(
         int faults = given.faults.map(n -> number("--faults", n)).orElse(rounds);
         int warmUp = given.warmUp.map(n -> number("--warm-up", n))
                 .orElse(quick ? QUICK_SECONDS : WARM_UP_SECONDS);
-        return new Options(scenarios(given.scenarios, members, quick),
+        return new Options(given.slow ? Set.of() : scenarios(given.scenarios, members, quick),
+                given.slow ? slowScenarios(given.scenarios) : Set.of(),
                 new LinkedHashSet<>(systems.isEmpty() ? SYSTEMS : systems),
-                rounds, seconds.orElse(SECONDS), seconds.orElse(LONG_SECONDS), faults,
+                rounds, seconds.orElse(SECONDS), seconds.orElse(given.slow ? SLOW_SECONDS : LONG_SECONDS), faults,
                 warmUp, members,
                 !given.noTls, given.rules, given.optimizingCompiler,
                 given.json.map(name -> file("--json", name)), given.html.map(name -> file("--html", name)),
@@ -110,6 +123,17 @@ record Options(
         }
         if (members == 1 && scenarios.stream().anyMatch(Scenario::needsAnotherLeader)) {
             throw new UsageException("'killed', 'stopped' and 'dropped' need at least 3 members");
+        }
+        return scenarios;
+    }
+
+    /** The named scenarios, or all that this user can run. */
+    private static Set<Slowness> slowScenarios(List<String> names) {
+        Set<Slowness> scenarios = EnumSet.noneOf(Slowness.class);
+        names.forEach(name -> scenarios.add(Slowness.of(name)));
+        if (scenarios.isEmpty()) {
+            scenarios.addAll(EnumSet.allOf(Slowness.class));
+            scenarios.removeIf(scenario -> scenario.needsQuotas() && !Quota.isAllowed());
         }
         return scenarios;
     }

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 
 /** Shows how a member uses its processor time under a load. {@code bench/profile} starts this. */
@@ -34,7 +35,8 @@ public final class Profile {
             Path work = Path.of(arguments[0]);
             try (Cluster cluster =
                     new SynodCluster(Report.SYNOD, Path.of(arguments[1]), work.resolve("synod"),
-                            options.members(), new SynodCluster.Settings(Certificate.make(work), false, false,
+                            Collections.nCopies(options.members(), List.of()),
+                            new SynodCluster.Settings(Certificate.make(work), false, false,
                                     Systems.zooKeeperPort(options, 0), 0))) {
                 Runtime.getRuntime().addShutdownHook(new Thread(cluster::close));
                 Path recording = work.resolve("member.jfr");

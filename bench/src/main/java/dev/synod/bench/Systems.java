@@ -6,19 +6,30 @@ import dev.synod.bench.cluster.SynodCluster;
 import dev.synod.bench.cluster.ZooKeeperCluster;
 import dev.synod.launcher.Certificate;
 import dev.synod.launcher.Credentials;
+import dev.synod.launcher.SlowDisk;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Creates clusters of the systems that are measured. Their members end with this process. */
 final class Systems {
     private static final int ZOOKEEPER_PORT = 13_181;
 
+    private interface Creation {
+        Cluster with(List<List<String>> prefixes) throws IOException;
+    }
+
     private final Options options;
     private final Path work;
     private final Path synod;
     private final Path etcd;
+    private final Path slowDisk;
+    private final Map<Cluster, List<SlowDisk>> disks = new HashMap<>();
     private final Credentials credentials;
     private final List<Cluster> created = new CopyOnWriteArrayList<>();
 
@@ -28,12 +39,14 @@ final class Systems {
      * @param work an empty folder
      * @param synod a folder distribution
      * @param etcd the program
+     * @param slowDisk the program that delays syncs; only used for slow scenarios
      */
-    Systems(Options options, Path work, Path synod, Path etcd) throws Exception {
+    Systems(Options options, Path work, Path synod, Path etcd, Path slowDisk) throws Exception {
         this.options = options;
         this.work = work;
         this.synod = synod;
         this.etcd = etcd;
+        this.slowDisk = slowDisk;
         credentials = options.tls() ? Certificate.make(work) : new Credentials.None();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> created.forEach(Cluster::close)));
     }
@@ -62,10 +75,12 @@ final class Systems {
             clusters.add(synod(Report.OPTIMIZING, synod, folder.resolve("optimizing"), 3, stateMib));
         }
         if (options.systems().contains("etcd")) {
-            clusters.add(new EtcdCluster(etcd, folder.resolve("etcd"), options.members(), credentials));
+            clusters.add(onDisks(folder.resolve("etcd"),
+                    prefixes -> new EtcdCluster(etcd, folder.resolve("etcd"), prefixes, credentials)));
         }
         if (options.systems().contains("zookeeper")) {
-            clusters.add(new ZooKeeperCluster(folder.resolve("zookeeper"), options.members(), credentials));
+            clusters.add(onDisks(folder.resolve("zookeeper"),
+                    prefixes -> new ZooKeeperCluster(folder.resolve("zookeeper"), prefixes, credentials)));
         }
         created.addAll(clusters);
         return clusters;
@@ -74,9 +89,28 @@ final class Systems {
     private Cluster synod(String name, Path home, Path folder, int number, int stateMib) throws Exception {
         boolean rules = name.equals(Report.WITH_RULES);
         int port = rules ? 0 : zooKeeperPort(options, number);
-        return new SynodCluster(name, home, folder, options.members(),
+        return onDisks(folder, prefixes -> new SynodCluster(name, home, folder, prefixes,
                 new SynodCluster.Settings(credentials, rules, name.equals(Report.OPTIMIZING), port,
-                        stateMib));
+                        stateMib)));
+    }
+
+    /** Creates a cluster whose members have slow disks if a scenario needs them. */
+    private Cluster onDisks(Path folder, Creation creation) throws IOException {
+        if (options.slowScenarios().isEmpty()) {
+            return creation.with(Collections.nCopies(options.members(), List.of()));
+        }
+        List<SlowDisk> own = new ArrayList<>();
+        for (int i = 0; i < options.members(); i++) {
+            own.add(new SlowDisk(slowDisk, folder.resolve("disk-" + i)));
+        }
+        Cluster cluster = creation.with(own.stream().map(SlowDisk::prefix).toList());
+        disks.put(cluster, own);
+        return cluster;
+    }
+
+    /** The slow disks of the members of a cluster, if it has any. */
+    List<SlowDisk> disksOf(Cluster cluster) {
+        return disks.getOrDefault(cluster, List.of());
     }
 
     /** The first port for clients of ZooKeeper of a cluster of Synod; 0 if no scenario has such clients. */

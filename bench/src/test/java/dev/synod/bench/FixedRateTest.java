@@ -90,6 +90,11 @@ final class FixedRateTest {
         }
 
         @Override
+        public long term(int member) {
+            return 0;
+        }
+
+        @Override
         public long syncs(int member) {
             return 0;
         }

@@ -48,6 +48,15 @@ final class OptionsTest {
     }
 
     @Test
+    void slowScenariosReplaceTheOthers() {
+        Options options = Options.parse(List.of("--slow", "--scenario", "stalls,syncs-700"));
+        assertThat(options.slowScenarios()).containsExactly(Slowness.SYNCS_700, Slowness.STALLS);
+        assertThat(options.scenarios()).isEmpty();
+        refused("--slow has no scenario 'killed'; there are hung-leader,", "--slow", "--scenario", "killed");
+        refused("--slow takes only --scenario,", "--slow", "--members", "5");
+    }
+
+    @Test
     void aQuickRunMayHaveMoreRounds() {
         Options options = Options.parse(List.of("--rounds", "4", "--quick"));
         assertThat(options.rounds()).isEqualTo(4);

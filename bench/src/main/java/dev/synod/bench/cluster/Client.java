@@ -5,6 +5,15 @@ import java.util.concurrent.CompletableFuture;
 
 /** The connection of an application to one member. Thread-safe. */
 public interface Client extends AutoCloseable {
+    /** The states of a session, from good to bad. */
+    enum Standing {
+        STEADY,
+        /** The client has warned its application, but still holds its locks. */
+        DOUBTED,
+        /** The application had to give up its locks. */
+        LOST
+    }
+
     /** Writes a value, which is created if it does not exist. */
     CompletableFuture<?> create(String key, byte[] value);
 
@@ -25,6 +34,11 @@ public interface Client extends AutoCloseable {
 
     /** Waits for a lock and holds it until the client is closed. */
     void hold(String name) throws Exception;
+
+    /** The worst state of its session so far. */
+    default Standing worstStanding() {
+        throw new UnsupportedOperationException("this client has no session");
+    }
 
     /** Enters an election and waits to lead it. */
     Leadership lead(String election) throws Exception;

@@ -47,6 +47,9 @@ public interface Cluster extends AutoCloseable {
     /** The number of syncs to disk since the start of the member, according to its metrics. */
     long syncs(int member) throws IOException;
 
+    /** The number of the latest leadership that a member knows. Each election increases it by one. */
+    long term(int member) throws IOException;
+
     /** The counters that a member reports. */
     default Map<Counter, Double> counters(int member) throws IOException {
         return Map.of(Counter.SYNCS, (double) syncs(member));

@@ -60,6 +60,13 @@ final class EtcdClient implements Client {
                 .build();
     }
 
+    /** StatusResponse: raftTerm 6. */
+    static long term(ManagedChannel channel) {
+        return ClientCalls.blockingUnaryCall(channel, method("etcdserverpb.Maintenance/Status"),
+                CallOptions.DEFAULT.withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS),
+                UnknownFieldSet.getDefaultInstance()).getField(6).getVarintList().getFirst();
+    }
+
     static UnknownFieldSet.Builder number(int field, long value) {
         return UnknownFieldSet.newBuilder().addField(field, Field.newBuilder().addVarint(value).build());
     }
@@ -119,6 +126,11 @@ final class EtcdClient implements Client {
     @Override
     public void hold(String name) {
         lock(name);
+    }
+
+    @Override
+    public Standing worstStanding() {
+        return leases.hasLostOne() ? Standing.LOST : Standing.STEADY;
     }
 
     /** LockResponse: key 2, which UnlockRequest takes as 1. */

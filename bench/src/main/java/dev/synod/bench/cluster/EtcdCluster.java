@@ -27,10 +27,12 @@ public final class EtcdCluster extends ProcessCluster {
      *
      * @param program the server
      * @param work an empty folder
-     * @param members the number of members
+     * @param prefixes for each member, the words before its command
      * @param credentials the credentials that members use between each other
      */
-    public EtcdCluster(Path program, Path work, int members, Credentials credentials) throws IOException {
+    public EtcdCluster(Path program, Path work, List<List<String>> prefixes, Credentials credentials)
+            throws IOException {
+        int members = prefixes.size();
         scheme = credentials instanceof Certificate ? "https" : "http";
         version = versionOf(program);
         String cluster = IntStream.range(0, members).mapToObj(i -> "member-" + i + "=" + peerAddress(i))
@@ -47,7 +49,7 @@ public final class EtcdCluster extends ProcessCluster {
                         key.toString(), "--peer-trusted-ca-file", certificate.toString(),
                         "--peer-client-cert-auth"));
             }
-            servers.add(new ServerProcess(work.resolve("member-" + i), command));
+            servers.add(new ServerProcess(work.resolve("member-" + i), prefixes.get(i), command));
         }
     }
 
@@ -103,6 +105,16 @@ public final class EtcdCluster extends ProcessCluster {
         String answer = metrics(member).answer();
         return (long) (Question.numberIn(answer, "etcd_disk_wal_fsync_duration_seconds_count")
                 + Question.numberIn(answer, "etcd_disk_backend_commit_duration_seconds_count"));
+    }
+
+    @Override
+    public long term(int member) {
+        ManagedChannel channel = EtcdClient.channel("127.0.0.1:" + (CLIENT_PORT + member));
+        try {
+            return EtcdClient.term(channel);
+        } finally {
+            channel.shutdownNow();
+        }
     }
 
     @Override

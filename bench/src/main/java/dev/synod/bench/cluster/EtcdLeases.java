@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The leases of one connection to etcd. Like the client libraries of etcd, it renews all of them over one
- * stream, each after a third of its time to live.
+ * stream, each after a third of its time to live. It opens a failed stream again, and treats a lease as lost after a time to live without a renewal.
  */
 final class EtcdLeases implements AutoCloseable {
     private static final MethodDescriptor<UnknownFieldSet, UnknownFieldSet> GRANT =
@@ -25,25 +25,33 @@ final class EtcdLeases implements AutoCloseable {
                     .setType(MethodDescriptor.MethodType.BIDI_STREAMING).build();
     /** The same as the session timeout of the other systems. */
     private static final long SECONDS = 10;
+    private static final long REOPEN_MILLIS = 500;
     private static final ScheduledExecutorService TIMER = Executors
             .newSingleThreadScheduledExecutor(Thread.ofPlatform().name("leases").daemon(true).factory());
 
     private final Channel channel;
     private final List<Long> leases = new CopyOnWriteArrayList<>();
-    private final StreamObserver<UnknownFieldSet> stream;
     private final ScheduledFuture<?> renewing;
+    private volatile StreamObserver<UnknownFieldSet> stream;
+    private volatile long renewedNanos;
+    private volatile boolean lost;
 
     EtcdLeases(Channel channel) {
         this.channel = channel;
-        stream = ClientCalls.asyncBidiStreamingCall(
-                channel.newCall(KEEP_ALIVE, CallOptions.DEFAULT.withWaitForReady()), new Answers());
+        stream = open(channel);
         long millis = TimeUnit.SECONDS.toMillis(SECONDS) / 3;
         renewing = TIMER.scheduleAtFixedRate(this::renew, millis, millis, TimeUnit.MILLISECONDS);
+    }
+
+    private StreamObserver<UnknownFieldSet> open(Channel to) {
+        return ClientCalls.asyncBidiStreamingCall(
+                to.newCall(KEEP_ALIVE, CallOptions.DEFAULT.withWaitForReady()), new Answers());
     }
 
     /** Creates a lease, which is renewed from now on. */
     long grant() {
         long lease = grant(channel, SECONDS);
+        renewedNanos = System.nanoTime();
         leases.add(lease);
         return lease;
     }
@@ -61,22 +69,34 @@ final class EtcdLeases implements AutoCloseable {
         leases.forEach(lease -> stream.onNext(EtcdClient.number(1, lease).build()));
     }
 
+    boolean hasLostOne() {
+        return lost || System.nanoTime() - renewedNanos > TimeUnit.SECONDS.toNanos(SECONDS);
+    }
+
     /** Stops renewing the leases, which end after their time to live. */
     @Override
     public void close() {
         renewing.cancel(false);
     }
 
-    /** After a failure, a lease ends, and the next call that needs it reports that. */
-    private static final class Answers implements StreamObserver<UnknownFieldSet> {
+    /** LeaseKeepAliveResponse: TTL 3, which is missing if the lease has ended. */
+    private final class Answers implements StreamObserver<UnknownFieldSet> {
         @Override
         public void onNext(UnknownFieldSet renewed) {
-            // The lease continues.
+            lost = hasLostOne() || !renewed.hasField(3);
+            renewedNanos = System.nanoTime();
         }
 
         @Override
         public void onError(Throwable failure) {
-            // The channel is closed, or the member has ended.
+            var _ = TIMER.schedule(this::reopen, REOPEN_MILLIS, TimeUnit.MILLISECONDS);
+        }
+
+        private void reopen() {
+            if (!renewing.isCancelled()) {
+                stream = open(channel);
+                renew();
+            }
         }
 
         @Override

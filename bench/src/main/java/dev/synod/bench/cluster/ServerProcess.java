@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The process of a member, which can be started several times with the same command. */
@@ -16,10 +17,11 @@ final class ServerProcess {
      * Does not start the process yet.
      *
      * @param folder the working folder, which also contains the log
+     * @param prefix the words before the command
      */
-    ServerProcess(Path folder, List<String> command) throws IOException {
+    ServerProcess(Path folder, List<String> prefix, List<String> command) throws IOException {
         this.folder = Files.createDirectories(folder);
-        this.command = OwnUser.command(command);
+        this.command = OwnUser.command(Stream.concat(prefix.stream(), command.stream()).toList());
     }
 
     void start() throws IOException {

@@ -24,8 +24,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 /** Synod from a folder distribution, with its published options and AOT cache. */
@@ -59,7 +61,10 @@ public final class SynodCluster implements Cluster {
     private final String name;
     private final String version;
     private final List<SidecarProcess> members = new ArrayList<>();
-    private final SidecarProcess agent;
+    private final List<SidecarProcess> agents = new CopyOnWriteArrayList<>();
+    private final Distribution distribution;
+    private final Path work;
+    private final Credentials credentials;
     private final Optional<Path> token;
     private final int zooKeeperPort;
 
@@ -67,11 +72,14 @@ public final class SynodCluster implements Cluster {
      * Does not start the members yet.
      *
      * @param work an empty folder
-     * @param count the number of members
+     * @param prefixes for each member, the words before its command
      */
-    public SynodCluster(String name, Path home, Path work, int count, Settings settings) throws IOException {
+    public SynodCluster(String name, Path home, Path work, List<List<String>> prefixes, Settings settings)
+            throws IOException {
         this.name = name;
-        Distribution distribution = Distribution.in(home.toString());
+        this.work = work;
+        credentials = settings.credentials();
+        distribution = Distribution.in(home.toString());
         int port = settings.zooKeeperPort();
         zooKeeperPort = port > 0 && hasFlag(home, ZOOKEEPER_FLAG) ? port : 0;
         version = versionOf(distribution);
@@ -90,18 +98,16 @@ public final class SynodCluster implements Cluster {
         List<String> sized = settings.stateMib() > 0
                 ? List.of("env", "SYNOD_STATE_SIZE=" + settings.stateMib() + "MiB")
                 : List.of();
-        for (int i = 0; i < count; i++) {
+        for (int i = 0; i < prefixes.size(); i++) {
             List<String> own = new ArrayList<>(flags);
             if (zooKeeperPort > 0) {
                 own.add(ZOOKEEPER_FLAG + "=" + zooKeeperAddress(i));
             }
+            List<String> prefix = Stream.concat(prefixes.get(i).stream(), sized.stream()).toList();
             Distribution started =
-                    distribution.startedBy(OwnUser.command(sized), work.resolve("started-" + i));
-            members.add(
-                    new SidecarProcess(started, work.resolve("member-" + i), settings.credentials(), own));
+                    distribution.startedBy(OwnUser.command(prefix), work.resolve("started-" + i));
+            members.add(new SidecarProcess(started, work.resolve("member-" + i), credentials, own));
         }
-        agent = new SidecarProcess(distribution, work.resolve("agent"), settings.credentials(),
-                SidecarProcess.agentFlags(members));
     }
 
     private static boolean hasFlag(Path home, String flag) throws IOException {
@@ -171,6 +177,11 @@ public final class SynodCluster implements Cluster {
     }
 
     @Override
+    public long term(int member) {
+        return members.get(member).status().getAccepted().getRound();
+    }
+
+    @Override
     public Map<Counter, Double> counters(int member) throws IOException {
         String metrics = Question.http(members.get(member).port(Port.PROBES), "/metrics").answer();
         Map<Counter, Double> counters = new EnumMap<>(Counter.class);
@@ -190,8 +201,11 @@ public final class SynodCluster implements Cluster {
         return members.get(member).endpoint();
     }
 
-    /** Starts an agent of the members, and waits until it is ready. The caller closes it. */
+    /** Starts another agent of the members, and waits until it is ready. */
     public SidecarProcess startAgent() throws IOException {
+        SidecarProcess agent = new SidecarProcess(distribution, work.resolve("agent-" + agents.size()),
+                credentials, SidecarProcess.agentFlags(members));
+        agents.add(agent);
         agent.start(new Distribution.Start.Shipped());
         agent.awaitReady();
         return agent;
@@ -251,10 +265,18 @@ public final class SynodCluster implements Cluster {
     @Override
     public void close() {
         members.forEach(SidecarProcess::close);
-        agent.close();
+        agents.forEach(SidecarProcess::close);
     }
 
-    private record Application(Coordination coordination) implements Client {
+    private static final class Application implements Client {
+        private final Coordination coordination;
+        private final AtomicBoolean listens = new AtomicBoolean();
+        private volatile Standing worst = Standing.STEADY;
+
+        Application(Coordination coordination) {
+            this.coordination = coordination;
+        }
+
         @Override
         public CompletableFuture<?> create(String key, byte[] value) {
             return write(key, value);
@@ -287,7 +309,19 @@ public final class SynodCluster implements Cluster {
 
         @Override
         public void hold(String lock) throws InterruptedException {
-            coordination.lock(lock).acquire(PATIENCE).ensureHeld();
+            coordination.lock(lock).acquire(PATIENCE).onLost(_ -> note(Standing.LOST)).ensureHeld();
+            if (!listens.getAndSet(true)) {
+                coordination.session().onState(_ -> note(Standing.DOUBTED)); // any change leaves ACTIVE first
+            }
+        }
+
+        private synchronized void note(Standing standing) {
+            worst = worst == Standing.LOST ? worst : standing;
+        }
+
+        @Override
+        public Standing worstStanding() {
+            return worst;
         }
 
         @Override

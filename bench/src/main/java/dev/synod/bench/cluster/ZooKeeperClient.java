@@ -8,6 +8,7 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.recipes.leader.LeaderLatch;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
+import org.apache.curator.framework.state.ConnectionState;
 import org.apache.curator.retry.RetryNTimes;
 import org.apache.zookeeper.AddWatchMode;
 import org.apache.zookeeper.KeeperException;
@@ -22,12 +23,18 @@ final class ZooKeeperClient implements Client {
     private final CuratorFramework curator;
     private final boolean syncs;
     private final Map<String, InterProcessMutex> locks = new ConcurrentHashMap<>();
+    private volatile Standing worst = Standing.STEADY;
 
     /** @param syncs whether reads include all writes that were acknowledged before */
     ZooKeeperClient(String address, boolean syncs) throws InterruptedException {
         this.syncs = syncs;
         curator = CuratorFrameworkFactory.newClient(address, SESSION_MILLIS,
                 (int) TimeUnit.SECONDS.toMillis(CONNECT_SECONDS), new RetryNTimes(100, 100));
+        curator.getConnectionStateListenable().addListener((_, state) -> {
+            if (!state.isConnected() && worst != Standing.LOST) {
+                worst = state == ConnectionState.LOST ? Standing.LOST : Standing.DOUBTED;
+            }
+        });
         curator.start();
         if (!curator.blockUntilConnected(CONNECT_SECONDS, TimeUnit.SECONDS)) {
             curator.close();
@@ -95,6 +102,11 @@ final class ZooKeeperClient implements Client {
     @Override
     public void hold(String name) throws Exception {
         new InterProcessMutex(curator, "/locks/" + name).acquire();
+    }
+
+    @Override
+    public Standing worstStanding() {
+        return worst;
     }
 
     @Override

@@ -22,16 +22,18 @@ public final class ZooKeeperCluster extends ProcessCluster {
      * Does not start the members yet.
      *
      * @param work an empty folder
-     * @param members the number of members
+     * @param prefixes for each member, the words before its command
      * @param credentials the credentials that members use between each other
      */
-    public ZooKeeperCluster(Path work, int members, Credentials credentials) throws IOException {
+    public ZooKeeperCluster(Path work, List<List<String>> prefixes, Credentials credentials)
+            throws IOException {
+        int members = prefixes.size();
         for (int i = 0; i < members; i++) {
             Path folder = Files.createDirectories(work.resolve("member-" + i));
             Files.writeString(Files.createDirectories(folder.resolve("data")).resolve("myid"), i + "\n");
             Files.writeString(folder.resolve("zoo.cfg"),
                     configuration(i, members) + tls(credentials, folder));
-            servers.add(new ServerProcess(folder, List.of(
+            servers.add(new ServerProcess(folder, prefixes.get(i), List.of(
                     Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx1000m",
                     "-Dslf4j.provider=dev.synod.log.LogBackend", "-Dslf4j.internal.verbosity=ERROR",
                     "-Dzookeeper.jmx.log4j.disable=true",
@@ -60,7 +62,7 @@ public final class ZooKeeperCluster extends ProcessCluster {
                 syncLimit=5
                 dataDir=data
                 admin.enableServer=false
-                4lw.commands.whitelist=mntr
+                4lw.commands.whitelist=mntr,srvr
                 maxClientCnxns=0
                 maxSessionTimeout=%d
                 clientPortAddress=127.0.0.1
@@ -102,6 +104,15 @@ public final class ZooKeeperCluster extends ProcessCluster {
     @Override
     public long syncs(int member) throws IOException {
         return (long) monitor(member).number("zk_cnt_fsynctime");
+    }
+
+    /** The epoch, which is the upper half of the id of the last transaction. */
+    @Override
+    public long term(int member) {
+        String name = "Zxid: ";
+        return new Question(CLIENT_PORT + member, "srvr").answer().lines().filter(line -> line.startsWith(name))
+                .map(line -> Long.decode(line.substring(name.length())) >> Integer.SIZE).findFirst()
+                .orElse(0L); // it does not serve at the moment
     }
 
     @Override

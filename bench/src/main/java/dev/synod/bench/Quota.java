@@ -1,0 +1,56 @@
+package dev.synod.bench;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Limits the processor time of a process with a control group, as the kubelet does for a CPU limit. */
+final class Quota implements AutoCloseable {
+    private static final Path GROUPS = Path.of("/sys/fs/cgroup");
+    private static final boolean VERSION_1 = Files.exists(GROUPS.resolve("cpu/cpu.cfs_quota_us"));
+    private static final Path TOP = VERSION_1 ? GROUPS.resolve("cpu") : GROUPS;
+    /** The kernel's default period is 100 ms. */
+    private static final int MICROS_FOR_A_MILLICORE = 100;
+
+    private final ProcessHandle process;
+    private final Path previous;
+    private final Path group;
+
+    Quota(ProcessHandle process, int millicores) throws IOException {
+        this.process = process;
+        previous = groupOf(process);
+        group = Files.createTempDirectory(TOP, "synod-bench-"); // bench/parts.sh removes those that are left
+        Files.writeString(group.resolve(VERSION_1 ? "cpu.cfs_quota_us" : "cpu.max"),
+                String.valueOf(millicores * MICROS_FOR_A_MILLICORE));
+        moveTo(group);
+    }
+
+    /** Whether this user can create quotas, which needs root. */
+    static boolean isAllowed() {
+        return Files.isWritable(TOP);
+    }
+
+    /** A line has a number, the controllers and the path. With version 2, it names no controllers. */
+    private static Path groupOf(ProcessHandle process) throws IOException {
+        for (String line : Files.readAllLines(Path.of("/proc", String.valueOf(process.pid()), "cgroup"))) {
+            String[] fields = line.split(":", 3);
+            if (List.of(fields[1].split(",", -1)).contains(VERSION_1 ? "cpu" : "")) {
+                return TOP.resolve(fields[2].substring(1));
+            }
+        }
+        throw new IOException("process " + process.pid() + " has no control group for processors");
+    }
+
+    private void moveTo(Path target) throws IOException {
+        Files.writeString(target.resolve("cgroup.procs"), String.valueOf(process.pid()));
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (process.isAlive()) {
+            moveTo(previous);
+        }
+        Files.delete(group);
+    }
+}
