@@ -220,6 +220,23 @@ final class JobTest {
     }
 
     @Test
+    void theValuesOfOneTeamHideNoFailedJobOfAnother() throws Exception {
+        run(connect().open("shop-0"), "shop/report", "FAILED");
+        for (int i = 0; i < 10; i++) {
+            put(sidecar.channel, "_synod-job/billing/" + i, ByteString.copyFrom(new byte[1_000_000]));
+        }
+        for (int i = 0; i < 120; i++) { // more clients than the metric names, and more than an overview holds
+            put(sidecar.channel, "_synod-job/billing/%s/x".formatted(i), ByteString.copyFromUtf8(
+                    "synod-job 1\n%s\tUTC\t3600\t1\tc%sx\t1\t2".formatted("*".repeat(4_000), i)));
+        }
+
+        until(() -> metrics().contains("state=\"invalid\"} 10"));
+        assertThat(metrics()).contains("synod_jobs{client=\"shop\",state=\"failed\"} 1");
+        assertThat(inOverview(sidecar.channel, "")).contains("default/shop/report").isSorted()
+                .hasSizeLessThan(131);
+    }
+
+    @Test
     void breakingTheLockEndsAHungRunAndAWaitingClientRepeatsIt() throws Exception {
         String job = "'job':{'name':'report',%s,'attempts':2}".formatted(RARELY);
         HoldLines hung = connect().open("web-0");

@@ -409,6 +409,14 @@ public final class StateMachine {
     }
 
     /**
+     * Reads the first current values of a range. Unlike {@link #range}, its work does not depend on the rest
+     * of the range, or on large values: one with more than {@code valueBytesMax} bytes is returned as empty.
+     */
+    public List<KeyValue> firstValues(KeyRange range, int limit, int valueBytesMax) {
+        return values.first(range, limit, valueBytesMax);
+    }
+
+    /**
      * Returns past changes, for a watch that resumes.
      *
      * @param range the range of keys

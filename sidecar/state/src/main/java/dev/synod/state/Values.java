@@ -180,6 +180,22 @@ final class Values {
         return new Outcome.Found(List.copyOf(found), count, found.size() < count);
     }
 
+    /** See {@link StateMachine#firstValues}. */
+    List<KeyValue> first(KeyRange range, int limit, int valueBytesMax) {
+        List<KeyValue> found = new ArrayList<>();
+        Key end = new Key(range.end());
+        Cursor cursor = versions.from(new Key(range.from()));
+        while (found.size() < limit
+                && (cursor = versions.firstVisible(cursor, end, ledger.revision())) != null) {
+            Version version = Version.at(cursor);
+            found.add(version.valueBytes() > valueBytesMax
+                    ? version.with(Bytes.EMPTY)
+                    : withValue(version, cursor));
+            cursor.next();
+        }
+        return found;
+    }
+
     /** The size of the current result of {@link #range}. */
     long foundBytes(Operation.Range wanted, long bytesMax) {
         return bytesOf(range(wanted, ledger.revision(), bytesMax));

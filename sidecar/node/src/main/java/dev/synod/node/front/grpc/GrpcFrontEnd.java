@@ -12,7 +12,9 @@ public final class GrpcFrontEnd implements FrontEnd {
     @Override
     public void atMember(Sidecar sidecar, MemberHost member) {
         sidecar.metrics().ofLoop(() -> ApplicationMetrics.sample(member.loop()), ApplicationMetrics::ofUsage);
-        sidecar.metrics().ofLoop(() -> JobMetrics.sample(member.loop()), JobMetrics::of);
+        var jobs = new JobSurvey(member, sidecar.loops().next());
+        jobs.repeat();
+        sidecar.metrics().ofLoop(jobs::sample, JobSurvey::metric);
         offer(sidecar);
     }
 

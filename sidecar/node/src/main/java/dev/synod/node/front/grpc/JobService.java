@@ -14,7 +14,6 @@ import dev.synod.state.Compare;
 import dev.synod.state.KeyRange;
 import dev.synod.state.KeyValue;
 import dev.synod.state.Operation;
-import dev.synod.state.Outcome;
 import dev.synod.state.Reply;
 import dev.synod.state.Request;
 import dev.synod.state.StateMachine;
@@ -27,6 +26,8 @@ import java.util.concurrent.CompletableFuture;
 final class JobService extends JobServiceGrpc.JobServiceImplBase {
     /** A deletion is tried again if a run has begun or ended since the record was read. */
     private static final int DELETIONS_MAX = 5;
+    /** The records of a page have about 1 MiB at most, and take little time to parse. */
+    private static final int PAGE_VALUES_MAX = 100;
 
     private final UnaryCalls calls;
 
@@ -59,16 +60,17 @@ final class JobService extends JobServiceGrpc.JobServiceImplBase {
     private static ListJobsResponse page(StateMachine state, Namespace namespace, KeyRange range, int size,
             String listed) {
         var jobs = new StoredJobs(state);
-        Outcome.Found found = jobs.values(range, size);
+        List<KeyValue> found = jobs.values(range, Math.min(size, PAGE_VALUES_MAX) + 1);
+        List<KeyValue> values = found.subList(0, Math.min(found.size(), Math.min(size, PAGE_VALUES_MAX)));
         var response = ListJobsResponse.newBuilder().setRevision(state.revision());
-        for (KeyValue value : found.values()) {
+        for (KeyValue value : values) {
             StoredJobs.Entry entry = jobs.entry(value);
             if (entry != null) {
                 response.addJobs(StoredJobs.view(entry, namespace.shown(entry.name())));
             }
         }
-        if (found.more()) {
-            response.setNextPageToken(new Page(0, found.values().getLast().key()).token(listed));
+        if (found.size() > values.size()) {
+            response.setNextPageToken(new Page(0, values.getLast().key()).token(listed));
         }
         return response.build();
     }
@@ -86,8 +88,7 @@ final class JobService extends JobServiceGrpc.JobServiceImplBase {
 
     private CompletableFuture<DeleteJobResponse> delete(String key, int triesLeft) {
         return calls.read(Consistency.linearizable(),
-                state -> new Stored(new StoredJobs(state).values(KeyRange.of(key), 1).values(),
-                        state.revision()))
+                state -> new Stored(new StoredJobs(state).values(KeyRange.of(key), 1), state.revision()))
                 .thenCompose(stored -> stored.values.isEmpty()
                         ? CompletableFuture.completedFuture(deleted(false, stored.revision))
                         : replace(stored.values.getFirst(), triesLeft));

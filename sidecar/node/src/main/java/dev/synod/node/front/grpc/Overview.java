@@ -8,6 +8,7 @@ import dev.synod.coordination.v1.GetOverviewResponse.Age;
 import dev.synod.coordination.v1.GetOverviewResponse.Entry;
 import dev.synod.coordination.v1.GetOverviewResponse.Grant;
 import dev.synod.coordination.v1.GetOverviewResponse.Handover;
+import dev.synod.coordination.v1.Job;
 import dev.synod.member.Handovers;
 import dev.synod.member.Member;
 import dev.synod.member.Usage;
@@ -17,12 +18,14 @@ import dev.synod.state.Claim;
 import dev.synod.state.Domain;
 import dev.synod.state.ElectionView;
 import dev.synod.state.KeyRange;
+import dev.synod.state.KeyValue;
 import dev.synod.state.Label;
 import dev.synod.state.Leader;
 import dev.synod.state.LockView;
 import dev.synod.state.StateMachine;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -58,11 +61,7 @@ final class Overview {
         configuration.observers().forEach(it -> view.addMembers(member(it, connected)));
         view.setMoreLocks(fill(names(state::locks), this::lock, 4 * SHARE_BYTES, view::addLocks));
         view.setMoreElections(fill(names(state::elections), this::election, SHARE_BYTES, view::addElections));
-        List<StoredJobs.Entry> jobs = new ArrayList<>();
-        int unread = new StoredJobs(state).visit(prefixes, ITEMS_MAX, 2 * SHARE_BYTES, jobs::add);
-        view.setMoreJobs(
-                fill(jobs, job -> StoredJobs.view(job, job.name()), 2 * SHARE_BYTES, view::addJobs)
-                        || unread > 0);
+        addJobs(view);
         view.setSessionsDenied(!withSessions);
         if (withSessions) {
             view.setMoreSessions(fill(state.sessions(), session -> Views.session(session, session.id()),
@@ -72,6 +71,27 @@ final class Overview {
                 .filter(it -> prefixes.stream().anyMatch(it.name()::startsWith)).toList(),
                 this::handover, SHARE_BYTES, view::addHandovers);
         return view;
+    }
+
+    private void addJobs(GetOverviewResponse.Builder view) {
+        var stored = new StoredJobs(state);
+        StoredJobs.Turns turns = stored.inTurns(prefixes);
+        List<Job> jobs = new ArrayList<>();
+        long bytes = 0;
+        KeyValue value = turns.next();
+        for (int read = 0; value != null && read < ITEMS_MAX; read++, value = turns.next()) {
+            StoredJobs.Entry entry = stored.entry(value);
+            Job job = entry == null ? null : StoredJobs.view(entry, entry.name());
+            bytes += Math.max(value.value().length(), job == null ? 0 : job.getSerializedSize());
+            if (bytes > 2 * SHARE_BYTES) {
+                break;
+            }
+            if (job != null) {
+                jobs.add(job);
+            }
+        }
+        jobs.sort(Comparator.comparing(job -> job.getSpec().getName()));
+        view.addAllJobs(jobs).setMoreJobs(value != null);
     }
 
     /** Adds the messages of the first items, and returns whether items were left out. */

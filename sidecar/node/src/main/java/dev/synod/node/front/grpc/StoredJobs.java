@@ -12,17 +12,18 @@ import dev.synod.job.Run;
 import dev.synod.state.Holder;
 import dev.synod.state.KeyRange;
 import dev.synod.state.KeyValue;
-import dev.synod.state.Operation;
 import dev.synod.state.Outcome;
-import dev.synod.state.Reply;
 import dev.synod.state.StateMachine;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the records of jobs from the state of a member at one time, on the event loop. */
 final class StoredJobs {
+    /** A record has at most 8,192 characters. Only its identities may need more than one byte for each. */
+    private static final int RECORD_BYTES_MAX = 12 << 10;
+
     private final StateMachine state;
     private final long nowSeconds = System.currentTimeMillis() / 1_000;
 
@@ -42,9 +43,9 @@ final class StoredJobs {
         return JobRecord.parse(new String(value.value().array(), StandardCharsets.UTF_8));
     }
 
-    /** Reads up to {@code limit} values, and at most 1 MiB. */
-    Outcome.Found values(KeyRange keys, int limit) {
-        return ((Reply.Ranged) state.range(new Operation.Range(keys, limit, false), 0)).found();
+    /** Reads up to {@code limit} values. One that is too large for a record is empty, and so invalid. */
+    List<KeyValue> values(KeyRange keys, int limit) {
+        return state.firstValues(keys, limit, RECORD_BYTES_MAX);
     }
 
     /** The job of a value; null if it was deleted. */
@@ -65,48 +66,66 @@ final class StoredJobs {
     }
 
     /**
-     * Visits the jobs whose names with their namespaces begin with one of {@code prefixes}. It limits its
-     * work, because clients can store any number of values of any size.
-     *
-     * @return the number of values that it did not read
+     * The values of the jobs whose names with their namespaces begin with one of {@code prefixes}. They come
+     * from all teams in turn, so that a list that is cut has some of each.
      */
-    int visit(List<String> prefixes, int valuesMax, long bytesMax, Consumer<Entry> visitor) {
-        int values = 0;
-        long bytes = 0;
-        int unread = 0;
-        for (KeyRange range : prefixes.stream().flatMap(prefix -> ranges(prefix).stream()).toList()) {
-            for (KeyRange rest = range; rest != null;) {
-                boolean isFull = values >= valuesMax || bytes >= bytesMax;
-                Outcome.Found found = isFull ? count(rest) : values(rest, valuesMax - values);
-                if (isFull) {
-                    unread += found.count();
-                    break;
-                }
-                for (KeyValue value : found.values()) {
-                    values++;
-                    bytes += value.value().length();
-                    Entry entry = entry(value);
-                    if (entry != null) {
-                        visitor.accept(entry);
-                    }
-                }
-                rest = found.more() ? rest.after(found.values().getLast().key()) : null;
-            }
+    Turns inTurns(List<String> prefixes) {
+        var all = new Turns("", null, 0);
+        prefixes.stream().flatMap(prefix -> keyPrefixes(prefix).stream())
+                .forEach(prefix -> all.groups.add(new Turns(prefix, KeyRange.prefix(prefix), 2)));
+        return all;
+    }
+
+    /** The keys with one prefix, in groups that have the same name up to the next slash. */
+    final class Turns {
+        private final String prefix;
+        private final int levels;
+        private final ArrayDeque<Turns> groups = new ArrayDeque<>(1);
+        /** The keys that are in no group yet; null if there are none. */
+        private @Nullable KeyRange rest;
+
+        private Turns(String prefix, @Nullable KeyRange keys, int levels) {
+            this.prefix = prefix;
+            this.rest = keys;
+            this.levels = levels;
         }
-        return unread;
+
+        /** Returns null after the last value. */
+        @Nullable
+        KeyValue next() {
+            KeyRange keys = rest;
+            List<KeyValue> first = keys == null ? List.of() : values(keys, 1);
+            rest = null;
+            if (keys != null && !first.isEmpty()) {
+                String key = first.getFirst().key();
+                int slash = levels == 0 ? -1 : key.indexOf('/', prefix.length());
+                if (slash < 0) {
+                    rest = keys.after(key);
+                    return first.getFirst();
+                }
+                KeyRange group = KeyRange.prefix(key.substring(0, slash + 1));
+                rest = new KeyRange(group.end(), keys.end());
+                groups.addFirst(new Turns(group.from(), group, levels - 1));
+            }
+            for (Turns group = groups.poll(); group != null; group = groups.poll()) {
+                KeyValue value = group.next();
+                if (value != null) {
+                    groups.add(group);
+                    return value;
+                }
+            }
+            return null;
+        }
     }
 
-    private Outcome.Found count(KeyRange keys) {
-        return ((Reply.Ranged) state.range(new Operation.Range(keys, 1, true), 0)).found();
-    }
-
-    private List<KeyRange> ranges(String prefix) {
+    /** The prefixes of the keys of the jobs whose names with their namespaces have this prefix. */
+    List<String> keyPrefixes(String prefix) {
         if (prefix.contains("/")) {
             Namespace namespace = Namespace.of(prefix);
-            return List.of(KeyRange.prefix(namespace.stored(JobRecord.KEY_PREFIX + namespace.shown(prefix))));
+            return List.of(namespace.stored(JobRecord.KEY_PREFIX + namespace.shown(prefix)));
         }
         return state.namespaceNames().stream().filter(name -> name.startsWith(prefix))
-                .map(name -> KeyRange.prefix(new Namespace(name).stored(JobRecord.KEY_PREFIX))).toList();
+                .map(name -> new Namespace(name).stored(JobRecord.KEY_PREFIX)).toList();
     }
 
     /** The message for a job, with this name. */
