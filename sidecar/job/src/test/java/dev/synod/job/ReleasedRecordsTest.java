@@ -1,0 +1,65 @@
+package dev.synod.job;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.synod.job.Run.Outcome;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+/** This build reads the records that release 0.4.0 wrote, and writes records that it can read. */
+final class ReleasedRecordsTest {
+    private static final long FIRST = 1_767_236_400;
+    private static final long DAY = 86_400;
+    private static final long LAST = FIRST + 5 * DAY;
+
+    /** A job with runs of all outcomes, a new job, and a deleted one. */
+    private static List<String> texts() throws IOException {
+        try (InputStream in = Objects.requireNonNull(
+                ReleasedRecordsTest.class.getResourceAsStream("/released/9220f511/records.txt"))) {
+            return List.of(new String(in.readAllBytes(), StandardCharsets.UTF_8).strip().split("\n\n", -1));
+        }
+    }
+
+    private static JobRecord parse(String text) {
+        return Objects.requireNonNull(JobRecord.parse(text), text);
+    }
+
+    @Test
+    void aJobKeepsItsSettingsItsMarkAndItsRuns() throws IOException {
+        JobRecord record = parse(texts().getFirst());
+
+        assertThat(record.settings())
+                .isEqualTo(new JobSettings.Stored("0 4 * * *", "Europe/Berlin", 3_600, 3));
+        assertThat(record.writer()).isEqualTo("worker-2");
+        assertThat(record.mark()).isEqualTo(LAST);
+        assertThat(record.next()).isEqualTo(LAST + DAY);
+        assertThat(record.runs()).containsExactly(
+                new Run(Outcome.RUNNING, LAST, 0, 2, 47, LAST * 1_000 + 12_250, 0, "worker-2"),
+                new Run(Outcome.LOST, LAST, 0, 1, 41, LAST * 1_000 + 20, 0, "worker-1"),
+                Run.missed(FIRST + 2 * DAY, FIRST + 4 * DAY),
+                new Run(Outcome.FAILED, FIRST + DAY, 0, 1, 23, (FIRST + DAY) * 1_000 + 15, 900, "worker-1"),
+                new Run(Outcome.SUCCEEDED, FIRST, 0, 1, 7, FIRST * 1_000 + 31, 61_000, "worker-0"));
+    }
+
+    @Test
+    void aDeletedJobKeepsItsMark() throws IOException {
+        JobRecord record = parse(texts().getLast());
+
+        assertThat(record.exists()).isFalse();
+        assertThat(record.mark()).isEqualTo(LAST);
+    }
+
+    @Test
+    void aRecordIsWrittenWithTheSameLinesAndAtMostFurtherFields() throws IOException {
+        assertThat(texts()).hasSize(3).allSatisfy(text -> {
+            List<String> written = parse(text).text().lines().toList();
+            assertThat(written.getFirst()).isEqualTo("synod-job 1");
+            assertThat(written).zipSatisfy(text.lines().toList(),
+                    (line, released) -> assertThat(line + "\t").startsWith(released + "\t"));
+        });
+    }
+}
