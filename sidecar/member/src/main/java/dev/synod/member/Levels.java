@@ -201,10 +201,14 @@ final class Levels implements Part {
                 : after - (context.nowNanos() - ableSinceNanos);
     }
 
-    /** An operator asks for a level, or by 0 for the highest possible one. */
+    /**
+     * An operator asks for a level, or by 0 for the highest possible one. If other members prevent every
+     * level that this one could add, the answer names them, because the upgrade is not finished.
+     */
     void raise(MemberEvent.RaiseLevel asked) {
         Common common = common();
-        int level = asked.level() == 0 ? common.level() : asked.level();
+        int highest = common.level() > context.state().level() ? common.level() : context.options.levelMax();
+        int level = asked.level() == 0 ? highest : asked.level();
         if (level <= context.state().level()) {
             context.out().answer(asked.id(), new Answer.Changed());
         } else if (!established.getAsBoolean()) {

@@ -207,8 +207,6 @@ final class LevelsTest {
         cluster.cut(away);
         Cluster.Node leader = cluster.leader();
         leader.reply(put(1));
-        assertThat(raise(leader, 0)).isInstanceOf(Answer.Changed.class);
-        assertThat(leader.member.state().level()).isEqualTo(Level.FIRST);
         assertThat(raise(leader, Level.KNOWN)).isInstanceOfSatisfying(Answer.NotAllowed.class,
                 refused -> assertThat(refused.text()).contains("level " + Level.KNOWN, away.uuid.toString()));
 
@@ -219,6 +217,28 @@ final class LevelsTest {
         assertThat(leader.member.state().level()).as("nobody asked").isEqualTo(Level.FIRST);
         assertThat(raise(cluster.follower(), Level.KNOWN)).isInstanceOf(Answer.Failed.class);
         assertThat(raise(leader, 0)).isInstanceOf(Answer.Changed.class);
+        assertThat(leader.member.state().level()).isEqualTo(Level.KNOWN);
+    }
+
+    @Test
+    void finishingAnUpgradeFailsAndNamesAMemberThatIsSilent() {
+        Cluster cluster = new Cluster(3, knowing(Level.KNOWN - 1, Limits.STATE_BYTES_MAX));
+        cluster.leader().reply(put(1));
+        cluster.restart(MemberOptions.DEFAULT.knowing(Level.KNOWN, Long.MAX_VALUE, Limits.STATE_BYTES_MAX));
+        Cluster.Node silent = cluster.node(3);
+        cluster.cut(silent);
+        Cluster.Node leader = cluster.leader();
+
+        assertThat(raise(leader, 0)).isInstanceOfSatisfying(Answer.NotAllowed.class,
+                refused -> assertThat(refused.text()).contains(silent.uuid.toString()));
+        assertThat(leader.member.state().level()).isEqualTo(Level.KNOWN - 1);
+
+        cluster.heal(silent);
+        cluster.await(() -> leader.member.levelSupported() == Level.KNOWN);
+        assertThat(raise(leader, 0)).isInstanceOf(Answer.Changed.class);
+        cluster.cut(silent);
+        cluster.await(() -> leader.member.levelSupported() < Level.KNOWN);
+        assertThat(raise(leader, 0)).as("it is finished").isInstanceOf(Answer.Changed.class);
         assertThat(leader.member.state().level()).isEqualTo(Level.KNOWN);
     }
 
