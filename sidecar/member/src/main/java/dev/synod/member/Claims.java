@@ -99,8 +99,8 @@ final class Claims implements Part {
         }
     }
 
-    /** Maximum number at a time; more are refused (I18). */
-    private static final int CLAIMS_MAX = 16_384;
+    /** Maximum number at a time (I18). The ports let in fewer, because only they know the clients. */
+    private static final int CLAIMS_MAX = 20_480;
 
     private final MemberContext context;
     private final Proposals proposals;

@@ -183,6 +183,7 @@ public final class Member {
             case MemberEvent.Cancel e -> {
                 claims.cancel(e.id());
                 watches.cancel(e.id());
+                reads.cancel(e.id());
             }
             case MemberEvent.OfPart e -> parts.forEach(part -> part.take(e));
             case MemberEvent.WallClock e -> attachments.compare(e.millis());

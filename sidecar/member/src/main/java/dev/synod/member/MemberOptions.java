@@ -24,7 +24,7 @@ import dev.synod.state.Limits;
  * @param historyNanos how long they are kept at most, by the leader's clock; default 5 min; less when the
  *     state needs the space
  * @param waitingMax requests that may wait for the leader or for the window, and reads that may wait; default
- *     4,096
+ *     5,120, which is more than the ports let in, because only they know the clients
  * @param waitingBytesMax bytes of their commands; default 8 MiB
  * @param bookmarkNanos the time between two bookmarks of a silent watch; default 500 ms, so that a second
  *     never passes without one
@@ -69,7 +69,7 @@ public record MemberOptions(
     /** The defaults with different timing of the protocol. */
     public static MemberOptions of(Options paxos) {
         return new MemberOptions(paxos, 10, 20 * MILLISECOND_NANOS, SECOND_NANOS, AUTO, AUTO, 5_000,
-                4 << 20, 1_024, 10_000, 300 * SECOND_NANOS, 4_096, 8 << 20, 500 * MILLISECOND_NANOS,
+                4 << 20, 1_024, 10_000, 300 * SECOND_NANOS, 5_120, 8 << 20, 500 * MILLISECOND_NANOS,
                 3 * SECOND_NANOS, Level.KNOWN, 600 * SECOND_NANOS, Limits.STATE_BYTES_MAX);
     }
 

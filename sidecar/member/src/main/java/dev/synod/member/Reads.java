@@ -28,6 +28,7 @@ final class Reads implements Part {
         final boolean repeated;
         long index = -1;
         long revision;
+        long id = -1;
         boolean done;
         Deadlines.@Nullable Key deadline;
 
@@ -42,6 +43,8 @@ final class Reads implements Part {
     private final TreeMap<Long, List<Read>> asked = new TreeMap<>();
     private final ArrayDeque<Read> granted = new ArrayDeque<>();
     private final ArrayDeque<Read> atLeast = new ArrayDeque<>();
+    /** The reads of clients in {@link #atLeast}, by id. Their revision may never come. */
+    private final TreeMap<Long, Read> cancellable = new TreeMap<>();
     private final Deadlines<Read> deadlines = new Deadlines<>();
     private final List<Effects.ReadOutcome> outcomes = new ArrayList<>();
     private int waiting;
@@ -58,8 +61,24 @@ final class Reads implements Part {
                 reason -> context.out().answer(event.id(), new Answer.Failed(reason, false)));
         switch (event.consistency()) {
             case Consistency.Linearizable c -> linearizable(event.timeoutNanos(), reader);
-            case Consistency.AtLeast c -> atLeast(c.revision(), event.timeoutNanos(), reader);
+            case Consistency.AtLeast c -> {
+                Read read = new Read(reader, true);
+                read.revision = c.revision();
+                read.id = event.id();
+                enter(read, event.timeoutNanos(), atLeast);
+                if (!read.done) {
+                    cancellable.put(read.id, read);
+                }
+            }
             case Consistency.Stale c -> atLeast(0, event.timeoutNanos(), reader);
+        }
+    }
+
+    /** Frees the place of a read that waits for a revision. Other reads end soon by themselves. */
+    void cancel(long id) {
+        Read read = cancellable.get(id);
+        if (read != null) {
+            finish(read);
         }
     }
 
@@ -208,6 +227,7 @@ final class Reads implements Part {
     private void finish(Read read) {
         read.done = true;
         waiting--;
+        cancellable.remove(read.id);
         if (read.deadline != null) {
             deadlines.remove(read.deadline);
         }

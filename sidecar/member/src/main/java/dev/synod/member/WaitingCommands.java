@@ -22,6 +22,12 @@ final class WaitingCommands {
      */
     private static final int URGENT_PART = 4;
 
+    /**
+     * Beyond the limit of their number, one part of this many is left for sessions with few commands. The
+     * ports share out calls among clients, but cannot see which requests for locks still wait here.
+     */
+    private static final int RESERVE_PART = 8;
+
     /** How many urgent commands may overtake the others while none of the others is removed. */
     private static final int OVERTAKING_MAX = 1_024;
 
@@ -32,6 +38,8 @@ final class WaitingCommands {
     private final ArrayDeque<Proposal> others = new ArrayDeque<>();
     /** Number of commands in {@link #others}, by session. */
     private final TreeMap<Long, Integer> othersBySession = new TreeMap<>();
+    /** Number of all commands, by session; 0 stands for commands without one. */
+    private final TreeMap<Long, Integer> bySession = new TreeMap<>();
     private long bytes;
     /** Urgent commands that overtook the others, less those that the others' progress allows. */
     private int overtaking;
@@ -48,11 +56,13 @@ final class WaitingCommands {
     boolean isCrowdedFor(Proposal proposal, MemberOptions options) {
         long countMax = options.waitingMax();
         long bytesMax = options.waitingBytesMax();
-        if (goesFirst(proposal)) {
+        if (proposal.head.isUrgent()) {
             countMax += countMax / URGENT_PART;
             bytesMax += bytesMax / URGENT_PART;
         }
-        return count() >= countMax || bytes + proposal.body.length() > bytesMax;
+        long free = countMax + countMax / RESERVE_PART - count();
+        return count() >= countMax && bySession.getOrDefault(proposal.head.session(), 0) >= free
+                || bytes + proposal.body.length() > bytesMax;
     }
 
     private boolean goesFirst(Proposal proposal) {
@@ -69,14 +79,14 @@ final class WaitingCommands {
             others.addLast(proposal);
             noteOther(proposal, 1);
         }
-        bytes += proposal.body.length();
+        note(proposal, 1);
     }
 
     /** Puts {@code proposal} at the front. */
     void addFirst(Proposal proposal) {
         proposal.goesFirst = true;
         urgent.addFirst(proposal);
-        bytes += proposal.body.length();
+        note(proposal, 1);
     }
 
     void remove(Proposal proposal) {
@@ -87,7 +97,12 @@ final class WaitingCommands {
             noteOther(proposal, -1);
             overtaking = others.isEmpty() ? 0 : Math.max(0, overtaking - OVERTAKING_PER_COMMAND);
         }
-        bytes -= proposal.body.length();
+        note(proposal, -1);
+    }
+
+    private void note(Proposal proposal, int more) {
+        bytes += (long) more * proposal.body.length();
+        bySession.merge(proposal.head.session(), more, (before, by) -> before + by == 0 ? null : before + by);
     }
 
     private void noteOther(Proposal proposal, int more) {

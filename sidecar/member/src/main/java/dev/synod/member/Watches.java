@@ -61,8 +61,8 @@ final class Watches implements Part {
     /** More deletions of short keys would exceed the largest message that the Java client accepts. */
     private static final int EVENTS_LARGEST = 500_000;
 
-    /** Maximum number at a time; more are refused (I18). */
-    private static final int WATCHES_MAX = 4_096;
+    /** Maximum number at a time (I18). The ports let in fewer, because only they know the clients. */
+    private static final int WATCHES_MAX = 5_120;
 
     private final MemberContext context;
     private final Reads reads;

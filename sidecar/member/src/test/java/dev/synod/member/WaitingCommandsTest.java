@@ -9,6 +9,7 @@ import dev.synod.state.CommandCodec;
 import dev.synod.state.LockMode;
 import dev.synod.state.Operation;
 import dev.synod.state.Request;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class WaitingCommandsTest {
@@ -92,5 +93,29 @@ final class WaitingCommandsTest {
         }
         assertThat(waiting.isCrowdedFor(put(0), options)).isTrue();
         assertThat(waiting.isCrowdedFor(release(1), options)).isFalse();
+    }
+
+    private void flood(Proposal proposal) {
+        while (!waiting.isCrowdedFor(proposal, MemberOptions.DEFAULT)) {
+            waiting.add(proposal);
+        }
+    }
+
+    @Test
+    void aFloodOfOneSessionLeavesSpaceForOthersAndForItsOwnReleases() {
+        flood(acquire(1));
+
+        assertThat(waiting.count()).isEqualTo(MemberOptions.DEFAULT.waitingMax());
+        assertThat(List.of(acquire(2), put(0), release(1)))
+                .noneMatch(proposal -> waiting.isCrowdedFor(proposal, MemberOptions.DEFAULT));
+    }
+
+    @Test
+    void floodsOfWritesAndReleasesLeaveSpaceForTheReleasesOfOthers() {
+        flood(put(0));
+        flood(release(1));
+        flood(release(2));
+
+        assertThat(waiting.isCrowdedFor(release(3), MemberOptions.DEFAULT)).isFalse();
     }
 }
