@@ -90,8 +90,22 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Syncing the log of {{ $labels.namespace }}/{{ $labels.pod }} takes longer than 0.5 s."
+          summary: "Syncing the log of {{ $labels.namespace }}/{{ $labels.pod }} takes up to {{ $value | humanizeDuration }}. Give it a faster volume."
           runbook_url: docs/operate/alerts.md#synodslowdisk
+      - alert: SynodDiskHung
+        expr: synod_wal_sync_unfinished_seconds > 10
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The disk of {{ $labels.namespace }}/{{ $labels.pod }} has not finished a sync for {{ $value | humanizeDuration }}. Check its volume and its node."
+          runbook_url: docs/operate/alerts.md#synoddiskhung
+      - alert: SynodMemberStarved
+        expr: synod_loop_lateness_seconds > 0.05
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The work of {{ $labels.namespace }}/{{ $labels.pod }} starts {{ $value | humanizeDuration }} late. Remove its CPU limit, or raise its CPU request."
+          runbook_url: docs/operate/alerts.md#synodmemberstarved
       - alert: SynodAgentNotConnected
         expr: |-
           synod_agent_connected == 0

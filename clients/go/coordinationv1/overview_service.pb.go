@@ -244,7 +244,9 @@ type GetOverviewResponse_Member struct {
 	// Whether it is the answering member.
 	Answering bool `protobuf:"varint,4,opt,name=answering,proto3" json:"answering,omitempty"`
 	// Whether it is the answering member, or has a connection with it.
-	Connected     bool `protobuf:"varint,5,opt,name=connected,proto3" json:"connected,omitempty"`
+	Connected bool `protobuf:"varint,5,opt,name=connected,proto3" json:"connected,omitempty"`
+	// For people: why the member is slow, and the remedy. Empty if it is not, or has not reported that.
+	Slowness      string `protobuf:"bytes,6,opt,name=slowness,proto3" json:"slowness,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -312,6 +314,13 @@ func (x *GetOverviewResponse_Member) GetConnected() bool {
 		return x.Connected
 	}
 	return false
+}
+
+func (x *GetOverviewResponse_Member) GetSlowness() string {
+	if x != nil {
+		return x.Slowness
+	}
+	return ""
 }
 
 // The time since an event, by the clock of the answering member.
@@ -639,7 +648,7 @@ const file_synod_coordination_v1_overview_service_proto_rawDesc = "" +
 	"\n" +
 	",synod/coordination/v1/overview_service.proto\x12\x15synod.coordination.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\"synod/coordination/v1/common.proto\x1a\x1fsynod/coordination/v1/job.proto\x1a synod/coordination/v1/lock.proto\x1a#synod/coordination/v1/session.proto\",\n" +
 	"\x12GetOverviewRequest\x12\x16\n" +
-	"\x06prefix\x18\x01 \x01(\tR\x06prefix\"\xfe\r\n" +
+	"\x06prefix\x18\x01 \x01(\tR\x06prefix\"\x9a\x0e\n" +
 	"\x13GetOverviewResponse\x12\x1a\n" +
 	"\brevision\x18\x01 \x01(\x03R\brevision\x12\x1c\n" +
 	"\tconfirmed\x18\x02 \x01(\bR\tconfirmed\x12!\n" +
@@ -656,13 +665,14 @@ const file_synod_coordination_v1_overview_service_proto_rawDesc = "" +
 	"\x0fsessions_denied\x18\v \x01(\bR\x0esessionsDenied\x12Q\n" +
 	"\thandovers\x18\f \x03(\v23.synod.coordination.v1.GetOverviewResponse.HandoverR\thandovers\x12.\n" +
 	"\x04jobs\x18\r \x03(\v2\x1a.synod.coordination.v1.JobR\x04jobs\x12\x1b\n" +
-	"\tmore_jobs\x18\x0e \x01(\bR\bmoreJobs\x1a\x8c\x01\n" +
+	"\tmore_jobs\x18\x0e \x01(\bR\bmoreJobs\x1a\xa8\x01\n" +
 	"\x06Member\x12\x18\n" +
 	"\aaddress\x18\x01 \x01(\tR\aaddress\x12\x14\n" +
 	"\x05voter\x18\x02 \x01(\bR\x05voter\x12\x16\n" +
 	"\x06leader\x18\x03 \x01(\bR\x06leader\x12\x1c\n" +
 	"\tanswering\x18\x04 \x01(\bR\tanswering\x12\x1c\n" +
-	"\tconnected\x18\x05 \x01(\bR\tconnected\x1aW\n" +
+	"\tconnected\x18\x05 \x01(\bR\tconnected\x12\x1a\n" +
+	"\bslowness\x18\x06 \x01(\tR\bslowness\x1aW\n" +
 	"\x03Age\x125\n" +
 	"\bduration\x18\x01 \x01(\v2\x19.google.protobuf.DurationR\bduration\x12\x19\n" +
 	"\bat_least\x18\x02 \x01(\bR\aatLeast\x1a\xab\x01\n" +

@@ -59,6 +59,17 @@ SynodSlowDisk:
     - ['synod_wal_sync_seconds_max{MEMBER} 0.6']
   silent:
     - ['synod_wal_sync_seconds_max{MEMBER} 0.4']
+SynodDiskHung:
+  fires:
+    # A sync that never ends leaves the maximum of the finished ones at 0.
+    - ['synod_wal_sync_unfinished_seconds{MEMBER} 11', 'synod_wal_sync_seconds_max{MEMBER} 0']
+  silent:
+    - ['synod_wal_sync_unfinished_seconds{MEMBER} 5']
+SynodMemberStarved:
+  fires:
+    - ['synod_loop_lateness_seconds{MEMBER} 0.08']
+  silent:
+    - ['synod_loop_lateness_seconds{MEMBER} 0.01']
 SynodAgentNotConnected:
   fires:
     - ['synod_agent_connected{AGENT} 0']

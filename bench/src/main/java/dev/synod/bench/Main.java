@@ -17,8 +17,9 @@ public final class Main {
     /**
      * Runs the benchmark.
      *
-     * @param arguments an empty working folder, a folder distribution of Synod, the programs etcd and slowdisk, and the
-     *     options of the user. {@code --check} in place of the first four only checks the options
+     * @param arguments an empty working folder, a folder distribution of Synod, the programs etcd and
+     *     slowdisk, and the options of the user. {@code --check} in place of the first four only checks the
+     *     options
      */
     public static void main(String[] arguments) {
         try {

@@ -128,7 +128,8 @@ final class SlowRun {
 
     private static void write(Client client, Queue<Write> writes) {
         long began = System.nanoTime();
-        var _ = client.write(KEY, LoadRun.VALUE).thenRun(() -> writes.add(new Write(began, System.nanoTime())));
+        var _ = client.write(KEY, LoadRun.VALUE)
+                .thenRun(() -> writes.add(new Write(began, System.nanoTime())));
     }
 
     /** The figures for the time of this length after {@code fromNanos}. */

@@ -34,8 +34,9 @@ enum Slowness {
     static Slowness of(String id) {
         List<Slowness> all = List.of(values());
         return all.stream().filter(each -> each.id.equals(id)).findFirst()
-                .orElseThrow(() -> new UsageException("--slow has no scenario '%s'; there are %s".formatted(id,
-                        String.join(", ", all.stream().map(each -> each.id).toList()))));
+                .orElseThrow(
+                        () -> new UsageException("--slow has no scenario '%s'; there are %s".formatted(id,
+                                String.join(", ", all.stream().map(each -> each.id).toList()))));
     }
 
     boolean needsQuotas() {

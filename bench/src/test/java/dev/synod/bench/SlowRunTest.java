@@ -19,14 +19,16 @@ final class SlowRunTest {
 
     @Test
     void onlyWritesWithinTheScenarioThatMeetTheirDeadlineSucceed() {
-        Result result = of(List.of(), new Write(99 * SECOND, 101 * SECOND), new Write(100 * SECOND, 110 * SECOND),
-                new Write(101 * SECOND, 112 * SECOND), new Write(119 * SECOND, 121 * SECOND));
+        Result result =
+                of(List.of(), new Write(99 * SECOND, 101 * SECOND), new Write(100 * SECOND, 110 * SECOND),
+                        new Write(101 * SECOND, 112 * SECOND), new Write(119 * SECOND, 121 * SECOND));
         assertThat(result.writtenShare()).isEqualTo(1 / 200.0);
     }
 
     @Test
     void theTimeWithoutAWriteCountsFromTheBeginningToTheEndOfTheFault() {
-        assertThat(of(List.of(), new Write(0, SECOND), new Write(0, 200 * SECOND)).gapSeconds()).isEqualTo(20);
+        assertThat(of(List.of(), new Write(0, SECOND), new Write(0, 200 * SECOND)).gapSeconds())
+                .isEqualTo(20);
         assertThat(of(List.of(), new Write(0, 105 * SECOND)).gapSeconds()).isEqualTo(15);
     }
 

@@ -194,12 +194,13 @@ final class MonitoringTest {
                 .replace("$__rate_interval", "5m");
     }
 
-    /** All voters run on one node. A slow disk depends on the machine. */
+    /** All voters run on one node. Slow disks and processors depend on the machine. */
     private static void checkAlerts(Prometheus prometheus) {
         soon(() -> {
             assertThat(prometheus.get("rules").findValuesAsText("health")).isNotEmpty().containsOnly("ok");
             assertThat(prometheus.get("alerts").findValuesAsText("alertname"))
-                    .filteredOn(name -> !name.equals("SynodSlowDisk"))
+                    .filteredOn(name -> !List.of("SynodSlowDisk", "SynodDiskHung", "SynodMemberStarved")
+                            .contains(name))
                     .containsExactly("SynodNotFaultTolerant");
         });
     }

@@ -15,7 +15,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The leases of one connection to etcd. Like the client libraries of etcd, it renews all of them over one
- * stream, each after a third of its time to live. It opens a failed stream again, and treats a lease as lost after a time to live without a renewal.
+ * stream, each after a third of its time to live. It opens a failed stream again, and treats a lease as lost
+ * after a time to live without a renewal.
  */
 final class EtcdLeases implements AutoCloseable {
     private static final MethodDescriptor<UnknownFieldSet, UnknownFieldSet> GRANT =

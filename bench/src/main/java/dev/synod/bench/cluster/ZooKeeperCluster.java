@@ -110,7 +110,8 @@ public final class ZooKeeperCluster extends ProcessCluster {
     @Override
     public long term(int member) {
         String name = "Zxid: ";
-        return new Question(CLIENT_PORT + member, "srvr").answer().lines().filter(line -> line.startsWith(name))
+        return new Question(CLIENT_PORT + member, "srvr").answer().lines()
+                .filter(line -> line.startsWith(name))
                 .map(line -> Long.decode(line.substring(name.length())) >> Integer.SIZE).findFirst()
                 .orElse(0L); // it does not serve at the moment
     }

@@ -43,7 +43,8 @@ final class Statuses {
         return new ObservedMember(phase, uuid(status.getMemberId()), uuid(status.getClusterId()),
                 status.getActivated(), status.getReady(), status.getAppliedIndex(), log(status),
                 electorate(status), full, status.getVersion(), status.getFault(),
-                status.getSupportsInitialState() ? status.getLevelSupported() : 0);
+                status.getSupportsInitialState() ? status.getLevelSupported() : 0,
+                new ObservedMember.Slowness(status.getSlowness(), status.getDiskHangs()));
     }
 
     private static ObservedMember.Log log(MemberStatus status) {

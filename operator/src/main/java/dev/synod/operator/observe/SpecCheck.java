@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * previous object. A few rules depend on what members need, so only the operator knows them.
  */
 public final class SpecCheck {
+    private static final BigDecimal CPU_LIMIT_MIN = new BigDecimal("0.25");
     /** The most lines of access rules: members read the file when it changes, and search it in each call. */
     private static final int ACCESS_LINES_MAX = 1_000;
 
@@ -138,6 +139,17 @@ public final class SpecCheck {
                         %s and may be killed when it exceeds the limit: raise the limit, or leave it out"""
                         .formatted(limit, Mebibytes.text(needed)))
                 : List.of();
+    }
+
+    /** A warning if a CPU limit is so small that it throttles a member at a start or under moderate load. */
+    public static Optional<String> smallCpuLimit(CoordinationClusterSpec spec) {
+        String limit = spec.sidecar().resources().limits().get("cpu");
+        return Optional.ofNullable(limit).filter(it -> it.matches(Sidecar.Resources.QUANTITY))
+                .filter(it -> new Quantity(it).getNumericalAmount().compareTo(CPU_LIMIT_MIN) < 0)
+                .map(it -> """
+                        spec.sidecar.resources.limits.cpu is '%s'. Below 250m, members start slowly, and a \
+                        burst of requests delays all clients: remove the limit, and set only a request"""
+                        .formatted(it));
     }
 
     private void wrong(String field, String allowed, @Nullable Object given) {

@@ -81,11 +81,15 @@ final class MemberHealth {
         return member != null && configured.id().equals(member.id()) && member.diskFull();
     }
 
-    /** Whether the member is healthy, apart from the space on its volume. */
+    /**
+     * Whether the member is healthy, apart from the space on its volume. If all disks hang, the members stay
+     * ready and renew sessions, but could neither elect a leader nor start again. So none may be stopped.
+     */
     private boolean serves(Configured configured) {
         ObservedMember member = member(configured.slot());
         return member != null && configured.id().equals(member.id()) && isUp(configured.slot())
-                && member.phase() == Phase.RUNNING && member.ready() && hasCaughtUp(member);
+                && member.phase() == Phase.RUNNING && member.ready() && hasCaughtUp(member)
+                && !member.slowness().diskHangs();
     }
 
     private boolean isUp(@Nullable Slot slot) {

@@ -20,10 +20,11 @@ import org.jspecify.annotations.Nullable;
  * @param version the version of its program; empty if unknown
  * @param fault why it is damaged; empty if it is not
  * @param full whether its volume is full
+ * @param slowness why it is slow, and the remedy; empty if it is not
  */
 public record MemberReport(
         Slot slot, @Nullable UUID id, Seat seat, State state, String version, String fault,
-        boolean full) {
+        boolean full, String slowness) {
     /** The role of a member in the configuration. */
     public enum Seat {
         /** A voter. */
@@ -79,7 +80,7 @@ public record MemberReport(
                 .filter(member -> member.voter() && member.slot() != null
                         && reports.stream().noneMatch(it -> member.id().equals(it.id())))
                 .map(voter -> new MemberReport(Objects.requireNonNull(voter.slot()), voter.id(), Seat.VOTER,
-                        State.UNREACHABLE, "", "another member runs in its pod", false))
+                        State.UNREACHABLE, "", "another member runs in its pod", false, ""))
                 .toList();
     }
 
@@ -90,8 +91,7 @@ public record MemberReport(
                 : configured == null ? Seat.NONE : configured.voter() ? Seat.VOTER : Seat.OBSERVER;
         if (there == null) {
             return new MemberReport(slot, configured == null ? null : configured.id(), seat,
-                    State.UNREACHABLE, "",
-                    "", false);
+                    State.UNREACHABLE, "", "", false, "");
         }
         State state = switch (there.phase()) {
             case EMPTY -> State.EMPTY;
@@ -102,7 +102,7 @@ public record MemberReport(
         };
         UUID id = there.phase() == Phase.EMPTY && configured != null ? configured.id() : there.id();
         return new MemberReport(slot, id, seat, state, there.version(), there.fault(),
-                there.diskFull());
+                there.diskFull(), there.slowness().message());
     }
 
     /** The member that is there; if it reports no identity, the one that the configuration expects. */

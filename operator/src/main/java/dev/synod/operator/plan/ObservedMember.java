@@ -21,14 +21,27 @@ import org.jspecify.annotations.Nullable;
  * @param fault why it is FAULTY; empty if it is not
  * @param startLevelMax the highest level of an initial state that it accepts while its volume is empty; 0 if
  *     its release ignores an initial state
+ * @param slowness whether its disk or its processor makes it slow
  */
 public record ObservedMember(
         Phase phase, @Nullable UUID id, @Nullable UUID cluster, boolean activated, boolean ready,
         long applied, Log log, Electorate electorate, boolean diskFull, String version, String fault,
-        int startLevelMax) {
+        int startLevelMax, Slowness slowness) {
     /** Whether it takes part in that cluster and may vote there. */
     boolean votesIn(UUID other) {
         return phase == Phase.RUNNING && activated && other.equals(cluster);
+    }
+
+    /**
+     * What makes a member slow.
+     *
+     * @param message the cause, a figure and the remedy; empty if it is not slow. The member keeps it steady,
+     *     so that the status is seldom written
+     * @param diskHangs whether its disk finishes nothing
+     */
+    public record Slowness(String message, boolean diskHangs) {
+        /** A member that is not slow. */
+        public static final Slowness NONE = new Slowness("", false);
     }
 
     /** The state of a member's process. */

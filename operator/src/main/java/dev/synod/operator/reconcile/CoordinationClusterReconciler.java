@@ -377,6 +377,8 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
     private void warn(CoordinationCluster cluster, Pass.Result result, CoordinationClusterStatus status) {
         SpecCheck.warnings(cluster)
                 .forEach(warning -> events.warning(cluster, "TooLittleMemory", "Check", warning));
+        SpecCheck.smallCpuLimit(cluster.getSpec())
+                .ifPresent(warning -> events.warning(cluster, "TooLittleCpu", "Check", warning));
         AgentNamespace.warning(cluster.getSpec().sidecar(), status.agentNamespace())
                 .ifPresent(warning -> events.warning(cluster, "NamespacesDiffer", "Check", warning));
         Names names = Names.of(cluster);

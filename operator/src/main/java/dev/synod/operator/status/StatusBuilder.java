@@ -322,7 +322,10 @@ public final class StatusBuilder {
                 .map(report -> rolls && report.state() == State.UNREACHABLE
                         && !troubled.contains(report.slot())
                                 ? report.slot() + " is restarting"
-                                : report.slot() + " is " + report.state().name().toLowerCase(Locale.ROOT)),
+                                : report.slot() + " is " + report.state().name().toLowerCase(Locale.ROOT)
+                                        + (report.slowness().isEmpty()
+                                                ? ""
+                                                : " (" + report.slowness() + ")")),
                 confirmed.members().stream().filter(member -> member.voter() && member.slot() == null)
                         .map(voter -> "voter " + voter.id() + " has no pod in this cluster"))
                 .toList();
@@ -455,7 +458,7 @@ public final class StatusBuilder {
         for (MemberReport report : reports) {
             MemberReport occupant = there.putIfAbsent(report.slot(), report);
             String word = occupant == null
-                    ? report.fault()
+                    ? report.fault().isEmpty() ? report.slowness() : report.fault()
                     : "voter " + report.id() + " of this pod: " + report.fault();
             if (!word.isEmpty()) {
                 words.computeIfAbsent(report.slot(), slot -> new ArrayList<>()).add(word);

@@ -7,6 +7,7 @@ import dev.synod.crd.CoordinationClusterSpec;
 import dev.synod.crd.CoordinationClusterStatus;
 import dev.synod.crd.RuleCases;
 import dev.synod.operator.model.BootstrapRecord;
+import dev.synod.operator.model.Clusters;
 import dev.synod.operator.model.DesiredObjects;
 import dev.synod.operator.model.OperatorSettings;
 import dev.synod.operator.plan.Latch;
@@ -205,5 +206,17 @@ final class SpecCheckTest {
                 Map.of(), "pods", Map.of(), "agents", Map.of());
         assertThat(SpecCheck.object("orders", nothingSet))
                 .isEqualTo(SpecCheck.object("orders", CoordinationClusterSpec.DEFAULT));
+    }
+
+    @Test
+    void onlyASmallCpuLimitGetsAWarning() {
+        String limited = "sidecar: {resources: {limits: {cpu: %s}}}";
+        assertThat(SpecCheck.smallCpuLimit(Clusters.spec(limited.formatted("100m"))))
+                .hasValueSatisfying(
+                        it -> assertThat(it).contains("limits.cpu is '100m'", "remove the limit"));
+        for (String other : List.of("250m", "0.5", "2", "much")) {
+            assertThat(SpecCheck.smallCpuLimit(Clusters.spec(limited.formatted(other)))).as(other).isEmpty();
+        }
+        assertThat(SpecCheck.smallCpuLimit(Clusters.spec("sidecar: {}"))).isEmpty();
     }
 }

@@ -55,6 +55,28 @@ final class RollTest {
     }
 
     @Test
+    void nothingIsStoppedOrReplacedBecauseADiskHangs() {
+        assertWaits(Scene.of(3, 0).slow(Slot.voter(0), true), Reason.MemberDown);
+    }
+
+    @Test
+    void noVoterRestartsWhileTheOthersNeedItBecauseTheirDisksHang() {
+        Scene all = Scene.of(3, 0).wantsHash("new");
+        all.members.keySet().stream().toList().forEach(slot -> all.slow(slot, true));
+        assertWaits(all, Reason.RollingPods);
+        assertWaits(Scene.of(3, 0).wantsHash("new").pod(Slot.voter(2), "new", true, false)
+                .slow(Slot.voter(2), true), Reason.RollingPods);
+    }
+
+    /** The new template may be the remedy, such as one without a CPU limit. */
+    @Test
+    void slowMembersRestartAsUsual() {
+        Scene scene = Scene.of(3, 0).wantsHash("new");
+        scene.members.keySet().stream().toList().forEach(slot -> scene.slow(slot, false));
+        assertThat(scene.action()).isEqualTo(delete(Slot.voter(2)));
+    }
+
+    @Test
     void aStuckPodOfAnOldTemplateIsRecreatedEvenWithoutAQuorum() {
         Scene scene = Scene.of(3, 0).wantsHash("new").withoutQuorum().pod(Slot.voter(1), "bad", false, false);
         assertThat(scene.action()).isEqualTo(delete(Slot.voter(1)));

@@ -10,6 +10,7 @@ import dev.synod.operator.plan.Observed.Pod;
 import dev.synod.operator.plan.Observed.Replicas;
 import dev.synod.operator.plan.Observed.Sidecar;
 import dev.synod.operator.plan.ObservedMember.Phase;
+import dev.synod.operator.plan.ObservedMember.Slowness;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -116,14 +117,15 @@ final class Scene {
     static ObservedMember empty(int startLevelMax) {
         return new ObservedMember(Phase.EMPTY, null, null, false, false, 0,
                 new ObservedMember.Log(0, 0, 0, 0),
-                ObservedMember.Electorate.NONE, false, "", "", startLevelMax);
+                ObservedMember.Electorate.NONE, false, "", "", startLevelMax, Slowness.NONE);
     }
 
     /** A member whose log ends with the last applied entry. */
     static ObservedMember member(Phase phase, @Nullable UUID id, @Nullable UUID cluster, boolean activated,
             boolean ready, long applied) {
         return new ObservedMember(phase, id, cluster, activated, ready, applied,
-                new ObservedMember.Log(0, 0, 0, applied), ObservedMember.Electorate.NONE, false, "", "", 4);
+                new ObservedMember.Log(0, 0, 0, applied), ObservedMember.Electorate.NONE, false, "", "", 4,
+                Slowness.NONE);
     }
 
     static ObservedMember newcomer(UUID id, long applied) {
@@ -246,7 +248,15 @@ final class Scene {
         ObservedMember old = Objects.requireNonNull(members.get(slot));
         return says(slot,
                 new ObservedMember(old.phase(), old.id(), old.cluster(), old.activated(), old.ready(),
-                        old.applied(), old.log(), old.electorate(), true, "", "", 4));
+                        old.applied(), old.log(), old.electorate(), true, "", "", 4, Slowness.NONE));
+    }
+
+    /** The member is slow, but still ready. */
+    Scene slow(Slot slot, boolean diskHangs) {
+        ObservedMember old = Objects.requireNonNull(members.get(slot));
+        return says(slot, new ObservedMember(old.phase(), old.id(), old.cluster(), old.activated(), true,
+                old.applied(), old.log(), old.electorate(), false, "", "", 4,
+                new Slowness("slow", diskHangs)));
     }
 
     Scene log(Slot slot, ObservedMember.Log log, long applied) {
@@ -254,7 +264,7 @@ final class Scene {
         return says(slot,
                 new ObservedMember(old.phase(), old.id(), old.cluster(), old.activated(), old.ready(),
                         applied,
-                        log, old.electorate(), false, "", "", 4));
+                        log, old.electorate(), false, "", "", 4, Slowness.NONE));
     }
 
     /** According to the latch, there has been no quorum for this time. */
@@ -270,7 +280,7 @@ final class Scene {
         knowing.replaceAll((slot, it) -> new ObservedMember(it.phase(), it.id(), it.cluster(), it.activated(),
                 it.ready(),
                 it.applied(), it.log(), new ObservedMember.Electorate(4, known), it.diskFull(), it.version(),
-                it.fault(), it.startLevelMax()));
+                it.fault(), it.startLevelMax(), it.slowness()));
         return new Observed(latch, latch == null ? null : PINNED, provisioned, voters, observers, pods,
                 claims, knowing,
                 quorum

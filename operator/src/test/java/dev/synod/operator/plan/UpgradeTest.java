@@ -3,6 +3,7 @@ package dev.synod.operator.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.operator.plan.Confirmed.Levels;
+import dev.synod.operator.plan.ObservedMember.Slowness;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
@@ -120,7 +121,8 @@ final class UpgradeTest {
         ObservedMember was = Objects.requireNonNull(scene.observed().members().get(Slot.voter(2)));
         scene.says(Slot.voter(2),
                 new ObservedMember(ObservedMember.Phase.FAULTY, was.id(), was.cluster(), true,
-                        false, 0, was.log(), was.electorate(), false, "0.2.0", "the snapshot is damaged", 1));
+                        false, 0, was.log(), was.electorate(), false, "0.2.0", "the snapshot is damaged", 1,
+                        Slowness.NONE));
         Upgrade upgrade = new Upgrade(UPGRADED.with(Scene.PINNED, 5).raisedTo(5), Optional.of("old:2"),
                 Optional.empty(), OptionalInt.empty(), AFTER, Optional.empty());
         assertThat(Planner.next(DESIRED, upgrade, seen(scene, 5, 5))).isInstanceOfSatisfying(

@@ -23,6 +23,7 @@ import dev.synod.operator.plan.Observed.Replicas;
 import dev.synod.operator.plan.Observed.Sidecar;
 import dev.synod.operator.plan.ObservedMember;
 import dev.synod.operator.plan.ObservedMember.Phase;
+import dev.synod.operator.plan.ObservedMember.Slowness;
 import dev.synod.operator.plan.Reason;
 import dev.synod.operator.plan.Slot;
 import java.time.Instant;
@@ -58,9 +59,13 @@ final class StatusBuilderTest {
     }
 
     private static ObservedMember member(UUID id, boolean full) {
+        return member(id, full, Slowness.NONE);
+    }
+
+    private static ObservedMember member(UUID id, boolean full, Slowness slowness) {
         return new ObservedMember(Phase.RUNNING, id, CLUSTER, true, true, 50,
                 new ObservedMember.Log(1, 1, 1, 50),
-                ObservedMember.Electorate.NONE, full, "0.1.0", "", 4);
+                ObservedMember.Electorate.NONE, full, "0.1.0", "", 4, slowness);
     }
 
     Observed observed() {
@@ -136,6 +141,23 @@ final class StatusBuilderTest {
         assertThat(status.observerSelector()).isEqualTo("synod.dev/cluster=orders,synod.dev/set=observer");
         assertThat(status.members()).extracting(CoordinationClusterStatus.Member::health)
                 .containsOnly(Health.Healthy);
+    }
+
+    @Test
+    void aSlowMemberIsNamedAndTheClusterStaysReady() {
+        members.put(Slot.voter(2), member(new UUID(1, 2), false, new Slowness("the disk is slow", false)));
+        CoordinationClusterStatus status = status(SETTLED);
+        assertCondition(status, "Ready", Truth.True, "AsDesired");
+        assertThat(status.members()).extracting(CoordinationClusterStatus.Member::message)
+                .containsExactly(null, null, "the disk is slow");
+    }
+
+    @Test
+    void aDiskThatHangsDegradesTheClusterAlsoWhileItsMemberIsReady() {
+        members.put(Slot.voter(2), member(new UUID(1, 2), false, new Slowness("the disk hangs", true)));
+        CoordinationClusterStatus status = status(SETTLED);
+        assertCondition(status, "Degraded", Truth.True, "MemberDown");
+        assertThat(condition(status, "Degraded").message()).isEqualTo("orders-2 is behind (the disk hangs)");
     }
 
     @Test

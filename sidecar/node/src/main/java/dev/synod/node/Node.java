@@ -114,10 +114,11 @@ public final class Node implements Running {
         Metrics metrics = runtime.own(new Metrics(runtime.bulk()));
         PeerLinks links = new PeerLinks(loop, dialer, metrics.registry(),
                 settings.count(Setting.PEER_QUEUE_BYTES));
+        LoopMeters meters = new LoopMeters(metrics.registry());
         MemberHost host = MemberHost.open(runtime.name(), settings.volume(), keys,
                 MemoryBudget.memberOptions(settings),
                 VolumeLimits.withSegments(settings.count(Setting.SEGMENT_BYTES)), loop, links,
-                runtime.halt(), new LoopMeters(metrics.registry()));
+                runtime.halt(), meters);
         Ports ports = new Ports(settings, runtime.loops());
         try {
             AtomicBoolean draining = new AtomicBoolean();
@@ -125,7 +126,8 @@ public final class Node implements Running {
             links.tell(host.loop()::received, host.loop()::linkClosed);
             links.secure(security, host.loop()::led);
             host.start();
-            NativeApi api = new NativeApi(host.coordinator(), forApplications, ready, links::connected, loop);
+            NativeApi api = new NativeApi(host.coordinator(), forApplications, ready, links::connected,
+                    links::slowness, loop);
             Offers offers = new Offers();
             Sidecar sidecar = new Sidecar(settings, api, runtime.loops(), metrics, offers);
             FrontEndRegistry.ALL.forEach(front -> front.atMember(sidecar, host));
@@ -149,7 +151,9 @@ public final class Node implements Running {
             runtime.bulk().execute(security::refresh);
             runtime.bulk().every(REFRESH, security::refresh);
             runtime.bulk().every(RULES_REFRESH, forApplications.access()::refresh);
+            meters.delays().watch(loop);
             loop.scheduleWithFixedDelay(() -> {
+                links.reportSlowness(meters.delays().finding(System.nanoTime()).message());
                 links.review();
                 ports.review(security.reviewAgents().or(end -> links.refuses(NamedMember.of(end))));
             }, REVIEW.toNanos(), REVIEW.toNanos(), TimeUnit.NANOSECONDS);

@@ -70,6 +70,8 @@ final class StatusViews {
                 .with("requestsWaiting", status.getRequestsWaiting())
                 .with("diskFull", status.getDiskFull())
                 .with("snapshotFailure", status.getSnapshotFailure())
+                .with("slowness", status.getSlowness())
+                .with("diskHangs", status.getDiskHangs())
                 .with("fault", status.getFault())
                 .with("ready", status.getReady())
                 .with("version", status.getVersion())
@@ -88,6 +90,9 @@ final class StatusViews {
                 + Spans.rough(uptime(status)) + ", version " + status.getVersion());
         if (!status.getSnapshotFailure().isEmpty()) {
             line(text, "NO SPACE", status.getSnapshotFailure());
+        }
+        if (!status.getSlowness().isEmpty()) {
+            line(text, "SLOW", status.getSlowness());
         }
         if (!status.getFault().isEmpty()) {
             line(text, "FAULT", status.getFault());

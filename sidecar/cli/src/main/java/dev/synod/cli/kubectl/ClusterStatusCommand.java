@@ -8,9 +8,10 @@ import dev.synod.cli.command.Spans;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -104,25 +105,29 @@ public final class ClusterStatusCommand implements Callable<Integer> {
     }
 
     private void attention(Cluster cluster) {
-        Set<String> said = new HashSet<>(); // several conditions often have the same message
+        Map<String, String> notes = new LinkedHashMap<>(); // several conditions often have the same message
         if (cluster.status().list("conditions").isEmpty() || isOutdated(cluster)) {
-            note(said, "Status", "the operator does not maintain this status; check that it is running");
+            notes.put("Status",
+                    note("Status", "the operator does not maintain this status; check that it is running"));
         }
         for (Json condition : cluster.status().list("conditions")) {
             String type = condition.text("type");
-            if (!condition.text("status").equals(NORMALLY_FALSE.contains(type) ? "False" : "True")) {
-                note(said, "%s=%s (%s)".formatted(type, condition.text("status"), condition.text("reason")),
-                        condition.text("message"));
+            String status = condition.text("status");
+            String message = condition.text("message");
+            if (!status.equals(NORMALLY_FALSE.contains(type) ? "False" : "True") && !message.isEmpty()) {
+                notes.putIfAbsent(message,
+                        note("%s=%s (%s)".formatted(type, status, condition.text("reason")), message));
             }
         }
-        cluster.members().forEach(member -> note(said, member.text("name"), member.text("message")));
+        // Slow members often have the same message, and each must be named.
+        cluster.members().stream().filter(member -> !member.text("message").isEmpty())
+                .forEach(member -> notes.put(member.text("name"),
+                        note(member.text("name"), member.text("message"))));
+        text.append(notes.isEmpty() ? "" : "\n").append(String.join("", notes.values()));
     }
 
-    private void note(Set<String> said, String subject, String message) {
-        if (!message.isEmpty() && said.add(message)) {
-            text.append(said.size() == 1 ? "\n" : "").append(Printable.line(subject + ": " + message))
-                    .append('\n');
-        }
+    private static String note(String subject, String message) {
+        return Printable.line(subject + ": " + message) + "\n";
     }
 
     private void line(String name, String value) {

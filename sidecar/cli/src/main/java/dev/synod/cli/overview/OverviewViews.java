@@ -132,7 +132,8 @@ public final class OverviewViews {
                 .with("voter", member.getVoter())
                 .with("leader", member.getLeader())
                 .with("answering", member.getAnswering())
-                .with("connected", member.getConnected());
+                .with("connected", member.getConnected())
+                .with("slowness", member.getSlowness());
     }
 
     private static Tree session(Session session) {

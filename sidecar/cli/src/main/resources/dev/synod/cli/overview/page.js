@@ -10,7 +10,8 @@
 /**
  * @typedef {{ name: string, mode: string, holders: Grant[], holderCount: number, queue: Client[],
  *   queueLength: number }} Entry
- * @typedef {{ address: string, voter: boolean, leader: boolean, answering: boolean, connected: boolean }} Member
+ * @typedef {{ address: string, voter: boolean, leader: boolean, answering: boolean, connected: boolean,
+ *   slowness: string }} Member
  * @typedef {{ sessionId: number, identity: string, ttlMillis: number, labels: Record<string, string> }} Session
  * @typedef {Aged & { name: string, kind: string, previous: Client | null, cause: string, next: Client | null,
  *   fencingToken: number }} Handover
@@ -128,7 +129,8 @@ function memberCard(member, answering) {
     member.connected
       ? element("span", member.leader ? "chip blue" : "chip", role)
       : element("span", "chip red", `${role}, unreachable`),
-    element("span", "faint", link));
+    element("span", "faint", link),
+    ...(member.slowness ? [element("span", "slowness amber", `${member.slowness}.`)] : []));
 }
 
 /** @param {Entry} entry */

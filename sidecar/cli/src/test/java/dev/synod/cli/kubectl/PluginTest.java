@@ -283,6 +283,15 @@ final class PluginTest {
     }
 
     @Test
+    void statusNamesEachMemberThatHasTheSameProblem() throws IOException {
+        write("cluster",
+                CLUSTER.replace("health: 'Healthy'", "health: 'Healthy', message: 'the disk is slow'"));
+        printing("get-pods", "{items: []}");
+        assertThat(run("status").out())
+                .endsWith("\n\norders-0: the disk is slow\norders-2: the disk is slow\n");
+    }
+
+    @Test
     void backupReportsOnlyTheResultOfItsOwnRequest() throws IOException {
         String reported = CLUSTER.replace("voters:", "backup: {request: {id: 'ID', state: '%s'}}, voters:")
                 .replace("state: '%s'", "state: '%s', message: 'of the store'")

@@ -59,6 +59,8 @@ final class StatusMessages {
                 .setRequestsWaiting(status.requestsWaiting())
                 .setDiskFull(status.diskFull())
                 .setSnapshotFailure(Objects.requireNonNullElse(status.snapshotFailure(), ""))
+                .setSlowness(status.slowness().message())
+                .setDiskHangs(status.slowness().diskHangs())
                 .setReady(status.ready())
                 .setCertificate(security.certificate())
                 .setCertificateRequest(security.request())

@@ -187,7 +187,9 @@ final class DiskThread {
 
     private void turn() throws DiskFullException, InterruptedException {
         ArrayDeque<Job> taken = new ArrayDeque<>();
+        meters.delays().diskRests();
         Job first = next();
+        beginWork();
         if (first != null) {
             taken.add(first);
         }
@@ -200,7 +202,10 @@ final class DiskThread {
         for (Job job : taken) {
             switch (job) {
                 case Job.Write write -> {}
-                case Job.Other other -> other.work().run(volume);
+                case Job.Other other -> {
+                    beginWork();
+                    other.work().run(volume);
+                }
                 case Job.Stop stop -> stopping = true;
             }
             if (abandoned) {
@@ -209,6 +214,13 @@ final class DiskThread {
         }
         if (recovered) {
             rest();
+        }
+    }
+
+    /** The recovery of a large volume takes long on any disk, so it does not count as a hang. */
+    private void beginWork() {
+        if (recovered) {
+            meters.delays().diskBegins(System.nanoTime());
         }
     }
 
@@ -293,6 +305,7 @@ final class DiskThread {
     boolean awaitSpace(String what) {
         if (Thread.currentThread().equals(thread)) {
             reportStuck(what); // the log can continue while only the snapshots wait
+            beginWork(); // a full disk does not hang
         }
         try {
             return !asked.await(REPLENISH_AFTER_NANOS, TimeUnit.NANOSECONDS);

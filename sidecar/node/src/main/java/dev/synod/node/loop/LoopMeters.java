@@ -1,6 +1,7 @@
 package dev.synod.node.loop;
 
 import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
@@ -14,6 +15,7 @@ public final class LoopMeters {
         Duration.ofMillis(10), Duration.ofMillis(25), Duration.ofMillis(50), Duration.ofMillis(100),
         Duration.ofMillis(250), Duration.ofSeconds(1), Duration.ofSeconds(5)};
 
+    private final Delays delays = new Delays();
     private final Timer sync;
     private final Counter records;
     private final Counter snapshotBytes;
@@ -35,11 +37,24 @@ public final class LoopMeters {
                 .description("events handed to the member").register(registry);
         framesNotHeld = Counter.builder("synod.frames.not.held")
                 .description("frames dropped because too many waited for the disk").register(registry);
+        Gauge.builder("synod.wal.sync.unfinished.seconds",
+                () -> delays.unfinishedNanos(System.nanoTime()) / 1e9)
+                .description("age of the write or sync that the disk has not finished; 0 if there is none")
+                .register(registry);
+        Gauge.builder("synod.loop.lateness.seconds", () -> delays.latenessNanos() / 1e9)
+                .description("how late the event loop runs its timers, as the median of the last 20 s")
+                .register(registry);
+    }
+
+    /** What makes the member slow. */
+    public Delays delays() {
+        return delays;
     }
 
     void synced(long nanos, int recordCount) {
         sync.record(nanos, TimeUnit.NANOSECONDS);
         records.increment(recordCount);
+        delays.synced(System.nanoTime(), nanos);
     }
 
     void snapshotWritten(long bytes) {

@@ -517,6 +517,7 @@ public final class MemberLoop {
                 running == null ? 0 : running.requestsWaiting(),
                 diskFull || (replica != null && replica.spaceExhausted()),
                 snapshots.failure(state.appliedIndex()),
+                meters.delays().finding(System.nanoTime()),
                 fault,
                 ready);
     }

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param stateMemoryBytes memory that the state uses, limited by {@code stateMemoryBytesMax}
  * @param followersInSync other voters that answer this leader and receive its entries
  * @param snapshotFailure why it cannot write a snapshot; otherwise null
+ * @param slowness whether its disk or its processor makes it slow
  * @param fault why it is FAULTY; otherwise null
  * @param ready whether it can serve requests
  */
@@ -62,6 +63,7 @@ public record NodeStatus(
         int requestsWaiting,
         boolean diskFull,
         @Nullable String snapshotFailure,
+        Delays.Finding slowness,
         @Nullable String fault,
         boolean ready) {
     /** The phases of the process. */

@@ -52,6 +52,8 @@ final class LinkService extends TransportServiceGrpc.TransportServiceImplBase {
             if (known != null) {
                 if (message.hasFrame()) {
                     known.received(message.getFrame());
+                } else if (message.hasSlowness()) {
+                    known.receivedSlowness(message.getSlowness());
                 }
                 return;
             }

@@ -45,6 +45,7 @@ final class PeerLane {
      * the same time.
      */
     private static final int FAILURES_AT_START_MAX = 12;
+    private static final int SLOWNESS_CHARS_MAX = 300;
 
     /** The states of the link that this member opens. */
     private enum State {
@@ -84,6 +85,9 @@ final class PeerLane {
     private boolean wasOpen;
     /** Failed attempts before the link was open for the first time. */
     private int failures;
+    /** What each end has last reported over its own link as making it slow. */
+    private String ownSlowness = "";
+    private String theirSlowness = "";
 
     PeerLane(PeerLinks links, UUID peer, Lane lane, PeerMeters meters, int queueBytesMax) {
         this.links = links;
@@ -153,6 +157,14 @@ final class PeerLane {
             byte[] frame = queue.next();
             meters.sent(frame.length);
             stream.onNext(message.apply(Wire.bytes(frame)));
+        }
+    }
+
+    /** Sends a change. If the link does not accept it now, a later call does. */
+    void reportSlowness(String message) {
+        if (state == State.OPEN && own != null && own.isReady() && !message.equals(ownSlowness)) {
+            ownSlowness = message;
+            own.onNext(ConnectRequest.newBuilder().setSlowness(message).build());
         }
     }
 
@@ -339,6 +351,7 @@ final class PeerLane {
         attempt++;
         ClientCallStreamObserver<ConnectRequest> ours = own;
         own = null;
+        ownSlowness = "";
         plain = null;
         if (ours != null) {
             ours.cancel(why, null);
@@ -386,6 +399,7 @@ final class PeerLane {
 
     private void forgetTheirs() {
         theirs = null;
+        theirSlowness = "";
         theirPlain = null;
         answering = false;
     }
@@ -407,6 +421,14 @@ final class PeerLane {
             frames.announce();
         }
         return frames;
+    }
+
+    void receivedSlowness(String message) {
+        theirSlowness = message.substring(0, Math.min(message.length(), SLOWNESS_CHARS_MAX));
+    }
+
+    String theirSlowness() {
+        return theirSlowness;
     }
 
     void received(ByteString bytes) {

@@ -62,6 +62,7 @@ public final class PeerLinks implements FrameSender {
     private Function<SocketAddress, @Nullable Channel> connections = address -> null;
     private @Nullable Identity identity;
     private Configuration configuration = Configuration.NONE;
+    private String slowness = "";
     private boolean silent;
 
     /**
@@ -110,6 +111,21 @@ public final class PeerLinks implements FrameSender {
     public boolean connected(UUID member) {
         Peer peer = peers.get(member);
         return peer != null && peer.consensus().up();
+    }
+
+    /** Notifies the peers of what makes this member slow; empty for nothing. Must be called at intervals. */
+    public void reportSlowness(String message) {
+        slowness = message;
+        peers.values().forEach(peer -> peer.consensus().reportSlowness(message));
+    }
+
+    /** What this member or a connected peer has last reported as making it slow; empty for nothing. */
+    public String slowness(UUID member) {
+        if (identity != null && identity.self().equals(member)) {
+            return slowness;
+        }
+        Peer peer = peers.get(member);
+        return peer == null ? "" : peer.consensus().theirSlowness();
     }
 
     // ---- FrameSender --------------------------------------------------------------------------------------

@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
@@ -45,6 +46,7 @@ final class DiskThreadTest {
     private final AtomicLong durable = new AtomicLong();
     private final List<String> reports = new CopyOnWriteArrayList<>();
     private final List<ExitCode> halts = new CopyOnWriteArrayList<>();
+    private final LoopMeters meters = new LoopMeters(new SimpleMeterRegistry());
     private DiskThread disk;
 
     @BeforeEach
@@ -56,8 +58,7 @@ final class DiskThreadTest {
         volume.format(new UUID(7, 7), member, Configuration.initial(List.of(member), List.of("a:1")), true);
         volume.recover(1);
         volume.replenish();
-        disk = new DiskThread("test", files, volume, (code, message, cause) -> halts.add(code),
-                new LoopMeters(new SimpleMeterRegistry()));
+        disk = new DiskThread("test", files, volume, (code, message, cause) -> halts.add(code), meters);
         disk.reportTo(new DiskThread.Listener() {
             @Override
             public void durable(long sequence) {
@@ -119,6 +120,20 @@ final class DiskThreadTest {
 
         assertThat(reports).containsExactly(STUCK, FREE);
         assertThat(halts).isEmpty();
+    }
+
+    @Test
+    void workThatDoesNotEndIsReportedUntilItEnds() {
+        CompletableFuture<Void> ends = new CompletableFuture<>();
+        Callable<Boolean> hangsInAMinute = () -> meters.delays()
+                .finding(System.nanoTime() + Duration.ofMinutes(1).toNanos()).diskHangs();
+        disk.execute(volume -> ends.join());
+        try {
+            soon(hangsInAMinute);
+        } finally {
+            ends.complete(null);
+        }
+        soon(() -> !hangsInAMinute.call());
     }
 
     @Test

@@ -241,6 +241,25 @@ final class PeerLinksTest {
     }
 
     @Test
+    void aPeerKnowsWhatMakesAMemberSlowUntilThatEndsOrTheLinkCloses() throws Exception {
+        Side one = side();
+        Side two = side();
+        one.configured(CLUSTER, of(one, two));
+        two.configured(CLUSTER, of(one, two));
+        for (String message : List.of("the disk hangs", "", "the disk is slow")) {
+            await().atMost(PATIENCE).until(() -> {
+                one.loops.submit(() -> one.links.reportSlowness(message)).sync();
+                return two.on(() -> two.links.slowness(one.uuid)).equals(message);
+            });
+        }
+        assertThat(one.on(() -> one.links.slowness(one.uuid))).isEqualTo("the disk is slow");
+        assertThat(one.on(() -> one.links.slowness(two.uuid))).isEmpty();
+
+        one.loops.submit(one.links::silence).sync();
+        await().atMost(PATIENCE).until(() -> two.on(() -> two.links.slowness(one.uuid)).isEmpty());
+    }
+
+    @Test
     void framesOfAnyLengthArriveWithoutMessagesOfGrpc() throws Exception {
         framesArriveWithoutMessagesOfGrpc(PeerSecurity.NONE);
     }

@@ -18,6 +18,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** The native API of a member. */
@@ -34,10 +35,11 @@ public final class NativeApi implements ServedApi {
      * @param settings limits and access rules
      * @param ready whether the member can serve clients; called often, on the event loop
      * @param connected whether the member has a connection with another one; called on the event loop
+     * @param slowness what a member has reported as making it slow; called on the event loop
      * @param eventLoop the event loop on which the API runs
      */
     public NativeApi(Coordinator coordinator, ApiSettings settings, BooleanSupplier ready,
-            Predicate<UUID> connected, ScheduledExecutorService eventLoop) {
+            Predicate<UUID> connected, Function<UUID, String> slowness, ScheduledExecutorService eventLoop) {
         this.settings = settings;
         this.calls = new UnaryCalls(coordinator, settings.unaryTimeout(), this::attached, this::viewer);
         this.common = new CommonApi(settings, ready, eventLoop);
@@ -50,7 +52,7 @@ public final class NativeApi implements ServedApi {
         all.add(new ValueService(coordinator, calls, backlog).bindService());
         all.add(new JobService(calls).bindService());
         all.add(new AccessService(settings.access(), calls).bindService());
-        all.add(new OverviewService(coordinator, calls, settings, connected).bindService());
+        all.add(new OverviewService(coordinator, calls, settings, connected, slowness).bindService());
         all.add(HoldService.of(all, common, settings, eventLoop));
         this.services = Methods.declared(all);
     }

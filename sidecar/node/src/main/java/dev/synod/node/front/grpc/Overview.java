@@ -54,11 +54,12 @@ final class Overview {
         this.nowNanos = nowNanos;
     }
 
-    GetOverviewResponse.Builder build(Predicate<UUID> connected, boolean withSessions) {
+    GetOverviewResponse.Builder build(Predicate<UUID> connected, Function<UUID, String> slowness,
+            boolean withSessions) {
         var view = GetOverviewResponse.newBuilder().setRevision(state.revision());
         Configuration configuration = member.replica().configuration();
-        configuration.voters().forEach(it -> view.addMembers(member(it, connected).setVoter(true)));
-        configuration.observers().forEach(it -> view.addMembers(member(it, connected)));
+        configuration.voters().forEach(it -> view.addMembers(member(it, connected, slowness).setVoter(true)));
+        configuration.observers().forEach(it -> view.addMembers(member(it, connected, slowness)));
         view.setMoreLocks(fill(names(state::locks), this::lock, 4 * SHARE_BYTES, view::addLocks));
         view.setMoreElections(fill(names(state::elections), this::election, SHARE_BYTES, view::addElections));
         addJobs(view);
@@ -118,11 +119,13 @@ final class Overview {
         return names;
     }
 
-    private GetOverviewResponse.Member.Builder member(MemberRef other, Predicate<UUID> connected) {
+    private GetOverviewResponse.Member.Builder member(MemberRef other, Predicate<UUID> connected,
+            Function<UUID, String> slowness) {
         boolean self = other.uuid().equals(member.self());
         return GetOverviewResponse.Member.newBuilder().setAddress(other.address())
                 .setLeader(other.uuid().equals(member.leader()))
-                .setAnswering(self).setConnected(self || connected.test(other.uuid()));
+                .setAnswering(self).setConnected(self || connected.test(other.uuid()))
+                .setSlowness(slowness.apply(other.uuid()));
     }
 
     private Entry lock(String name) {

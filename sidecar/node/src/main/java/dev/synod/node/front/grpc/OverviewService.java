@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** The service for overviews. It also answers without a quorum, when people need it most. */
@@ -29,13 +30,15 @@ final class OverviewService extends OverviewServiceGrpc.OverviewServiceImplBase 
     private final UnaryCalls calls;
     private final ApiSettings settings;
     private final Predicate<UUID> connected;
+    private final Function<UUID, String> slowness;
 
     OverviewService(Coordinator coordinator, UnaryCalls calls, ApiSettings settings,
-            Predicate<UUID> connected) {
+            Predicate<UUID> connected, Function<UUID, String> slowness) {
         this.coordinator = coordinator;
         this.calls = calls;
         this.settings = settings;
         this.connected = connected;
+        this.slowness = slowness;
     }
 
     @Override
@@ -63,7 +66,7 @@ final class OverviewService extends OverviewServiceGrpc.OverviewServiceImplBase 
                 .filter(allowed -> allowed.startsWith(prefix) || prefix.startsWith(allowed))
                 .map(allowed -> allowed.length() > prefix.length() ? allowed : prefix).toList();
         return new Overview(member, readable, System.nanoTime())
-                .build(connected, rights.prefixes(Verb.ADMINISTER).contains(""))
+                .build(connected, slowness, rights.prefixes(Verb.ADMINISTER).contains(""))
                 .setClusterName(settings.clusterName());
     }
 }

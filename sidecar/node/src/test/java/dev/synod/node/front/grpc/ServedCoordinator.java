@@ -102,7 +102,7 @@ public final class ServedCoordinator implements AutoCloseable {
             return thread;
         }, sockets.handlers());
         coordinator = new InMemoryCoordinator(group.next());
-        api = new NativeApi(coordinator, settings, ready::get, peer -> false, group.next());
+        api = new NativeApi(coordinator, settings, ready::get, peer -> false, peer -> "", group.next());
         sidecar = form == Form.MEMBER ? api : agent(settings);
         server = serve(sidecar, 0);
         channel = connect();
@@ -152,7 +152,7 @@ public final class ServedCoordinator implements AutoCloseable {
     /** Creates another API with the same state. */
     public NativeApi another(ApiSettings settings, AtomicBoolean fit) {
         return CompletableFuture.supplyAsync(
-                () -> new NativeApi(coordinator, settings, fit::get, peer -> false, group.next()),
+                () -> new NativeApi(coordinator, settings, fit::get, peer -> false, peer -> "", group.next()),
                 group).join();
     }
 
