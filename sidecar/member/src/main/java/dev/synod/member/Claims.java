@@ -476,9 +476,7 @@ final class Claims implements Part {
         for (Claim late = deadlines.takeDue(context.nowNanos()); late != null;
                 late = deadlines.takeDue(context.nowNanos())) {
             late.deadline = null;
-            Calls calls = byKey.get(late.key);
-            boolean alone = calls == null || calls.claims.size() == 1;
-            if (late.leaving || !alone) {
+            if (late.leaving || isWantedByAnother(late)) {
                 leavesSomething(late);
                 end(late, new Answer.Failed(Failure.WAIT_TIMED_OUT, late.leaving));
             } else if (late.stage != Stage.GRANTED) {
@@ -490,6 +488,12 @@ final class Claims implements Part {
                 }
             }
         }
+    }
+
+    /** Whether another call still waits for the same claim, which then keeps its place in the queue. */
+    private boolean isWantedByAnother(Claim claim) {
+        Calls calls = byKey.get(claim.key);
+        return calls != null && calls.claims.stream().anyMatch(other -> other != claim && !other.abandoned);
     }
 
     /** Leaves the queue while the caller still waits: if the grant came first, the caller gets it. */
