@@ -291,7 +291,12 @@ final class Attachment {
                             ? Cause.CAUSE_SESSION_EXPIRED
                             : notice.getCause(),
                     ""));
-            default -> clock.notified(notice.getState(), notice.getGuaranteedFor(), now);
+            default -> {
+                clock.notified(notice.getState(), notice.getGuaranteedFor(), now);
+                if (notice.getState() == dev.synod.coordination.v1.SessionState.SESSION_STATE_ACTIVE) {
+                    nextHeartbeatNanos = now; // only its answer brings the new guarantee
+                }
+            }
         }
     }
 

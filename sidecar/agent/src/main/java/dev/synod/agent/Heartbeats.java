@@ -45,8 +45,21 @@ final class Heartbeats {
         }
     }
 
-    /** A member answered a heartbeat or a request to attach. The answer may have been delayed for long. */
-    void answered(Moment sent, SessionStatus status, long guaranteedNanos, Moment now) {
+    /**
+     * A member answered a request to attach. On slow disks that can take longer than the TTL. The member then
+     * has no guarantee yet, but that of the previous attachment still holds.
+     */
+    void attached(Moment sent, SessionMessage.Attached reply, Moment now) {
+        if (holds(reply.status())) {
+            answered(sent, reply.status(), reply.guaranteedNanos(), now);
+        } else {
+            activeAtMember = false;
+        }
+        dueNanos = Math.min(dueNanos, sent.nanos() + guarantee.intervalNanos());
+    }
+
+    /** The answer may have been delayed for long. */
+    private void answered(Moment sent, SessionStatus status, long guaranteedNanos, Moment now) {
         activeAtMember = status == SessionStatus.ACTIVE;
         if (holds(status) && guaranteedNanos > 0) {
             guarantee.acknowledged(sent, now, guaranteedNanos);
@@ -55,9 +68,16 @@ final class Heartbeats {
         }
     }
 
-    /** Nobody knows how old a notice is, so it never extends the guarantee. */
+    /**
+     * Nobody knows how old a notice is, so it never extends the guarantee. If it says that the session is
+     * active again, a heartbeat asks for the new guarantee at once.
+     */
     void notified(SessionMessage.StateChange change, Moment now) {
-        activeAtMember = change.status() == SessionStatus.ACTIVE;
+        if (change.status() == SessionStatus.ACTIVE) {
+            dueNanos = now.nanos();
+        } else {
+            activeAtMember = false;
+        }
         guarantee.endBy(now.nanos() + (holds(change.status()) ? change.guaranteedNanos() : 0));
     }
 

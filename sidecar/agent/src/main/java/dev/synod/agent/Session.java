@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  *   client has closed the connection.
  *   <li>The application may move between the read and the attach. The agent then sees a gap in the
  *   generations, and does not end the session for one TTL, because the other sidecar has given a guarantee.
+ *   <li>A move to another member is a write, which may wait long for slow disks. Until it is answered, the
+ *   heartbeats go to the previous member.
  * </ol>
  */
 final class Session {
@@ -63,6 +65,8 @@ final class Session {
 
     private Stage stage = Stage.DETACHED;
     private long request;
+    /** The stream to the previous member during a move; 0 for none. */
+    private long previousRequest;
     private long link;
     private Moment requestedAt;
     private long retryAtNanos;
@@ -145,6 +149,7 @@ final class Session {
         heardNanos = nowNanos();
         leavesAtNanos = Long.MAX_VALUE;
         patientUntilNanos = agent.patientUntilNanos();
+        leavePrevious();
         detach();
         advance();
     }
@@ -210,8 +215,8 @@ final class Session {
         if (followsMember() && agent.link() != 0) {
             follow();
         }
-        if (heartbeats != null && stage == Stage.ATTACHED && nowNanos() >= heartbeats.dueNanos()) {
-            agent.emit(new AgentEffect.SendHeartbeat(request, heartbeats.send(agent.now())));
+        if (heartbeats != null && renewing() != 0 && nowNanos() >= heartbeats.dueNanos()) {
+            agent.emit(new AgentEffect.SendHeartbeat(renewing(), heartbeats.send(agent.now())));
         }
         SessionStatus status = status(agent.now());
         if (welcomed && status != told) {
@@ -220,6 +225,14 @@ final class Session {
         }
         timer.set(nextNanos());
         agent.calls().resume();
+    }
+
+    /** The stream that gets the heartbeats; 0 for none. */
+    private long renewing() {
+        if (stage == Stage.ATTACHED) {
+            return request;
+        }
+        return stream == 0 ? 0 : previousRequest;
     }
 
     /** When the agent gives the session up, unless it hears from the application. */
@@ -236,7 +249,7 @@ final class Session {
         long next = endsAtNanos();
         if (heartbeats != null) {
             next = Math.min(next, heartbeats.lookAtNanos(agent.now()));
-            next = stage == Stage.ATTACHED ? Math.min(next, heartbeats.dueNanos()) : next;
+            next = renewing() != 0 ? Math.min(next, heartbeats.dueNanos()) : next;
         }
         if (stage == Stage.DETACHED) {
             next = retryAtNanos > nowNanos() ? Math.min(next, retryAtNanos) : next;
@@ -258,6 +271,10 @@ final class Session {
 
     private void follow() {
         if (request != 0 && link != agent.link()) {
+            if (stage == Stage.ATTACHED) {
+                previousRequest = request;
+                request = 0;
+            }
             detach();
         }
         if (stage != Stage.DETACHED || nowNanos() < retryAtNanos) {
@@ -290,8 +307,18 @@ final class Session {
         stage = Stage.DETACHED;
     }
 
+    private void leavePrevious() {
+        agent.cancel(previousRequest);
+        previousRequest = 0;
+    }
+
     private void hear(AgentEvent event) {
         switch (event) {
+            case AgentEvent.Ended ended when ended.request() == previousRequest -> leavePrevious();
+            // This is the move itself. If the application has moved instead, the generation shows that.
+            case AgentEvent.Heard heard when heard.request() == previousRequest
+                    && heard.message() instanceof SessionMessage.StateChange change
+                    && change.status() == SessionStatus.MOVED -> leavePrevious();
             case AgentEvent.GenerationRead read -> generationRead(read.generation());
             case AgentEvent.Heard heard -> {
                 revision = Math.max(revision, heard.revision());
@@ -341,13 +368,14 @@ final class Session {
         long between = generation == 0 ? 0 : Math.max(0, reply.generation() - generation - 1);
         strays = Math.max(0, strays - between);
         stage = Stage.ATTACHED;
+        leavePrevious();
         generation = reply.generation();
         number = reply.number() == 0 ? id : reply.number();
         ttlNanos = reply.ttlNanos();
         if (heartbeats == null) {
             heartbeats = new Heartbeats(ttlNanos, agent.now());
         }
-        heartbeats.answered(requestedAt, reply.status(), reply.guaranteedNanos(), agent.now());
+        heartbeats.attached(requestedAt, reply, agent.now());
         SessionStatus status = status(agent.now());
         if (isJoining()) {
             welcomed = true;
@@ -411,6 +439,7 @@ final class Session {
     void finish(Problem why) {
         whyOver = why;
         timer.clear();
+        leavePrevious();
         detach();
         dropStream();
         agent.forgetSession(id);

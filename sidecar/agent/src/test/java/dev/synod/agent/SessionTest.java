@@ -89,6 +89,46 @@ final class SessionTest {
 
     // Moves.
 
+    /** The application sends a heartbeat, and the member on {@code request} answers the agent's next one. */
+    private void renewOn(long request) {
+        agent.happens(new AgentEvent.Heartbeat(STREAM, 1));
+        agent.pass(SECOND);
+        AgentEffect.SendHeartbeat sent = agent.last(AgentEffect.SendHeartbeat.class);
+        assertThat(sent.request()).isEqualTo(request);
+        agent.happens(new AgentEvent.Heard(request, 0,
+                new SessionMessage.HeartbeatReply(sent.sequence(), SessionStatus.ACTIVE, TTL - SECOND)));
+    }
+
+    @Test
+    void thePreviousMemberRenewsTheSessionWhileAMoveWaitsForSlowDisks() {
+        agent.open();
+        long previous = agent.last(AttachSession.class).request();
+        agent.changeMember();
+        agent.answerRead(1);
+        for (int i = 0; i < 12; i++) {
+            renewOn(previous);
+        }
+
+        agent.happens(new AgentEvent.Heard(previous, 0, MOVED));
+        agent.memberSays(new SessionMessage.Attached(SESSION, 2, TTL, SessionStatus.JEOPARDY, 0));
+
+        assertThat(agent.core.guarantees(SESSION, agent.now())).isTrue();
+        assertThat(agent.all(AgentEffect.Cancel.class)).containsExactly(new AgentEffect.Cancel(previous));
+        renewOn(agent.last(AttachSession.class).request());
+    }
+
+    @Test
+    void anAgentAsksAtOnceWhenItsMemberRenewsAgainAndThenNotifiesTheApplication() {
+        agent.open();
+        agent.memberSays(new SessionMessage.StateChange(SessionStatus.SUSPENDED, 2 * SECOND, false));
+
+        agent.memberSays(new SessionMessage.StateChange(SessionStatus.ACTIVE, TTL, false));
+        agent.memberSays(new SessionMessage.HeartbeatReply(
+                agent.last(AgentEffect.SendHeartbeat.class).sequence(), SessionStatus.ACTIVE, TTL));
+
+        assertThat(agent.told()).isEqualTo(new SessionMessage.StateChange(SessionStatus.ACTIVE, TTL, false));
+    }
+
     @Test
     void aSessionThatHasMovedIsNeitherAttachedAgainNorEnded() {
         agent.open();

@@ -2,6 +2,7 @@ package dev.synod.member;
 
 import dev.synod.member.MemberEffects.SessionNotice;
 import dev.synod.member.PeerMessage.SessionRef;
+import dev.synod.paxos.Ballot;
 import dev.synod.paxos.Bytes;
 import dev.synod.paxos.Role;
 import dev.synod.state.Applied;
@@ -18,6 +19,7 @@ import dev.synod.state.StateMachine;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -96,6 +98,9 @@ final class Attachments implements Part {
     private final TreeMap<Long, Sent> sent = new TreeMap<>();
     private long lastRenewId;
     private long renewAtNanos = Long.MAX_VALUE;
+    /** The leader and its term at the last renewal. */
+    private @Nullable UUID renewedWith;
+    private Ballot renewedInTerm = Ballot.BOTTOM;
     /**
      * No session changes its status by itself before this time, so that a step does not look at all of them.
      */
@@ -208,7 +213,8 @@ final class Attachments implements Part {
         departed.remove(reply.session());
         attachments.put(reply.session(), attachment);
         setPace();
-        renewAtNanos = Math.min(renewAtNanos, context.nowNanos() + intervalNanos);
+        // On slow disks, the command has used up a part of the guarantee.
+        renewAtNanos = Math.min(renewAtNanos, sentAt.nanos() + intervalNanos);
         become(attachment, statusNow(attachment));
         compare(attachment, context.state());
         removeOver();
@@ -368,12 +374,20 @@ final class Attachments implements Part {
         if (context.nowNanos() >= lookAtNanos) {
             look();
         }
-        if (hasSessions() && context.nowNanos() >= renewAtNanos) {
+        if (hasSessions() && (context.nowNanos() >= renewAtNanos || hasAnotherLeader())) {
+            renewedWith = context.replica.leader();
+            renewedInTerm = context.state().term();
             renewAtNanos = context.nowNanos() + intervalNanos;
             renew();
             departed.values().removeIf(departure -> departure.forgottenAtNanos <= context.nowNanos());
             tellDepartures();
         }
+    }
+
+    /** An election has used up a part of the guarantees, so they do not wait for the next interval. */
+    private boolean hasAnotherLeader() {
+        return !Objects.equals(context.replica.leader(), renewedWith)
+                || !context.state().term().equals(renewedInTerm);
     }
 
     private void look() {

@@ -366,7 +366,10 @@ public final class Member {
         return context.belongs();
     }
 
-    /** Whether it is ready to serve: it knows a leader and has applied all known decided entries. */
+    /**
+     * Whether it is ready to serve: it knows a leader, has applied all known decided entries, and its disk
+     * does not keep it from receiving more.
+     */
     public boolean ready() {
         return context.ready();
     }

@@ -118,7 +118,7 @@ final class MemberContext {
     }
 
     boolean ready() {
-        return fault == null && restoring == null && belongs() && replica.leader() != null
+        return fault == null && restoring == null && belongs() && replica.leader() != null && !replica.lags()
                 && state.appliedIndex() > 0 && state.appliedIndex() >= replica.decided();
     }
 

@@ -40,6 +40,7 @@ final class Proposals implements Part {
     private final WaitingCommands waiting = new WaitingCommands();
     private final TreeMap<Long, List<Proposal>> proposed = new TreeMap<>();
     private final TreeMap<Long, Proposal> forwarded = new TreeMap<>();
+    private final UnansweredForwards unanswered;
     private final Deadlines<Proposal> deadlines = new Deadlines<>();
     private long lastForwardId;
     private Ballot forwardTerm = Ballot.BOTTOM;
@@ -54,6 +55,7 @@ final class Proposals implements Part {
         this.parts = parts;
         this.admission = new Admission(context);
         this.fullDisks = new FullDisks(context);
+        this.unanswered = new UnansweredForwards(context, forwarded);
         this.lastForwardId = firstForwardId;
     }
 
@@ -104,15 +106,7 @@ final class Proposals implements Part {
         if (!waiting.isEmpty() && forwardFromNanos > context.nowNanos()) {
             next = Math.min(next, forwardFromNanos);
         }
-        if (!forwarded.isEmpty()) {
-            Proposal oldest = forwarded.firstEntry().getValue();
-            next = Math.min(next, oldest.forwardedNanos + repeatAfterNanos());
-        }
-        return next;
-    }
-
-    private long repeatAfterNanos() {
-        return Math.max(1, context.options.paxos().electionTimeoutNanos());
+        return Math.min(next, unanswered.nextDeadlineNanos());
     }
 
     // ---- out ----------------------------------------------------------------------------------------------
@@ -127,12 +121,7 @@ final class Proposals implements Part {
                 fail(late, Failure.NO_LEADER, late.mayLive || late.isOnItsWay());
             }
         }
-        long before = context.nowNanos() - repeatAfterNanos();
-        List<Proposal> old = new ArrayList<>();
-        while (!forwarded.isEmpty() && forwarded.firstEntry().getValue().forwardedNanos <= before) {
-            old.add(forwarded.pollFirstEntry().getValue());
-        }
-        unanswered(old);
+        unanswered(unanswered.takeLost());
     }
 
     /** Proposes or forwards as many waiting commands as possible. */

@@ -135,7 +135,7 @@ public final class Cluster {
         private void carryOut() {
             for (MemberEffects.Batch batch : List.copyOf(effects.batches())) {
                 if (!holdDisks) {
-                    later(DELAY, () -> step(new MemberEvent.Durable(batch.sequence())));
+                    later(syncNanos, () -> step(new MemberEvent.Durable(batch.sequence())));
                 }
             }
             for (SnapshotAction action : List.copyOf(effects.snapshotActions())) {
@@ -150,8 +150,8 @@ public final class Cluster {
             stepBytesMost = Math.max(stepBytesMost,
                     effects.outgoing().stream().mapToLong(frame -> frame.frame().length).sum());
             for (Effects.Outgoing frame : List.copyOf(effects.outgoing())) {
-                // A disk that takes as long as the network: what waits for it leaves a little later.
-                send(uuid, frame.to(), frame.frame(), frame.afterSequence() == 0 ? DELAY : 3 * DELAY);
+                long delay = frame.afterSequence() == 0 ? DELAY : syncNanos + 2 * DELAY;
+                send(uuid, frame.to(), frame.frame(), delay);
             }
             effects.answers().forEach(answered -> answers.put(answered.id(), answered.answer()));
             claims.addAll(effects.claimNotices());
@@ -300,6 +300,9 @@ public final class Cluster {
     private long lastId;
     /** Whether batches stay on their way to the disk. */
     boolean holdDisks;
+    /** How long a batch takes; by default as long as a frame. */
+    long syncNanos = DELAY;
+    private @Nullable Class<? extends PeerMessage> lostType;
     public long now = 1_000 * MILLIS;
 
     public Cluster(int size) {
@@ -406,10 +409,20 @@ public final class Cluster {
         behind.add(node.uuid);
     }
 
+    /** All messages of this type are lost from now on. */
+    void lose(Class<? extends PeerMessage> type) {
+        lostType = type;
+    }
+
+    private boolean hasLostType(byte[] frame) {
+        PeerCodec.Framed framed = lostType == null ? null : PeerCodec.decode(frame);
+        return framed != null && there(lostType).isInstance(framed.message());
+    }
+
     private void send(UUID from, UUID to, byte[] frame, long delay) {
         later(delay, () -> {
             Node node = nodes.get(to);
-            boolean lost = cut.contains(from) || cut.contains(to)
+            boolean lost = cut.contains(from) || cut.contains(to) || hasLostType(frame)
                     || behind.contains(to) && !PeerCodec.isOfMember(frame);
             if (node != null && !lost) {
                 node.step(new MemberEvent.Received(frame));

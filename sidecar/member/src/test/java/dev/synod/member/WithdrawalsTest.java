@@ -28,6 +28,22 @@ final class WithdrawalsTest {
                 mode == LockMode.SHARED ? 0 : 1, true);
     }
 
+    @Test
+    void aCallThatTimesOutBesideACancelledOneIsAnsweredOnlyWhenItHasLeftTheQueue() {
+        Cluster.Node leader = cluster.leader();
+        long holder = leader.open(60_000);
+        long session = leader.open(60_000);
+        leader.replyOf(leader.acquire(lock(holder, "holder"), Long.MAX_VALUE));
+        cluster.syncNanos = 500 * Cluster.MILLIS;
+        leader.step(new MemberEvent.Cancel(leader.acquire(lock(session, "waiter"), Long.MAX_VALUE)));
+
+        long late = leader.acquire(lock(session, 2, "waiter", LockMode.EXCLUSIVE), 1);
+
+        assertThat(leader.failureOf(late).reason()).isEqualTo(Failure.WAIT_TIMED_OUT);
+        assertThat(leader.member.requestsWaiting()).isZero();
+        assertThat(leader.member.state().lock("l").queue()).isEmpty();
+    }
+
     /** The renewal that makes the session active again arrives together with the end of the call. */
     @Test
     void aGrantThatIsReportedInTheStepThatEndsItsCallIsReleased() {
@@ -39,10 +55,9 @@ final class WithdrawalsTest {
         Command.AcquireLock command = lock(session, "waiter");
         long waiting = follower.acquire(command, Long.MAX_VALUE);
         cluster.await(() -> !leader.member.state().lock("l").queue().isEmpty());
-        cluster.cut(follower);
+        cluster.lose(PeerMessage.Renewed.class);
         cluster.await(() -> follower.member.sessionStatus(session) == SessionStatus.SUSPENDED);
         leader.reply(new Command.ReleaseLock(new Request(holder, 2, 0), "l", "holder", 0));
-        cluster.heal(follower);
         cluster.await(() -> follower.member.state().lock("l").queue().isEmpty());
         assertThat(follower.answers).doesNotContainKey(waiting);
         int before = follower.sentTo(leader, PeerMessage.Renew.class).size();

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * Heartbeat  Nack     acknowledge               acknowledge, advance decided   ask to be prepared
  * </pre>
  *
- * <p>A voter does not answer a Prepare while it takes a snapshot that the candidate needs.
+ * <p>A voter does not answer a Prepare while it takes a snapshot that the candidate needs. While its
+ * promise waits for the disk, it answers a repeated Prepare with a HeartbeatAck, which is not a vote.
  */
 final class Acceptor {
     private final Core core;
@@ -74,6 +75,9 @@ final class Acceptor {
                 return;
             }
             promise(ballot);
+        } else if (core.promising()) {
+            core.send(from, new Message.HeartbeatAck(ballot, 0)); // the Promise waits for the disk
+            return;
         }
         answer(from, prepare);
     }
@@ -95,7 +99,7 @@ final class Acceptor {
      * to.
      */
     private boolean sticksAgainst(Message.Prepare prepare) {
-        if (!core.hearsLeader()) {
+        if (!core.sticksToLeader()) {
             return false;
         }
         boolean ownLeader = prepare.ballot().member() == core.promised.member();
@@ -107,10 +111,10 @@ final class Acceptor {
     private void promise(Ballot ballot) {
         core.stepDown();
         core.promised = ballot;
-        core.write(new WalRecord.Promised(ballot));
         clear();
         core.forgetLeader();
         core.election.postpone();
+        core.election.writePromise(ballot);
     }
 
     private void answer(UUID to, Message.Prepare prepare) {
@@ -163,12 +167,12 @@ final class Acceptor {
             return false;
         }
         if (ballot.isBelow(core.promised)) {
-            core.punctuality.heardReplaced(from, core.nowNanos);
+            core.contact.punctuality().heardReplaced(from, core.nowNanos);
             core.send(from, new Message.Nack(ballot, core.promised));
             return false;
         }
         if (core.promised.equals(core.startPromised)) {
-            core.punctuality.joinsLeader();
+            core.contact.punctuality().joinsLeader();
         }
         if (core.promised.isBelow(ballot)) {
             core.send(from, new Message.PrepareRequest(ballot));
@@ -397,7 +401,7 @@ final class Acceptor {
 
     void onHeartbeat(UUID from, Message.Heartbeat heartbeat) {
         if (!core.mayVote()) {
-            core.learner.onLeaderAt(from, heartbeat.ballot());
+            core.learner.onHeartbeat(from, heartbeat);
             return;
         }
         if (!promisedExactly(from, heartbeat.ballot())
@@ -407,10 +411,11 @@ final class Acceptor {
         }
         core.hearLeader(from);
         core.send(from, new Message.HeartbeatAck(heartbeat.ballot(), heartbeat.readSequence()));
-        if (lacksSync(heartbeat)) {
+        if (lacksSync(heartbeat) && !core.promising()) {
             ask(from);
         }
         advanceDecided(heartbeat.ballot(), heartbeat.decided());
+        core.contact.heartbeat(heartbeat.decided());
     }
 
     /** Whether a message of the leader was lost that the leader would not repeat soon by itself. */

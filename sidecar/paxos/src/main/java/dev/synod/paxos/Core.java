@@ -50,16 +50,18 @@ final class Core {
      * answered.
      */
     long epochSequence;
+    /** The batch that holds the newest promise. */
+    long promiseSequence;
     private long hintedDecided;
 
     Role role = Role.FOLLOWER;
     @Nullable UUID leader;
-    private boolean leaderHeard;
-    private long leaderHeardNanos;
-    final Punctuality punctuality;
+    final LeaderContact contact;
     /** Highest round seen in this epoch, from any member. */
     long roundSeen;
 
+    final RunningTime time;
+    /** The time of the current step, by {@link #time}. */
     long nowNanos;
     Effects out;
     /** Values at the beginning of the current step. */
@@ -96,7 +98,8 @@ final class Core {
         this.snapshot = recovered.snapshot();
         this.nowNanos = nowNanos;
         this.out = new Effects();
-        this.punctuality = new Punctuality(options, nowNanos);
+        this.time = new RunningTime(options);
+        this.contact = new LeaderContact(this, new Punctuality(options, nowNanos));
         this.election = new LeaderElection(this);
         this.acceptor = new Acceptor(this);
         this.leadership = new Leadership(this);
@@ -153,13 +156,13 @@ final class Core {
         durableSequence = other.durableSequence;
         pendingSinceNanos = other.pendingSinceNanos;
         epochSequence = other.epochSequence;
+        promiseSequence = other.promiseSequence;
         hintedDecided = other.hintedDecided;
         space = new LogSpace(log, options, other.space);
         role = other.role;
         leader = other.leader;
-        leaderHeard = other.leaderHeard;
-        leaderHeardNanos = other.leaderHeardNanos;
-        punctuality = other.punctuality.copy();
+        contact = other.contact.copy(this);
+        time = other.time.copy();
         roundSeen = other.roundSeen;
         nowNanos = other.nowNanos;
         out = other.out;
@@ -193,6 +196,7 @@ final class Core {
             hintedDecided = decided;
             write(new WalRecord.Decided(decided));
         }
+        contact.stepped(decided > decidedBefore || promisedBefore.isBelow(promised));
         checkInvariants();
     }
 
@@ -241,14 +245,24 @@ final class Core {
         space.durable(durableSequence);
     }
 
-    /**
-     * Whether the disk has not finished a batch for a whole election timeout (etcd#15247): neither lead nor
-     * campaign.
-     */
+    /** Whether the disk has not finished a batch for a whole election timeout. */
     boolean diskStuck() {
-        return durableSequence < appendedSequence
-                && !options.timersOff()
-                && nowNanos - pendingSinceNanos >= options.electionTimeoutNanos();
+        return diskStuckFor(options.electionTimeoutNanos());
+    }
+
+    boolean diskStuckFor(long nanos) {
+        return durableSequence < appendedSequence && !options.timersOff()
+                && nowNanos - pendingSinceNanos >= nanos;
+    }
+
+    /** Whether the newest promise waits for the disk. The timers of the election stand still meanwhile. */
+    boolean promising() {
+        return durableSequence < promiseSequence && !options.timersOff();
+    }
+
+    /** See {@link RunningTime#patienceNanos}. */
+    long patienceNanos() {
+        return time.patienceNanos(nowNanos);
     }
 
     /** The member waits for its EPOCH batch. */
@@ -334,10 +348,8 @@ final class Core {
 
     /** A sign of life of the leader of the promised ballot. */
     void hearLeader(UUID from) {
-        punctuality.heard(from, nowNanos);
+        contact.hear(from);
         leader = from;
-        leaderHeard = true;
-        leaderHeardNanos = nowNanos;
         if (role == Role.PROBING) {
             role = Role.FOLLOWER;
         }
@@ -347,18 +359,17 @@ final class Core {
     /** The leader closed its connection: it counts as silent at once. */
     void forgetLeader() {
         leader = null;
-        leaderHeard = false;
+        contact.forget();
     }
 
-    /**
-     * Whether a leader was heard so recently that it probably runs: such a voter grants no probe and promises
-     * no other candidate.
-     */
+    /** Whether this member leads, or has heard a leader so recently that it probably runs. */
     boolean hearsLeader() {
-        if (role == Role.LEADER) {
-            return !options.timersOff();
-        }
-        return leaderHeard && nowNanos - leaderHeardNanos < punctuality.silenceNanos();
+        return role == Role.LEADER ? !options.timersOff() : contact.isHeard();
+    }
+
+    /** Whether this voter grants no probe, and promises no other candidate (stickiness). */
+    boolean sticksToLeader() {
+        return hearsLeader() && (role == Role.LEADER || !contact.isStalled());
     }
 
     void forgetLeaderIfSilent() {
@@ -528,7 +539,8 @@ final class Core {
         h = Fingerprint.add(Fingerprint.add(h, seal.index()), seal.ballot());
         h = Fingerprint.add(h, Fingerprint.configuration(configuration));
         h = Fingerprint.add(Fingerprint.add(h, snapshot == null ? null : snapshot.ref()), decided);
-        h = Fingerprint.add(h, (activated ? 1 : 0) + (space.diskFull() ? 2 : 0) + (leaderHeard ? 4 : 0));
+        h = Fingerprint.add(h,
+                (activated ? 1 : 0) + (space.diskFull() ? 2 : 0) + (contact.wasHeard() ? 4 : 0));
         h = Fingerprint.add(Fingerprint.add(h, unfinished(appendedSequence)), unfinished(epochSequence));
         h = Fingerprint.add(h, Math.max(roundSeen, promised.round())); // as a campaign takes it
         h = Fingerprint.add(h, leader);

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
  * voters count for quorums; observers are included because the leader sends to them.
  */
 final class Followers {
+    /** A quorum that answers nothing for this number of heartbeats is late. */
+    private static final int LATE_HEARTBEATS = 3;
+
     private final Core core;
     private List<Progress> all = new ArrayList<>();
 
@@ -72,16 +75,48 @@ final class Followers {
         return null;
     }
 
-    /** Whether a prepare quorum, including the leader, was heard within an election timeout. */
+    /** A peer has answered. If the leader had waited long for a quorum, the voters may be starved. */
+    void heard(Progress peer) {
+        long lateNanos = LATE_HEARTBEATS * core.options.heartbeatNanos();
+        boolean wasLate = core.nowNanos - peer.heardNanos >= lateNanos && !heardQuorumWithin(lateNanos);
+        peer.heardNanos = core.nowNanos;
+        if (wasLate && heardQuorumWithin(lateNanos)) {
+            core.time.delayed(core.nowNanos);
+        }
+    }
+
+    /** Whether a prepare quorum, including the leader, was heard within the patience of the leader. */
     boolean hearQuorum() {
+        return heardQuorumWithin(core.patienceNanos());
+    }
+
+    private boolean heardQuorumWithin(long nanos) {
         int heard = 1;
         for (Progress peer : all) {
-            if (core.isElector(peer.uuid)
-                    && core.nowNanos - peer.heardNanos < core.options.electionTimeoutNanos()) {
+            if (core.isElector(peer.uuid) && core.nowNanos - peer.heardNanos < nanos) {
                 heard++;
             }
         }
         return heard >= core.prepareQuorum();
+    }
+
+    /**
+     * The voter with the longest log, if the voters that have stored {@code index} could elect it and decide
+     * entries without the leader; otherwise null.
+     */
+    @Nullable
+    UUID successorHolding(long index) {
+        Progress best = null;
+        int holders = 0;
+        for (Progress peer : all) {
+            if (peer.match >= index && core.isElector(peer.uuid)) {
+                holders++;
+                best = best == null || peer.match > best.match ? peer : best;
+            }
+        }
+        return best != null && holders >= Math.max(core.prepareQuorum(), core.acceptQuorum())
+                ? best.uuid
+                : null;
     }
 
     /** The voters that were heard within an election timeout, and whose log is a prefix of the leader's. */

@@ -17,6 +17,11 @@ import org.jspecify.annotations.Nullable;
  * <p>A leader whose space {@linkplain LogSpace#isExhausted is exhausted} takes no commands, so it passes
  * leadership on by itself. It continues to serve reads meanwhile, because no voter takes over when all disks
  * are full.
+ *
+ * <p>A leader whose disk is stuck hands over only to voters that have just proved that their disks work. If
+ * all disks stall, the election would not finish, and no session could be renewed meanwhile. The proof is two
+ * <em>trials</em>: entries that were proposed while the own disk was stuck, and that a quorum of the others
+ * stored promptly. One is not enough, because a common stall never ends at the same moment on all disks.
  */
 final class Handover {
     private final Core core;
@@ -31,6 +36,11 @@ final class Handover {
      * its disk may be full too.
      */
     private int rescues;
+    /** The entry of the current trial; 0 for none. */
+    private long trialIndex;
+    /** When the current trial fails, and when the next one may begin. */
+    private long trialEndsNanos = Long.MIN_VALUE;
+    private long trialPassedNanos = Long.MIN_VALUE;
 
     Handover(Core core) {
         this.core = core;
@@ -44,6 +54,9 @@ final class Handover {
         copy.successors = successors;
         copy.nextRescueNanos = nextRescueNanos;
         copy.rescues = rescues;
+        copy.trialIndex = trialIndex;
+        copy.trialEndsNanos = trialEndsNanos;
+        copy.trialPassedNanos = trialPassedNanos;
         return copy;
     }
 
@@ -55,6 +68,7 @@ final class Handover {
         target = null;
         nextRescueNanos = Long.MIN_VALUE;
         rescues = 0;
+        trialIndex = 0;
     }
 
     /** Begins a transfer to {@code voter}, if this member leads and it may. */
@@ -85,6 +99,42 @@ final class Handover {
             core.send(voter, new Message.Transfer(ballot));
         }
         leaveFullDisk(ballot);
+        leaveStuckDisk();
+    }
+
+    /** The leader has appended entries. */
+    void appended() {
+        if (core.diskStuck() && core.nowNanos >= trialEndsNanos) {
+            trialIndex = core.log.last();
+            trialEndsNanos = core.nowNanos + promptNanos();
+        }
+    }
+
+    /** With syncs of up to this time, an election ends long before the guarantee of a session. */
+    private long promptNanos() {
+        return core.options.electionTimeoutNanos() / 2;
+    }
+
+    private void leaveStuckDisk() {
+        if (!core.diskStuck() || core.leadership.refusalOfTransfer() != null) {
+            return;
+        }
+        // The others decide without this disk only until the log is full. Then any working disk is better.
+        boolean blocked = core.diskStuckFor(core.options.stallNanos()) && ProposalWindow.isBlocked(core);
+        boolean onTrial = trialIndex != 0 && core.nowNanos < trialEndsNanos;
+        UUID successor = blocked || onTrial
+                ? core.leadership.followers().successorHolding(blocked ? core.log.last() : trialIndex)
+                : null;
+        if (successor == null) {
+            return;
+        }
+        trialIndex = 0;
+        if (blocked || trialPassedNanos > core.pendingSinceNanos) {
+            transferTo(successor);
+        } else {
+            trialPassedNanos = core.nowNanos;
+            trialEndsNanos = core.nowNanos + promptNanos();
+        }
     }
 
     /**

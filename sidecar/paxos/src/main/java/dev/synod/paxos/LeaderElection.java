@@ -19,30 +19,21 @@ import org.jspecify.annotations.Nullable;
  *   member, the member fetches its snapshot first.
  *   <li>It writes the adopted log and LeaderStart in one batch, and leads ({@link Role#LEADER}).
  * </ol>
+ *
+ * <p>An election finishes at any speed of the disks. While the promise of a voter waits for its disk, its
+ * timer stands still, it grants no probe, and it tells the candidate to wait for it.
  */
 final class LeaderElection {
-    /**
-     * Pieces of a log that an earlier candidacy fetched before it timed out. Two logs with the same accepted
-     * ballot agree up to the end of the shorter one (I7), so the pieces can be used with every voter that has
-     * accepted this ballot.
-     */
-    private record Pieces(Ballot accepted, List<Entry> entries) {}
-
-    private static final int RETRY_DOUBLINGS_MAX = 4;
     /** First entry of the requested suffix when no entries are wanted. */
     private static final long BEYOND_EVERY_LOG = Plausible.NATURAL_MAX;
 
     private final Core core;
-    private @Nullable Pieces unfinished;
-    /** The first entry of the piece that was requested last; 0 for none. */
-    private long askedFrom;
-    private @Nullable UUID askedOf;
-    private long askedNanos;
-    private long askAgainNanos;
-    private int askedAgain;
-    /** Time from the last request to the arrival of its piece. */
-    private long pieceNanos;
+    private LogPieces pieces = new LogPieces();
     private long deadlineNanos;
+    /** Since when the timer has stood still for a promise; {@link Long#MAX_VALUE} if it was set since. */
+    private long stoppedNanos = Long.MAX_VALUE;
+    /** Whether only its stuck disk has kept this voter from probing. */
+    private boolean awaitsDisk;
     private long probeId;
     private List<UUID> granted = new ArrayList<>();
     private boolean waitedForSnapshot;
@@ -51,7 +42,6 @@ final class LeaderElection {
     private boolean behind;
     private Ballot ballot = Ballot.BOTTOM;
     private @Nullable Ballot transferredBy;
-    private long ballotSequence;
     private List<Vote> votes = new ArrayList<>();
     private long resendNanos;
 
@@ -69,15 +59,10 @@ final class LeaderElection {
         copy.behind = behind;
         copy.ballot = ballot;
         copy.transferredBy = transferredBy;
-        copy.ballotSequence = ballotSequence;
+        copy.stoppedNanos = stoppedNanos;
+        copy.awaitsDisk = awaitsDisk;
         copy.resendNanos = resendNanos;
-        copy.unfinished = unfinished;
-        copy.askedFrom = askedFrom;
-        copy.askedOf = askedOf;
-        copy.askedNanos = askedNanos;
-        copy.askAgainNanos = askAgainNanos;
-        copy.askedAgain = askedAgain;
-        copy.pieceNanos = pieceNanos;
+        copy.pieces = pieces.copy();
         for (Vote vote : votes) {
             copy.votes.add(vote.copy());
         }
@@ -105,14 +90,40 @@ final class LeaderElection {
     /** The leader was heard: the voter probes when it has been silent for longer than is usual here. */
     void follow() {
         gaveWay = false;
-        Punctuality punctuality = core.punctuality;
-        deadlineNanos = core.nowNanos + punctuality.silenceNanos() + jitter(punctuality.spreadNanos());
+        setTimer(core.contact.silenceNanos() + jitter(core.contact.punctuality().spreadNanos()));
     }
 
     /** Leaves others time for an election: a random time between one and two election timeouts. */
     void postpone() {
         gaveWay = false;
-        deadlineNanos = core.nowNanos + timeout() + jitter(timeout());
+        setTimer(core.patienceNanos() + jitter(timeout()));
+    }
+
+    private void setTimer(long afterNanos) {
+        deadlineNanos = core.nowNanos + afterNanos;
+        stoppedNanos = Long.MAX_VALUE;
+        awaitsDisk = false;
+    }
+
+    private void probeSoon() {
+        setTimer(Math.min(deadlineNanos - core.nowNanos, jitter(Punctuality.spreadNanosMin(core.options))));
+    }
+
+    /** Writes a promise, and stops the timer until it is durable. */
+    void writePromise(Ballot promised) {
+        core.write(new WalRecord.Promised(promised));
+        core.promiseSequence = core.appendedSequence;
+        stoppedNanos = core.nowNanos;
+    }
+
+    /** Called before the batches up to {@code sequence} count as durable. */
+    void diskMoved(long sequence) {
+        if (core.promising() && sequence >= core.promiseSequence && stoppedNanos != Long.MAX_VALUE) {
+            setTimer(deadlineNanos - stoppedNanos);
+            resendNanos = core.nowNanos + core.options.heartbeatNanos();
+        } else if (awaitsDisk) {
+            probeSoon();
+        }
     }
 
     private long jitter(long spanNanos) {
@@ -126,8 +137,7 @@ final class LeaderElection {
     void linkClosed(UUID peer) {
         if (core.role != Role.LEADER && (peer.equals(core.leader) || awaitsCandidate(peer))) {
             core.forgetLeader();
-            long soon = core.nowNanos + jitter(Punctuality.spreadNanosMin(core.options));
-            deadlineNanos = Math.min(deadlineNanos, soon);
+            probeSoon();
         }
     }
 
@@ -139,6 +149,9 @@ final class LeaderElection {
     }
 
     long nextDeadlineNanos() {
+        if (core.promising()) {
+            return Long.MAX_VALUE;
+        }
         return switch (core.role) {
             case FOLLOWER -> core.enteringEpoch() ? Long.MAX_VALUE : deadlineNanos;
             case PROBING, PREPARING -> Math.min(deadlineNanos, resendNanos);
@@ -147,7 +160,7 @@ final class LeaderElection {
     }
 
     void tick() {
-        if (core.options.timersOff()) {
+        if (core.options.timersOff() || core.promising()) {
             return;
         }
         switch (core.role) {
@@ -176,28 +189,20 @@ final class LeaderElection {
     void clear() {
         granted.clear();
         clearVotes();
-        ballotSequence = 0;
         transferredBy = null;
         if (!core.options.timersOff()) {
             postpone();
         }
     }
 
-    /** Forgets the votes, but keeps pieces of log that the next candidacy would otherwise fetch again. */
     private void clearVotes() {
-        for (Vote vote : votes) {
-            Pieces kept = unfinished;
-            if (vote.isPartial() && (kept == null || !vote.promise.accepted().isBelow(kept.accepted()))) {
-                unfinished = new Pieces(vote.promise.accepted(), vote.suffix);
-            }
-        }
+        pieces.keep(votes);
         votes.clear();
-        askedFrom = 0;
     }
 
     /** Called when another log was adopted, which makes the pieces useless. */
     void forgetPieces() {
-        unfinished = null;
+        pieces.forget();
     }
 
     /**
@@ -219,9 +224,10 @@ final class LeaderElection {
 
     private void probe() {
         core.forgetLeaderIfSilent();
-        deadlineNanos = core.nowNanos + core.options.heartbeatNanos() * 2 + jitter(timeout());
+        setTimer(core.options.heartbeatNanos() * 2 + jitter(timeout()));
         resendNanos = Long.MAX_VALUE;
-        if (core.diskStuck() || core.space.diskShut() || core.enteringEpoch()) {
+        awaitsDisk = core.diskStuck(); // as a candidate, it would hold up the voters whose disks work
+        if (awaitsDisk || core.space.diskShut() || core.enteringEpoch()) {
             return;
         }
         if (core.space.isExhausted() && !gaveWay && core.electorate().size() > 1) {
@@ -254,8 +260,11 @@ final class LeaderElection {
         if (!core.mayVote() || !core.isElector(from)) {
             return;
         }
-        boolean steppedDown = from.equals(core.leader);
-        boolean grant = !core.hearsLeader() || steppedDown;
+        if (from.equals(core.leader)) {
+            core.forgetLeader(); // it has stepped down, so this voter may promise any candidate
+        }
+        // A second candidate would undo the syncs of the first one, and need this disk just as much.
+        boolean grant = !core.sticksToLeader() && !core.promising();
         core.send(from, new Message.ProbeReply(probe.id(), grant, core.transfer.baseFor(core.decided)));
         if (!grant && core.role == Role.LEADER) {
             core.leadership.greet(from);
@@ -320,9 +329,8 @@ final class LeaderElection {
         core.forgetLeader();
         core.acceptor.clear();
         core.promised = Ballot.max(core.promised, ballot);
-        core.write(new WalRecord.Promised(ballot));
-        ballotSequence = core.appendedSequence;
-        deadlineNanos = core.nowNanos + timeout() + jitter(timeout());
+        setTimer(core.patienceNanos() + jitter(timeout()));
+        writePromise(ballot);
         resendNanos = core.nowNanos + core.options.heartbeatNanos();
         for (MemberRef voter : core.electorate()) {
             sendPrepare(voter.uuid(), 0);
@@ -376,21 +384,11 @@ final class LeaderElection {
         }
         Vote vote = vote(from);
         if (vote == null) {
-            votes.add(voteOf(from, promise));
+            votes.add(pieces.voteOf(from, promise));
         } else {
             vote.extend(promise);
         }
         tryAdopt();
-    }
-
-    private Vote voteOf(UUID from, Message.Promise promise) {
-        Vote vote = new Vote(from, promise);
-        Pieces kept = unfinished;
-        if (kept != null && kept.accepted().equals(promise.accepted())) {
-            vote.suffix = new ArrayList<>(kept.entries());
-            vote.extend(promise.suffix());
-        }
-        return vote;
     }
 
     private @Nullable Vote vote(UUID from) {
@@ -400,6 +398,18 @@ final class LeaderElection {
             }
         }
         return null;
+    }
+
+    /** A voter whose promise waits for its disk answers each Prepare like this: the candidate waits for it. */
+    void onHeartbeatAck(UUID from, Message.HeartbeatAck ack) {
+        if (core.role == Role.PREPARING && ack.ballot().equals(ballot) && core.isElector(from)
+                && vote(from) == null) {
+            extendCandidacy();
+        }
+    }
+
+    private void extendCandidacy() {
+        deadlineNanos = Math.max(deadlineNanos, core.nowNanos + core.patienceNanos());
     }
 
     /** Another voter has promised a higher ballot. */
@@ -436,7 +446,7 @@ final class LeaderElection {
     }
 
     private boolean ownPromiseDurable() {
-        return core.durableSequence >= ballotSequence;
+        return core.durableSequence >= core.promiseSequence;
     }
 
     void tryAdopt() {
@@ -499,29 +509,14 @@ final class LeaderElection {
         adopt(staged, from, suffix, best.promise.accepted());
     }
 
-    /**
-     * Requests the next piece of a log, and repeats the request only when the piece is probably lost: each
-     * request is answered with a frame full of entries, and on a slow link several would delay each other.
-     * Each new piece extends the candidacy.
-     */
+    /** Requests the next piece of a log. Each new piece extends the candidacy. */
     private void askForPiece(UUID voter, long first) {
-        boolean asked = first == askedFrom && voter.equals(askedOf);
-        if (asked && core.nowNanos < askAgainNanos && !core.options.timersOff()) {
-            return;
+        if (!pieces.isAsked(voter, first)) {
+            extendCandidacy();
         }
-        if (asked) {
-            askedAgain = Math.min(askedAgain + 1, RETRY_DOUBLINGS_MAX);
-        } else {
-            pieceNanos = askedFrom == 0 ? pieceNanos : core.nowNanos - askedNanos;
-            askedFrom = first;
-            askedOf = voter;
-            askedNanos = core.nowNanos;
-            askedAgain = 0;
-            deadlineNanos = Math.max(deadlineNanos, core.nowNanos + timeout());
+        if (pieces.ask(voter, first, core.nowNanos, core.options)) {
+            sendPrepare(voter, first);
         }
-        long patience = 2 * Math.max(core.options.heartbeatNanos(), pieceNanos);
-        askAgainNanos = core.nowNanos + (patience << askedAgain);
-        sendPrepare(voter, first);
     }
 
     private static List<Entry> piecesFrom(Vote best, long first) {
@@ -557,7 +552,7 @@ final class LeaderElection {
         }
         core.role = Role.LEADER;
         core.leader = core.self;
-        core.punctuality.leads();
+        core.contact.punctuality().leads();
         waitedForSnapshot = false;
         core.leadership.begin(ballot, adoptedBallot, adoptedLast, leaderStart);
         for (Vote vote : votes) {
@@ -569,7 +564,8 @@ final class LeaderElection {
     }
 
     long fingerprint(long hash) {
-        long h = Fingerprint.add(Fingerprint.add(hash, ballot), core.unfinished(ballotSequence));
+        long ownPromise = core.role == Role.PREPARING ? core.unfinished(core.promiseSequence) : 0;
+        long h = Fingerprint.add(Fingerprint.add(hash, ballot), ownPromise);
         h = Fingerprint.add(Fingerprint.add(h, transferredBy), probeId);
         h = Fingerprint.add(h, (waitedForSnapshot ? 1 : 0) + (behind ? 2 : 0) + (gaveWay ? 4 : 0));
         for (UUID voter : granted) {
@@ -579,10 +575,6 @@ final class LeaderElection {
         for (Vote vote : votes) {
             h = vote.fingerprint(h);
         }
-        Pieces kept = unfinished;
-        if (kept != null) {
-            h = Fingerprint.add(Fingerprint.add(h, kept.accepted()), kept.entries());
-        }
-        return Fingerprint.add(h, votes.size());
+        return Fingerprint.add(pieces.fingerprint(h), votes.size());
     }
 }

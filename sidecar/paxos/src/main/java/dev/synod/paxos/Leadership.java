@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The work of a leader at its ballot. It makes every voter's log equal to its own (Sync), sends new entries
  * (Accept), decides entries that q2 voters hold durably at this ballot, and sends heartbeats. It steps down
- * when it no longer hears a quorum or its own disk is stuck.
+ * when it no longer hears a quorum. A stuck disk is no reason for that: reads and renewals need a leader but
+ * no disk, and an election needs disks. {@link Handover} leaves a disk if the others are better.
  */
 final class Leadership {
     private static final int RETRY_DOUBLINGS_MAX = 4;
@@ -95,7 +96,7 @@ final class Leadership {
                 || core.options.timersOff()) {
             return;
         }
-        if (core.diskStuck() || !followers.hearQuorum()) {
+        if (!followers.hearQuorum()) {
             core.stepDown();
             return;
         }
@@ -128,14 +129,26 @@ final class Leadership {
         }
     }
 
-    /** Repeats messages to a peer that has not answered for a while: they are treated as lost. */
+    /**
+     * Repeats messages to a peer that has not answered for a while: they are treated as lost. If its entries
+     * only wait for its disk, a new Sync would interrupt the stream again and again. Then only the last entry
+     * is repeated, in case the acknowledgement was lost.
+     */
     private void retryIfStalled(Progress peer) {
         boolean waiting = peer.state == Progress.State.SYNCING
                 || (peer.state == Progress.State.STREAMING && peer.match < peer.next - 1);
         long patience = (core.options.heartbeatNanos() + core.options.electionTimeoutNanos() / 2)
                 << Math.min(peer.retries, RETRY_DOUBLINGS_MAX);
-        if (waiting && core.nowNanos - peer.movedNanos >= patience) {
-            peer.retries++;
+        if (!waiting || core.nowNanos - peer.movedNanos < patience) {
+            return;
+        }
+        peer.retries++;
+        long sent = peer.next - 1;
+        if (peer.received > peer.match && peer.paused == null && core.log.holds(sent)) {
+            peer.movedNanos = core.nowNanos;
+            core.send(peer.uuid,
+                    new Message.Accept(ballot, peer.stream, sent - 1, List.of(core.log.get(sent)), core.decided));
+        } else {
             sync(peer);
         }
     }
@@ -282,6 +295,7 @@ final class Leadership {
 
     private void appended() {
         noteOwnWrite();
+        core.handover.appended();
         for (Progress peer : followers.all()) {
             stream(peer);
         }
@@ -332,7 +346,7 @@ final class Leadership {
         if (upTo > core.log.last()) {
             return; // I15: no peer can have accepted an entry that was never sent
         }
-        peer.heardNanos = core.nowNanos;
+        followers.heard(peer);
         if (upTo > peer.match) {
             peer.match = upTo;
             peer.movedNanos = core.nowNanos;
@@ -422,15 +436,16 @@ final class Leadership {
 
     // ---- reads --------------------------------------------------------------------------------------------
 
-    void onHeartbeatAck(UUID from, Message.HeartbeatAck ack) {
-        Progress peer = followers.of(from);
+    void onHeartbeatAck(Envelope envelope, Message.HeartbeatAck ack) {
+        Progress peer = followers.of(envelope.from());
         if (core.role != Role.LEADER
                 || peer == null
                 || !ack.ballot().equals(ballot)
                 || ack.readSequence() > core.reads.sequence()) {
             return;
         }
-        peer.heardNanos = core.nowNanos;
+        followers.heard(peer);
+        peer.received = envelope.accepted().equals(ballot) ? envelope.last() : 0;
         if (ack.readSequence() > peer.readSequence) {
             peer.readSequence = ack.readSequence();
             core.reads.confirmed(followers.confirmedByQuorum());

@@ -218,12 +218,13 @@ final class Learner {
     // ---- asking -------------------------------------------------------------------------------------------
 
     /** Handles a leader's heartbeat at a member that does not vote. */
-    void onLeaderAt(UUID from, Ballot ballot) {
+    void onHeartbeat(UUID from, Message.Heartbeat heartbeat) {
         if (core.configuration.isVoter(core.self)) {
             return;
         }
-        core.seeBallot(from, ballot);
+        core.seeBallot(from, heartbeat.ballot());
         core.hearLeader(from);
+        core.contact.heartbeat(heartbeat.decided());
         fetchFrom(from); // in an idle cluster too, so that the leader knows how far the observer is
     }
 

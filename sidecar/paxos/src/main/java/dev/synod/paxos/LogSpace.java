@@ -42,6 +42,11 @@ final class LogSpace {
         return log.weightBytes() >= options.logBytesMax();
     }
 
+    /** The bytes of the entries that are not durable yet. */
+    long underWayBytes() {
+        return underWayBytes;
+    }
+
     boolean diskFull() {
         return diskFull;
     }

@@ -122,7 +122,10 @@ public sealed interface Message {
     record Heartbeat(Ballot ballot, long readSequence, long decided, long stream, long sent)
             implements Message {}
 
-    /** Sent only while the sender's promised ballot is {@code ballot}. */
+    /**
+     * Sent only while the sender's promised ballot is {@code ballot}. To a candidate, it means that the
+     * promise waits for the disk.
+     */
     record HeartbeatAck(Ballot ballot, long readSequence) implements Message {}
 
     /** The sender heard the leader of {@code ballot} but has not promised it: please prepare me. */

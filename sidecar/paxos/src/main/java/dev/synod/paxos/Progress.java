@@ -22,6 +22,8 @@ final class Progress {
     State state = State.UNPREPARED;
     /** The peer's log is durable up to this index at this ballot. */
     long match;
+    /** The end of the peer's log at this ballot when it last answered a heartbeat, durable or not. */
+    long received;
     /** Next index to send. */
     long next = 1;
     /** Counts Syncs to this peer at this ballot. */
@@ -62,6 +64,7 @@ final class Progress {
         Progress copy = new Progress(uuid);
         copy.state = state;
         copy.match = match;
+        copy.received = received;
         copy.next = next;
         copy.stream = stream;
         copy.syncedNanos = syncedNanos;

@@ -35,9 +35,21 @@ final class ProposalWindow {
         return bytes;
     }
 
+    /**
+     * Whether the log, or the entries that wait for the own disk, leave no space for a full window. Snapshots
+     * shorten only the log.
+     */
+    static boolean isBlocked(Core core) {
+        return keptBytes(core) + core.options.windowBytes() > core.options.logBytesMax();
+    }
+
+    private static long keptBytes(Core core) {
+        return Math.max(core.log.weightBytes(), core.diskStuck() ? core.space.underWayBytes() : 0);
+    }
+
     /** A single command larger than the window passes when nothing is undecided. */
     static boolean isFull(Core core, List<Bytes> commands) {
-        if (core.log.weightBytes() + weightBytes(commands) > core.options.logBytesMax()) {
+        if (keptBytes(core) + weightBytes(commands) > core.options.logBytesMax()) {
             return true; // until a snapshot allows the oldest entries to be dropped
         }
         long undecided = core.log.last() - core.decided;

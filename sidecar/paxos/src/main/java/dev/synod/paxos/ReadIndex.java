@@ -210,11 +210,10 @@ final class ReadIndex {
     // ---- giving up ----------------------------------------------------------------------------------------
 
     /**
-     * A leader's heartbeat: a lost round is started again with the next heartbeats, and old reads are
-     * refused.
+     * A leader's heartbeat: a lost round is started again with the next heartbeats. Reads wait for as long as
+     * it leads, because a late confirmation is as valid as a prompt one.
      */
     void tick() {
-        refuseOld(waiting);
         if (!waiting.isEmpty() && core.leadership.servesReads() && waiting.getLast().sequence > sequence) {
             sequence++;
         }
@@ -222,21 +221,15 @@ final class ReadIndex {
 
     /** Refuses reads whose leader does not answer; the caller asks again with a new id. */
     void tickAsked() {
-        refuseOld(asked);
+        while (core.nowNanos >= nextDeadlineNanos()) {
+            answer(asked.removeFirst(), -1);
+        }
     }
 
     long nextDeadlineNanos() {
         return asked.isEmpty() || core.options.timersOff()
                 ? Long.MAX_VALUE
-                : asked.getFirst().sinceNanos + core.options.electionTimeoutNanos();
-    }
-
-    private void refuseOld(ArrayDeque<Waiting> queue) {
-        while (!queue.isEmpty()
-                && !core.options.timersOff()
-                && core.nowNanos - queue.getFirst().sinceNanos >= core.options.electionTimeoutNanos()) {
-            answer(queue.removeFirst(), -1);
-        }
+                : asked.getFirst().sinceNanos + core.patienceNanos();
     }
 
     void refuseAll() {

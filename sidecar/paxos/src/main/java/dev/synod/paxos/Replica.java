@@ -46,7 +46,7 @@ public final class Replica {
      * @throws InvariantViolation when this member's own state is broken
      */
     public void step(long nowNanos, Event event, Effects out) {
-        core.begin(nowNanos, out);
+        core.begin(runningNanos(nowNanos), out);
         if (core.role == Role.FAULTY) {
             refuse(event);
             return;
@@ -77,6 +77,23 @@ public final class Replica {
         core.end();
     }
 
+    /** The time of a step by {@link RunningTime}, which never passes a timer that is due. */
+    private long runningNanos(long monotonicNanos) {
+        long nanos = core.time.at(monotonicNanos);
+        long dueNanos = nanos == core.nowNanos ? nanos : Math.max(core.nowNanos, dueNanos());
+        if (nanos <= dueNanos) {
+            return nanos;
+        }
+        long lateNanos = nanos - dueNanos;
+        core.nowNanos = dueNanos;
+        core.time.paused(lateNanos);
+        if (lateNanos > core.options.heartbeatNanos()) {
+            core.time.delayed(dueNanos);
+            core.contact.ranLate(lateNanos);
+        }
+        return dueNanos;
+    }
+
     /** A FAULTY member does nothing, but it refuses requests at once, so that callers do not wait. */
     private void refuse(Event event) {
         switch (event) {
@@ -92,6 +109,7 @@ public final class Replica {
     }
 
     private void tick() {
+        core.contact.tick();
         core.leadership.tick();
         core.election.tick();
         core.learner.tick();
@@ -100,6 +118,7 @@ public final class Replica {
     }
 
     private void durable(long sequence) {
+        core.election.diskMoved(sequence);
         core.durable(sequence);
         core.leadership.onDurable(sequence);
         core.election.durable();
@@ -237,7 +256,10 @@ public final class Replica {
             case Message.Accept accept -> core.acceptor.onAccept(from, accept);
             case Message.Accepted accepted -> core.leadership.onAccepted(from, accepted);
             case Message.Heartbeat heartbeat -> core.acceptor.onHeartbeat(from, heartbeat);
-            case Message.HeartbeatAck ack -> core.leadership.onHeartbeatAck(from, ack);
+            case Message.HeartbeatAck ack -> {
+                core.election.onHeartbeatAck(from, ack);
+                core.leadership.onHeartbeatAck(envelope, ack);
+            }
             case Message.PrepareRequest request -> core.leadership.onPrepareRequest(from, request);
             case Message.Transfer transfer -> core.acceptor.onTransfer(from, transfer);
             case Message.ReadRequest request ->
@@ -279,10 +301,15 @@ public final class Replica {
 
     /** When {@link Event.Tick} is due, in the clock of {@code step}; {@link Long#MAX_VALUE} for never. */
     public long nextDeadlineNanos() {
+        return core.time.monotonic(dueNanos());
+    }
+
+    private long dueNanos() {
         if (core.role == Role.FAULTY || core.options.timersOff()) {
             return Long.MAX_VALUE;
         }
         long deadline = Math.min(core.leadership.nextDeadlineNanos(), core.election.nextDeadlineNanos());
+        deadline = Math.min(deadline, core.contact.nextDeadlineNanos());
         deadline = Math.min(deadline, core.learner.nextDeadlineNanos());
         deadline = Math.min(deadline, core.transfer.nextDeadlineNanos());
         return Math.min(deadline, core.reads.nextDeadlineNanos());
@@ -407,6 +434,16 @@ public final class Replica {
     /** The number of other voters that answer this leader and receive its entries; 0 if it does not lead. */
     public int followersInSync() {
         return role() == Role.LEADER ? core.leadership.followers().inSync() : 0;
+    }
+
+    /** Whether a slow or hung disk keeps this member from receiving entries that others have decided. */
+    public boolean lags() {
+        return core.contact.lags();
+    }
+
+    /** How long this member waits for its peers: an election timeout, or longer while it is starved. */
+    public long patienceNanos() {
+        return core.patienceNanos();
     }
 
     /** Own proposals that are not decided; bounded by {@link Options#windowEntries()} (I18). */

@@ -38,11 +38,12 @@ import org.jspecify.annotations.Nullable;
  * settle                     writes and messages, until only timers are left
  * tick 300ms                 timers alone
  * run 2s                     timers, messages and writes, a millisecond each
+ * pause 3s                   time passes, but no process runs
  * cut 1>2 | cut 1-2 | isolate 3 | heal
  * close 2 1                  2 sees that 1 closed its connection
  * crash 2 | restart 2 | backup 2 | restore 2 | fork 2 9
  * await 4s                   runs until a fresh command is decided; fails when it takes longer
- * trace all | trace roles | trace none | status | log 1
+ * trace all | trace roles | trace none | status | lagging | log 1
  * </pre>
  */
 final class Script {
@@ -115,6 +116,8 @@ final class Script {
             case "settle" -> group().settle();
             case "tick" -> group().tick(nanos(rest.getFirst()));
             case "run" -> group().run(nanos(rest.getFirst()));
+            case "pause" -> group().pause(nanos(rest.getFirst()));
+            case "lagging" -> lagging();
             case "await" -> await(nanos(rest.getFirst()));
             case "cut" -> cut(rest.getFirst());
             case "isolate" -> isolate(rest.getFirst());
@@ -318,6 +321,11 @@ final class Script {
     }
 
     // ---- views ----------------------------------------------------------------------------------------
+
+    private void lagging() {
+        trace.say("        " + group().members().stream().filter(member -> member.running().lags())
+                .map(ScriptedMember::name).toList());
+    }
 
     private void status() {
         trace.say("        member role      epoch promised accepted base last decided leader  voters");

@@ -282,6 +282,11 @@ final class ScriptedGroup {
         nowNanos = end;
     }
 
+    /** Lets time pass, while no process runs. */
+    void pause(long spanNanos) {
+        nowNanos += spanNanos;
+    }
+
     /** Lets time pass, while messages and writes take one millisecond each. */
     void run(long spanNanos) {
         long end = nowNanos + spanNanos;

@@ -43,8 +43,9 @@ final class Arguments {
               --help               this text
 
             Options:
-              --subject WHAT       register (only the consensus core), coordination (the whole member) or
-                                   agents (agents in front of members). By default, the seed decides
+              --subject WHAT       register (only the consensus core), coordination (the whole member),
+                                   agents (agents in front of members) or slowness (slow disks and
+                                   starved members). By default, the seed decides
               --from X             first seed of a batch (default: random, with --mutants 1)
               --knobs 'K=V ...'    use these parameters instead of those of the seed
               --faults FILE        with --seed: use the faults in FILE, one per line, instead of random ones
@@ -167,7 +168,8 @@ final class Arguments {
     private static SubjectKind subjectNamed(String text) {
         SubjectKind kind = SubjectKind.named(text);
         if (kind == null) {
-            throw new TypeConversionException("it is '" + text + "'; use register or coordination");
+            throw new TypeConversionException(
+                    "it is '" + text + "'; use register, coordination, agents or slowness");
         }
         return kind;
     }

@@ -112,8 +112,8 @@ final class Batch {
                 figures.seeds() >= HitTable.GATE_SEEDS && line.knobs().isEmpty() && nothingFailed;
         PrintStream text = outputs.text();
         String of = "subject " + kind.text() + ": ";
-        // The other subjects test the members and their faults, so agents must only show their own effects.
-        boolean ofMembers = kind != SubjectKind.AGENTS;
+        // Two subjects test the members under all faults, so the others must only show their own effects.
+        boolean ofMembers = kind == SubjectKind.REGISTER || kind == SubjectKind.COORDINATION;
         List<String> missed = new HitTable(figures.counters(), false).missed().stream()
                 .filter(name -> ofMembers || name.startsWith("effect ")).toList();
         long broken = 0;

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  */
 record Setup(@Nullable SubjectKind subject, String knobs, @Nullable List<Fault> faults) {
     /**
-     * The subject of a seed: by default the whole member for odd seeds, agents for every fourth even one, and
-     * the core for the others.
+     * The subject of a seed: by default the whole member for odd seeds, agents for every fourth even one,
+     * slowness for every eighth, and the core for the others.
      */
     SubjectKind kind(long seed) {
         SubjectKind told = subject;
@@ -27,6 +27,9 @@ record Setup(@Nullable SubjectKind subject, String knobs, @Nullable List<Fault> 
         }
         if ((seed & 1) == 1) {
             return SubjectKind.COORDINATION;
+        }
+        if ((seed & 15) == 12) {
+            return SubjectKind.SLOWNESS;
         }
         return (seed & 7) == 6 ? SubjectKind.AGENTS : SubjectKind.REGISTER;
     }

@@ -3,6 +3,7 @@ package dev.synod.simulation;
 import dev.synod.simulation.agents.AgentsSubject;
 import dev.synod.simulation.coordination.CoordinationSubject;
 import dev.synod.simulation.coordination.CoordinationText;
+import dev.synod.simulation.coordination.SlownessSubject;
 import dev.synod.simulation.port.Subject;
 import dev.synod.simulation.register.RegisterCodec;
 import dev.synod.simulation.register.RegisterSubject;
@@ -18,7 +19,9 @@ enum SubjectKind {
     /** The whole member. */
     COORDINATION,
     /** Applications and agents in front of whole members. */
-    AGENTS;
+    AGENTS,
+    /** Whole members with the default timing, whose only problem is slowness. */
+    SLOWNESS;
 
     /** All subjects, for a batch without {@code --subject}. */
     static final List<SubjectKind> ALL = List.of(values());
@@ -39,6 +42,7 @@ enum SubjectKind {
             case REGISTER -> new RegisterSubject();
             case COORDINATION -> new CoordinationSubject();
             case AGENTS -> new AgentsSubject();
+            case SLOWNESS -> new SlownessSubject();
         };
     }
 
@@ -46,7 +50,7 @@ enum SubjectKind {
     String clientText(byte[] request) {
         return switch (this) {
             case REGISTER -> RegisterCodec.decodeRequest(request).input().toString();
-            case COORDINATION, AGENTS -> CoordinationText.of(request);
+            case COORDINATION, AGENTS, SLOWNESS -> CoordinationText.of(request);
         };
     }
 }

@@ -24,6 +24,8 @@ public enum FaultKind {
     PAUSE(FaultFamily.PAUSE),
     /** The process of target runs only every {@code amount} nanoseconds, for the duration. */
     STARVE(FaultFamily.PAUSE),
+    /** All machines pass no events to their processes for the duration. */
+    PAUSE_ALL(FaultFamily.PAUSE),
 
     /**
      * A partition with the {@code Partitioner} mode {@code amount % 8}, symmetric if {@code amount >= 8}, for
@@ -46,6 +48,10 @@ public enum FaultKind {
     DISK_SLOW(FaultFamily.SLOW_DISK),
     /** The disk of target completes no operation for the duration. */
     DISK_STUCK(FaultFamily.SLOW_DISK),
+    /** Each sync on every disk takes about {@code amount} nanoseconds, for the duration. */
+    ALL_DISKS_SLOW(FaultFamily.SLOW_DISK),
+    /** No disk completes an operation for the duration, and for up to 300 ms longer. */
+    ALL_DISKS_STUCK(FaultFamily.SLOW_DISK),
 
     /** The disk of target has only {@code amount} bytes of free space for the duration. */
     DISK_FULL(FaultFamily.FULL_DISK),

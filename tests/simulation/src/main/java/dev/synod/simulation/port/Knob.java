@@ -134,6 +134,9 @@ public enum Knob {
     /** Faults of {@link FaultFamily#OVERLOAD} per minute. */
     OVERLOADS("overloads", Unit.RATE, FaultFamily.OVERLOAD, (r, k) -> Draw.logarithmic(r, 200, 1_000)),
 
+    /** Whether episodes of slowness follow each other. Only their subject sets it. */
+    SLOW_EPISODES("slowEpisodes", Unit.SWITCH, (r, k) -> 0),
+
     /**
      * Whether clock rates are wrong by up to a fifth, much more than members tolerate. Then the checks must
      * report violated guarantees. Only for subjects with guarantees.

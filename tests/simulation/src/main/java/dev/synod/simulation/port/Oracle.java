@@ -27,6 +27,9 @@ public interface Oracle {
      */
     default void onFrameDelivered(int from, int to, byte[] frame, boolean damaged) {}
 
+    /** A fault has begun. */
+    default void onFault(Fault fault) {}
+
     /** A disk operation of {@code machine} is complete, and the program has processed the result. */
     default void onDurable(int machine, ProgramView view) {}
 

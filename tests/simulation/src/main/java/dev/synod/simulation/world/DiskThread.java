@@ -22,6 +22,9 @@ final class DiskThread {
     private final double tail;
     private final ArrayDeque<Piece> queue = new ArrayDeque<>();
     private boolean busy;
+    private long beganNanos;
+    /** Slow syncs take between 0.8 and 1.2 times their mean. */
+    private double slowShare;
 
     private record Piece(DiskWork kind, Runnable work) {}
 
@@ -51,6 +54,8 @@ final class DiskThread {
         Piece next = queue.poll();
         busy = next != null;
         if (next != null) {
+            beganNanos = world.nowNanos();
+            slowShare = next.kind() == DiskWork.SYNC ? 0.8 + 0.4 * random.unit() : 0;
             world.at(world.nowNanos() + latencyOf(next.kind()), () -> finish(next));
         }
     }
@@ -71,9 +76,10 @@ final class DiskThread {
         if (!process.isAlive()) {
             return;
         }
-        long stuckUntil = machine.diskStuckUntilNanos();
-        if (stuckUntil > world.nowNanos()) {
-            world.at(stuckUntil, () -> finish(piece));
+        long heldUntil = Math.max(machine.diskStuckUntilNanos(), machine.syncEndsNanos(beganNanos, slowShare));
+        if (heldUntil > world.nowNanos()) {
+            // In steps, because the disk may be repaired earlier.
+            world.at(Math.min(heldUntil, world.nowNanos() + TAIL_NANOS_MAX), () -> finish(piece));
             return;
         }
         process.handle(() -> {

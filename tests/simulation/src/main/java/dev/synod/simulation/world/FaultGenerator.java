@@ -25,6 +25,8 @@ final class FaultGenerator {
     private static final double HASTE = 12;
 
     private static final double STARVED = 0.1;
+    /** The share of pauses and slow disks that affect all machines at once. */
+    private static final double EVERYWHERE = 0.2;
     private static final double FULL_FOR_GOOD = 0.1;
 
     /** Longer than any run: the fault ends only when the core is repaired. */
@@ -35,6 +37,7 @@ final class FaultGenerator {
     private final SeededRandom random;
     private final double[] perNano = new double[FAMILIES.length];
     private final ArrayDeque<Fault> followers = new ArrayDeque<>();
+    private final @Nullable SlowEpisodes episodes;
     private long nextNanos;
     private boolean hasty = true;
 
@@ -42,6 +45,8 @@ final class FaultGenerator {
         this.world = world;
         this.knobs = world.knobs();
         this.random = random;
+        this.episodes =
+                knobs.isOn(Knob.SLOW_EPISODES) ? new SlowEpisodes(world, random.child("episodes")) : null;
         for (Knob knob : Knob.values()) {
             FaultFamily family = knob.family();
             if (family != null && knob.unit() == Knob.Unit.RATE) {
@@ -72,12 +77,17 @@ final class FaultGenerator {
     /** The time of the next fault. */
     long nextNanos() {
         Fault follower = followers.peek();
-        return follower == null ? nextNanos : Math.min(nextNanos, follower.atNanos());
+        long drawn = episodes == null ? nextNanos : Math.min(nextNanos, episodes.nextNanos());
+        return follower == null ? drawn : Math.min(drawn, follower.atNanos());
     }
 
     /** The fault for the current time; null if the drawn fault has no target. */
     @Nullable
     Fault next() {
+        if (episodes != null && episodes.nextNanos() == nextNanos()) {
+            episodes.next().forEach(this::queue);
+            return null;
+        }
         Fault follower = followers.peek();
         if (follower != null && follower.atNanos() <= nextNanos) {
             return followers.poll();
@@ -116,9 +126,7 @@ final class FaultGenerator {
             case CLOG -> pair(now, FaultKind.CLOG, duration(20, 5_000));
             case CLOSE -> pair(now, FaultKind.CLOSE_LINK, 0);
             case CLOCK -> clock(now);
-            case SLOW_DISK -> random.chance(0.5)
-                    ? target(now, FaultKind.DISK_SLOW, duration(100, 10_000), random.between(2, 100))
-                    : target(now, FaultKind.DISK_STUCK, duration(50, 10_000), 0);
+            case SLOW_DISK -> slowDisk(now);
             case FULL_DISK -> target(now, FaultKind.DISK_FULL,
                     random.chance(FULL_FOR_GOOD) ? FOR_GOOD_NANOS : duration(100, 10_000),
                     random.below(8_192));
@@ -139,7 +147,22 @@ final class FaultGenerator {
     }
 
     private @Nullable Fault pause(long now) {
-        return target(now, FaultKind.PAUSE, duration(10, 5_000), 0);
+        return random.chance(EVERYWHERE)
+                ? fault(now, FaultKind.PAUSE_ALL, -1, -1, duration(10, 5_000), 0)
+                : target(now, FaultKind.PAUSE, duration(10, 5_000), 0);
+    }
+
+    private @Nullable Fault slowDisk(long now) {
+        boolean stuck = random.chance(0.5);
+        long length = duration(stuck ? 50 : 100, 10_000);
+        if (random.chance(EVERYWHERE)) {
+            return stuck
+                    ? fault(now, FaultKind.ALL_DISKS_STUCK, -1, -1, length, 0)
+                    : fault(now, FaultKind.ALL_DISKS_SLOW, -1, -1, length, duration(50, 3_000));
+        }
+        return stuck
+                ? target(now, FaultKind.DISK_STUCK, length, 0)
+                : target(now, FaultKind.DISK_SLOW, length, random.between(2, 100));
     }
 
     /**

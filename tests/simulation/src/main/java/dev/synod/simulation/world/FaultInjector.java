@@ -12,6 +12,9 @@ import java.util.UUID;
  * no process runs there, or the atlas forbids it. Then it has no effect at all, and uses no random numbers.
  */
 final class FaultInjector {
+    /** A common stall does not end at the same moment on all disks. */
+    private static final long STALL_SPREAD_NANOS = 300_000_000;
+
     private final World world;
     private final Journal journal;
     private final VolumeFaults volumes;
@@ -32,6 +35,7 @@ final class FaultInjector {
             String detail = journal.isTraced() ? fault.toString() : "";
             journal.note(TraceKind.FAULT, fault.target(), fault.other(), fault.kind().ordinal(), detail,
                     null);
+            world.oracles().forEach(oracle -> oracle.onFault(fault));
         }
         return struck;
     }
@@ -39,6 +43,7 @@ final class FaultInjector {
     private boolean strikeAll(Fault fault) {
         return switch (fault.kind()) {
             case POWER_CUT_ALL -> cutAllPower(fault);
+            case PAUSE_ALL, ALL_DISKS_SLOW, ALL_DISKS_STUCK -> slowAll(fault);
             case PARTITION -> partition(fault);
             case OPERATOR_CRASH -> {
                 boolean up = world.operator().isUp();
@@ -146,6 +151,20 @@ final class FaultInjector {
             if (!machine.isRemoved()) {
                 world.lifecycle().cutPower(machine, "power cut everywhere",
                         random.below(fault.durationNanos() + 1));
+            }
+        }
+        return true;
+    }
+
+    private boolean slowAll(Fault fault) {
+        SeededRandom random = new SeededRandom(fault.salt());
+        long until = world.nowNanos() + fault.durationNanos();
+        for (int index : world.existingMachines()) {
+            SimMachine machine = world.machine(index);
+            switch (fault.kind()) {
+                case PAUSE_ALL -> world.lifecycle().pause(machine, fault.durationNanos());
+                case ALL_DISKS_SLOW -> machine.slowSyncs(fault.amount(), until);
+                default -> machine.stickDisk(until + random.below(STALL_SPREAD_NANOS));
             }
         }
         return true;

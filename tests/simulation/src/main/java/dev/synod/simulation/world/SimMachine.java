@@ -42,6 +42,8 @@ final class SimMachine {
     private long diskFullUntilNanos;
     private long diskSlowUntilNanos;
     private long diskSlowness = 1;
+    private long slowSyncNanos;
+    private long slowSyncsUntilNanos;
     private String lastSynced = "";
     private final List<Watch> watches = new ArrayList<>(0);
     private long syncsDone;
@@ -225,6 +227,16 @@ final class SimMachine {
         return world.nowNanos() < diskSlowUntilNanos ? diskSlowness : 1;
     }
 
+    void slowSyncs(long syncNanos, long untilNanos) {
+        slowSyncNanos = syncNanos;
+        slowSyncsUntilNanos = untilNanos;
+    }
+
+    /** The earliest end of a sync that began then, and takes this multiple of the time of a slow one. */
+    long syncEndsNanos(long beganNanos, double share) {
+        return Math.min(slowSyncsUntilNanos, beganNanos + (long) (share * slowSyncNanos));
+    }
+
     /** The number of completed disk operations that contained a sync. */
     long syncsDone() {
         return syncsDone;
@@ -333,6 +345,7 @@ final class SimMachine {
         diskStuckUntilNanos = 0;
         diskFullUntilNanos = 0;
         diskSlowUntilNanos = 0;
+        slowSyncsUntilNanos = 0;
         callsUntilCrash = 0;
         crashAfterFile = -1;
     }

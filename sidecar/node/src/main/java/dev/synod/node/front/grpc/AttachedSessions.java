@@ -30,6 +30,9 @@ import java.util.concurrent.TimeUnit;
  * because each guarantee starts with a heartbeat.
  */
 final class AttachedSessions implements LocalSessions {
+    /** A timer that is later than this shows that the process was paused. */
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
     private final Coordinator coordinator;
     private final UnaryCalls calls;
     private final Linger linger;
@@ -132,21 +135,31 @@ final class AttachedSessions implements LocalSessions {
         byId.put(attachment.id(), attachment);
         attachment.connection.add(attachment);
         attachment.heardNanos = System.nanoTime();
-        listen(attachment, Duration.ofMillis(attachment.ttlMillis).toNanos());
+        listen(attachment, Duration.ofMillis(attachment.ttlMillis).toNanos(), true);
     }
 
-    private void listen(Attachment attachment, long nanos) {
-        attachment.silence = eventLoop.schedule(() -> checkSilence(attachment), nanos, TimeUnit.NANOSECONDS);
+    /** @param forgives whether the application gets more time if this process is late for the check */
+    private void listen(Attachment attachment, long nanos, boolean forgives) {
+        long dueNanos = System.nanoTime() + nanos;
+        attachment.silence = eventLoop.schedule(
+                () -> checkSilence(attachment, forgives ? System.nanoTime() - dueNanos : 0),
+                nanos, TimeUnit.NANOSECONDS);
     }
 
-    private void checkSilence(Attachment attachment) {
+    private void checkSilence(Attachment attachment, long lateNanos) {
         if (attachment.over) {
             return;
         }
         long ttlNanos = Duration.ofMillis(attachment.ttlMillis).toNanos();
         long silentNanos = System.nanoTime() - attachment.heardNanos;
         if (silentNanos < ttlNanos) {
-            listen(attachment, ttlNanos - silentNanos);
+            listen(attachment, ttlNanos - silentNanos, true);
+            return;
+        }
+        if (lateNanos > PAUSE_NANOS) {
+            // This process did not run, so heartbeats may be waiting. Once only, so that the session of a
+            // dead application also ends on a member that is always late.
+            listen(attachment, ttlNanos / 2, false);
             return;
         }
         SessionStream stream = attachment.stream();

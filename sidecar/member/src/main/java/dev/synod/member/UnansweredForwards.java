@@ -1,0 +1,85 @@
+package dev.synod.member;
+
+import dev.synod.paxos.Replica;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Finds forwarded commands whose frame or answer was lost. A command without an answer may also wait for slow
+ * disks, and giving it up would fail a write that is about to succeed.
+ *
+ * <ol>
+ *   <li>After an election timeout, the command is in doubt. If the leader has received it, it is in the log
+ *   of this member by now.
+ *   <li>The member waits until all entries that are in its log at that moment are decided, however long that
+ *   takes, or until it has no leader.
+ *   <li>If the answer has not arrived half an election timeout later, it is lost.
+ * </ol>
+ */
+final class UnansweredForwards {
+    private final MemberContext context;
+    private final Replica replica;
+    private final TreeMap<Long, Proposal> forwarded;
+    /** The commands up to this number are in doubt; 0 for none. */
+    private long doubtedId;
+    private long awaitedIndex;
+    private long lostAtNanos = Long.MAX_VALUE;
+
+    /** @param forwarded the commands without an answer, by their numbers */
+    UnansweredForwards(MemberContext context, TreeMap<Long, Proposal> forwarded) {
+        this.context = context;
+        this.replica = context.replica;
+        this.forwarded = forwarded;
+    }
+
+    long nextDeadlineNanos() {
+        if (forwarded.isEmpty()) {
+            return Long.MAX_VALUE;
+        }
+        return isDoubting() ? lostAtNanos : doubtedAtNanos(forwarded.firstEntry().getValue());
+    }
+
+    private boolean isDoubting() {
+        return forwarded.firstKey() <= doubtedId;
+    }
+
+    private long doubtedAtNanos(Proposal proposal) {
+        return proposal.forwardedNanos + Math.max(1, context.options.paxos().electionTimeoutNanos());
+    }
+
+    /** Removes the commands that are lost, and returns them in their order. */
+    List<Proposal> takeLost() {
+        if (forwarded.isEmpty()) {
+            return List.of();
+        }
+        if (!isDoubting()) {
+            doubt();
+        }
+        if (!isDoubting()) {
+            return List.of();
+        }
+        if (lostAtNanos == Long.MAX_VALUE && (replica.decided() >= awaitedIndex || replica.leader() == null)) {
+            lostAtNanos = context.nowNanos() + replica.patienceNanos() / 2;
+        }
+        if (context.nowNanos() < lostAtNanos) {
+            return List.of();
+        }
+        Map<Long, Proposal> doubted = forwarded.headMap(doubtedId, true);
+        List<Proposal> lost = new ArrayList<>(doubted.values());
+        doubted.clear();
+        return lost;
+    }
+
+    private void doubt() {
+        for (Map.Entry<Long, Proposal> entry : forwarded.entrySet()) {
+            if (context.nowNanos() < doubtedAtNanos(entry.getValue())) {
+                break;
+            }
+            doubtedId = entry.getKey();
+        }
+        awaitedIndex = replica.last();
+        lostAtNanos = Long.MAX_VALUE;
+    }
+}

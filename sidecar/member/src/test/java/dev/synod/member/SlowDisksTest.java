@@ -1,0 +1,80 @@
+package dev.synod.member;
+
+import static dev.synod.member.Cluster.MILLIS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.synod.paxos.Ballot;
+import dev.synod.state.Command;
+import dev.synod.state.Request;
+import org.junit.jupiter.api.Test;
+
+/** Checks that slow disks cost the clients of a follower time, but no write and no session. */
+final class SlowDisksTest {
+    private final Cluster cluster = new Cluster(3);
+    private final Cluster.Node leader = cluster.leader();
+    private final Cluster.Node follower = cluster.follower();
+
+    /** Without a request id, so that it is never repeated. */
+    private static Command once() {
+        return new Command.BreakLock(Request.NONE, "l", 0, "a test");
+    }
+
+    @Test
+    void aForwardedWriteWaitsForSlowDisks() {
+        cluster.syncNanos = 4_000 * MILLIS;
+        long write = follower.submit(once());
+
+        follower.awaitAnswer(write);
+
+        assertThat(follower.answers.get(write)).isInstanceOf(Answer.Replied.class);
+        assertThat(follower.sentTo(leader, PeerMessage.Forward.class)).hasSize(1);
+    }
+
+    @Test
+    void aForwardedWriteWhoseFrameWasLostFailsBeforeItsDeadline() {
+        long deadline = cluster.now + Cluster.TIMEOUT;
+        cluster.lose(PeerMessage.Forward.class);
+
+        assertThat(follower.failureOf(follower.submit(once())).maybeApplied()).isTrue();
+        assertThat(cluster.now).isLessThan(deadline);
+    }
+
+    @Test
+    void sessionsStayActiveWhileAllDisksStall() {
+        long here = leader.open(10_000);
+        long there = follower.open(10_000);
+        Ballot term = leader.member.state().term();
+        cluster.holdDisks = true;
+        follower.submit(once());
+
+        cluster.pass(120_000);
+
+        assertThat(leader.statuses(here)).containsExactly(SessionStatus.ACTIVE);
+        assertThat(follower.statuses(there)).containsExactly(SessionStatus.ACTIVE);
+        assertThat(leader.member.replica().leadershipBallot()).isEqualTo(term);
+        assertThat(cluster.nodes.values()).allMatch(node -> node.member.ready());
+    }
+
+    @Test
+    void aSessionThatWasOpenedSlowlyIsRenewedAtOnce() {
+        follower.open(10_000);
+        cluster.syncNanos = 4_500 * MILLIS;
+        long session = follower.open(10_000);
+        assertThat(follower.statuses(session)).containsExactly(SessionStatus.SUSPENDED);
+
+        cluster.pass(10);
+
+        assertThat(follower.statuses(session)).endsWith(SessionStatus.ACTIVE);
+    }
+
+    @Test
+    void sessionsAreRenewedAsSoonAsThereIsAnotherLeader() {
+        long session = follower.open(10_000);
+        cluster.cut(leader);
+        cluster.leader();
+
+        cluster.pass(10);
+
+        assertThat(follower.member.guaranteedForNanos(session, cluster.now)).isGreaterThan(9_700 * MILLIS);
+    }
+}

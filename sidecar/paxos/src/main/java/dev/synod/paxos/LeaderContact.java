@@ -1,0 +1,121 @@
+package dev.synod.paxos;
+
+import java.util.UUID;
+
+/**
+ * What a follower or observer knows about the leader that it follows: whether the leader runs, whether it
+ * still gets entries decided, and whether this member keeps up with it.
+ */
+final class LeaderContact {
+    /** While the leader is silent, a timer is due at this interval, so that an own pause is noticed. */
+    private static final int LOOK_HEARTBEATS = 3;
+
+    private final Core core;
+    private final Punctuality punctuality;
+    private boolean heard;
+    private long heardNanos;
+    private long lookNanos;
+    /** The decided index in the last heartbeat. */
+    private long leaderDecided;
+    private boolean lags;
+    /** When this member last saw a decision or a new ballot, or had nothing to wait for. */
+    private long progressNanos;
+
+    LeaderContact(Core core, Punctuality punctuality) {
+        this.core = core;
+        this.punctuality = punctuality;
+    }
+
+    LeaderContact copy(Core copied) {
+        LeaderContact copy = new LeaderContact(copied, punctuality.copy());
+        copy.heard = heard;
+        copy.heardNanos = heardNanos;
+        copy.lookNanos = lookNanos;
+        copy.leaderDecided = leaderDecided;
+        copy.lags = lags;
+        copy.progressNanos = progressNanos;
+        return copy;
+    }
+
+    Punctuality punctuality() {
+        return punctuality;
+    }
+
+    // ---- whether the leader runs --------------------------------------------------------------------------
+
+    void hear(UUID leader) {
+        punctuality.heard(leader, core.nowNanos);
+        heard = true;
+        heardNanos = core.nowNanos;
+        lookLater();
+    }
+
+    void forget() {
+        heard = false;
+    }
+
+    /** Whether the leader was heard, and has not been forgotten since. */
+    boolean wasHeard() {
+        return heard;
+    }
+
+    /** Whether the leader was heard so recently that it probably runs. */
+    boolean isHeard() {
+        return heard && core.nowNanos - heardNanos < silenceNanos();
+    }
+
+    /** The silence after which a leader no longer counts as running. */
+    long silenceNanos() {
+        return core.time.isStarved(core.nowNanos) ? core.patienceNanos() : punctuality.silenceNanos();
+    }
+
+    /** This process ran late. Its clock hides that, but the machine is busy, so the leader may be late too. */
+    void ranLate(long nanos) {
+        if (heard) {
+            punctuality.heard(core.nowNanos, core.nowNanos - heardNanos + nanos);
+        }
+    }
+
+    long nextDeadlineNanos() {
+        return heard ? lookNanos : Long.MAX_VALUE;
+    }
+
+    void tick() {
+        if (core.nowNanos >= lookNanos) {
+            lookLater();
+        }
+    }
+
+    private void lookLater() {
+        lookNanos = core.nowNanos + LOOK_HEARTBEATS * core.options.heartbeatNanos();
+    }
+
+    // ---- who keeps the other waiting ----------------------------------------------------------------------
+
+    /** Called at the end of each step, with whether it has decided entries or promised a ballot. */
+    void stepped(boolean advanced) {
+        if (advanced || (core.log.last() == core.decided && core.accepted.equals(core.promised))) {
+            progressNanos = core.nowNanos;
+        }
+    }
+
+    /**
+     * Whether this voter has done its part, and has waited long for a decision. The leader or candidate then
+     * reaches no quorum with working disks, and in a partial partition another voter might.
+     */
+    boolean isStalled() {
+        return core.nowNanos - progressNanos >= core.options.stallNanos() && !core.options.timersOff()
+                && !core.diskStuck() && leaderDecided <= core.decided;
+    }
+
+    /** Compares with the previous heartbeat, because the entries of this one may still be on their way. */
+    void heartbeat(long decided) {
+        lags = core.decided < leaderDecided && (lags || core.diskStuck());
+        leaderDecided = decided;
+    }
+
+    /** Whether the disk of this member keeps it from receiving entries that others have decided. */
+    boolean lags() {
+        return core.role != Role.LEADER && (lags || (core.promising() && core.diskStuck()));
+    }
+}
