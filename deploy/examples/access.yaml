@@ -128,6 +128,7 @@ spec:
             httpGet:
               path: /healthz/live
               port: 7403
+            timeoutSeconds: 10
           resources:
             requests:
               cpu: 100m

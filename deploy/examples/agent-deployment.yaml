@@ -51,6 +51,7 @@ spec:
             httpGet:
               path: /healthz/live
               port: 7403
+            timeoutSeconds: 10
           resources:
             requests:
               cpu: 100m

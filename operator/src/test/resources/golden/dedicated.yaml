@@ -103,7 +103,7 @@ spec:
             scheme: "HTTP"
           periodSeconds: 10
           successThreshold: 1
-          timeoutSeconds: 3
+          timeoutSeconds: 10
         name: "synod"
         ports:
         - containerPort: 7401

@@ -30,10 +30,10 @@ public final class PodHash {
     private PodHash() {}
 
     /**
-     * Hash of a template without four parts. The images of the application's containers can be changed in a
+     * Hash of a template without five parts. The images of the application's containers can be changed in a
      * running pod. One variable is unknown to members of the first release, which do not need it and must not
-     * restart for it. No member restarts for the Synod namespace of synodctl in its container either, or for
-     * the pull policy of an image that it already runs.
+     * restart for it. No member restarts for the Synod namespace of synodctl in its container either, for the
+     * pull policy of an image that it already runs, or for the timeout of its liveness probe.
      */
     static String of(PodTemplateSpec template) {
         PodTemplateSpec bare = new PodTemplateSpecBuilder(template).build();
@@ -48,6 +48,7 @@ public final class PodHash {
                     sidecar.getEnv().removeIf(it -> it.getName().equals(SidecarContainer.UPGRADE_AFTER));
                     sidecar.getEnvFrom().clear();
                     sidecar.setImagePullPolicy("IfNotPresent");
+                    sidecar.getLivenessProbe().setTimeoutSeconds(SidecarContainer.PROBE_SECONDS);
                 });
         try {
             byte[] text = CANONICAL.writeValueAsString(bare).getBytes(StandardCharsets.UTF_8);

@@ -31,6 +31,8 @@ public final class SidecarContainer {
     /** The name of the container. */
     public static final String NAME = "synod";
 
+    /** The timeout of the startup and readiness probes. */
+    static final int PROBE_SECONDS = 3;
     static final String TOKEN_FOLDER = "/var/run/synod/token";
     /** Name of the file in that folder. */
     static final String TOKEN_NAME = "token";
@@ -107,9 +109,10 @@ public final class SidecarContainer {
                 .withPorts(port("synod-peers", ports.peers()), port("synod-admin", ports.admin()),
                         port("synod-probes", ports.probes()))
                 // It takes time to read a large volume, and no other container of the pod starts before that.
-                .withStartupProbe(probe("/healthz/started", ports.probes(), 1, 300))
-                .withReadinessProbe(probe("/healthz/ready", ports.probes(), 5, 1))
-                .withLivenessProbe(probe("/healthz/live", ports.probes(), 10, 3))
+                .withStartupProbe(probe("/healthz/started", ports.probes(), 1, PROBE_SECONDS, 300))
+                .withReadinessProbe(probe("/healthz/ready", ports.probes(), 5, PROBE_SECONDS, 1))
+                // A starved member answers late. The quorum may need it, and a restart would starve it more.
+                .withLivenessProbe(probe("/healthz/live", ports.probes(), 10, 10, 3))
                 .withResources(StateResources.of(desired))
                 .withSecurityContext(restricted(desired))
                 .withTerminationMessagePath("/dev/termination-log")
@@ -221,11 +224,11 @@ public final class SidecarContainer {
                 .build();
     }
 
-    private static Probe probe(String path, int port, int periodSeconds, int failures) {
+    private static Probe probe(String path, int port, int periodSeconds, int timeoutSeconds, int failures) {
         return new ProbeBuilder()
                 .withNewHttpGet().withPath(path).withPort(new IntOrString(port)).withScheme("HTTP")
                 .endHttpGet()
-                .withPeriodSeconds(periodSeconds).withTimeoutSeconds(3)
+                .withPeriodSeconds(periodSeconds).withTimeoutSeconds(timeoutSeconds)
                 .withSuccessThreshold(1).withFailureThreshold(failures).build();
     }
 

@@ -78,7 +78,9 @@ final class AgentContainer {
         container.put("startupProbe", Fields.of(
                 "httpGet", Fields.of("path", annotations.waitsForMember() ? REACHED : LIVE, "port", port),
                 "periodSeconds", 1, "failureThreshold", 3_600));
-        container.put("livenessProbe", Fields.of("httpGet", Fields.of("path", LIVE, "port", port)));
+        // A starved agent answers late, and its restart would end the locks of its application.
+        container.put("livenessProbe",
+                Fields.of("httpGet", Fields.of("path", LIVE, "port", port), "timeoutSeconds", 10));
     }
 
     /** Every release knows these flags, except that release 0.1.0 does not serve ZooKeeper's protocol. */
