@@ -21,7 +21,6 @@ apiVersion: synod.dev/v1alpha1
 kind: CoordinationCluster
 spec:
   voters: {replicas: 3}
-  tuning: {electionTimeout: 2s}  # so that a slow sync fails no write
   access:
     rules:
       - {clients: [application, "agent:default"], verbs: ["*"], namespace: "*"}

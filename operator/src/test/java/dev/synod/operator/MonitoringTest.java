@@ -95,7 +95,7 @@ final class MonitoringTest {
                 apiVersion: synod.dev/v1alpha1
                 kind: CoordinationCluster
                 metadata: {name: orders}
-                spec: {tuning: {electionTimeout: 5s}}
+                spec: {}
                 """, "create", "--namespace", namespace, "-f", "-");
         soon(() -> {
             pods.turn();

@@ -153,7 +153,7 @@ public final class TestCluster implements AutoCloseable {
                 settings = settings.with(setting.getKey(), setting.getValue());
             }
         }
-        return size == 1 ? LoopbackMember.withSteadyLeader(settings) : settings;
+        return settings;
     }
 
     // ---- members ------------------------------------------------------------------------------------------

@@ -101,17 +101,9 @@ public final class LoopbackMember implements AutoCloseable {
                 .with(Setting.TLS_CA, files.authorities().toString());
     }
 
-    /**
-     * Returns the same settings with a long election timeout, for tests of one leader. By default, a sync
-     * that takes a second ends a leadership, even in a cluster of one, and requests fail.
-     */
-    public static Settings withSteadyLeader(Settings settings) throws StartException {
-        return settings.with(Setting.ELECTION_TIMEOUT, "5s");
-    }
-
-    /** Starts the only member of a new cluster, with the election timeout of {@link #withSteadyLeader}. */
+    /** Starts the only member of a new cluster. */
     public static LoopbackMember alone(Settings wanted, Halt halt) throws StartException {
-        LoopbackMember member = new LoopbackMember(withSteadyLeader(wanted), halt, Resolver.SYSTEM);
+        LoopbackMember member = new LoopbackMember(wanted, halt, Resolver.SYSTEM);
         Configuration initial =
                 Configuration.initial(List.of(member.id), List.of(member.address(Setting.LISTEN_PEERS)));
         createCluster(UUID.randomUUID(), initial, List.of(member), Duration.ofSeconds(60));

@@ -84,7 +84,7 @@ final class Cluster implements AutoCloseable {
 
     /** Returns settings for a process that often takes snapshots. */
     static Settings settings(Path folder, String name) throws StartException {
-        return LoopbackMember.withSteadyLeader(LoopbackMember.settings(folder, name, "127.0.0.1"))
+        return LoopbackMember.settings(folder, name, "127.0.0.1")
                 .with(Setting.SNAPSHOT_ENTRIES, "300")
                 .with(Setting.KEEP_ENTRIES, "100");
     }

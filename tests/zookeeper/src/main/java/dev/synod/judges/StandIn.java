@@ -101,9 +101,6 @@ public final class StandIn implements AutoCloseable {
                     .with(Setting.LISTEN_PEERS, peers.get(index))
                     .with(Setting.ZOOKEEPER_SESSION_MIN, Math.max(1_000, sessionMinMillis) + "ms")
                     .with(Setting.ZOOKEEPER_SESSION_MAX, sessionMaxMillis + "ms");
-            if (peers.size() == 1) {
-                settings = LoopbackMember.withSteadyLeader(settings);
-            }
             String superDigest = System.getProperty(SUPER_DIGEST);
             if (superDigest != null) {
                 settings = settings.with(Setting.ZOOKEEPER_SUPER_DIGEST, superDigest);

@@ -49,7 +49,7 @@ final class FullStateTest {
                 apiVersion: synod.dev/v1alpha1
                 kind: CoordinationCluster
                 metadata: {name: full}
-                spec: {voters: {replicas: 1}, observers: {replicas: %d}, tuning: {electionTimeout: 5s}}
+                spec: {voters: {replicas: 1}, observers: {replicas: %d}}
                 """.formatted(observers));
     }
 

@@ -43,7 +43,7 @@ final class LocalClusterTest {
             apiVersion: synod.dev/v1alpha1
             kind: CoordinationCluster
             metadata: {name: one}
-            spec: {voters: {replicas: 1}, tuning: {electionTimeout: 5s}}
+            spec: {voters: {replicas: 1}}
             """);
 
     @TempDir private static Path folder = Path.of("");

@@ -43,7 +43,7 @@ final class LocalModeTest {
             apiVersion: synod.dev/v1alpha1
             kind: CoordinationCluster
             metadata: {name: two}
-            spec: {voters: {replicas: 1}, observers: {replicas: 1}, tuning: {electionTimeout: 5s}}
+            spec: {voters: {replicas: 1}, observers: {replicas: 1}}
             """;
 
     @TempDir private Path folder = Path.of("");

@@ -24,7 +24,6 @@ final class LocalRightsTest {
             metadata: {name: shop}
             spec:
               voters: {replicas: 1}
-              tuning: {electionTimeout: 5s}
               access:
                 rules:
                 - {clients: ["container:web"], verbs: [read], prefixes: [config/]}

@@ -4,7 +4,6 @@ import dev.synod.admin.v1.AdminServiceGrpc;
 import dev.synod.admin.v1.RaiseLevelRequest;
 import dev.synod.member.Answer;
 import dev.synod.member.Consistency;
-import dev.synod.node.LoopbackMember;
 import dev.synod.node.Node;
 import dev.synod.node.core.Resolver;
 import dev.synod.node.core.StartException;
@@ -117,7 +116,7 @@ final class SampleCluster {
                     nodes.get(member).ports().ofPeers());
         };
         for (int i = 0; i < MEMBERS; i++) {
-            Settings settings = LoopbackMember.withSteadyLeader(Settings.defaults())
+            Settings settings = Settings.defaults()
                     .with(Setting.VOLUME, folder.resolve(name(i)).toString())
                     .with(Setting.INSECURE_PEERS, "true")
                     .with(Setting.SEGMENT_BYTES, "256KiB")

@@ -37,8 +37,7 @@ final class QuorumIsLostScenario extends Scenario {
         stage().client().resource(new SecretBuilder()
                 .withNewMetadata().withName(KEY).withNamespace(stage().namespace()).endMetadata()
                 .addToStringData("key", randomKey()).build()).create();
-        // With this timeout, the load of other scenarios causes no election after the leader was looked up.
-        cluster.create(3, "storage: {encryptionKeySecret: " + KEY + "}\ntuning: {electionTimeout: 5s}");
+        cluster.create(3, "storage: {encryptionKeySecret: " + KEY + "}");
         cluster.awaitReady(3);
         // The leader has all acknowledged writes, and remains the leader after the loss of one other member.
         String survivor = cluster.leader();

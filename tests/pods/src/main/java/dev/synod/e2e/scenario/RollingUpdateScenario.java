@@ -23,7 +23,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 @Order(7)
 @Tag(Scenario.LONG)
 final class RollingUpdateScenario extends Scenario {
-    /** Longer than the default, so that the load of other scenarios causes no election. */
+    /** Long, so that a wait for this timeout cannot be mistaken for an ordinary gap. */
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(5);
 
     private ClusterUnderTest cluster;
