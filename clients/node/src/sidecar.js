@@ -9,7 +9,7 @@ import { Alarm, atMost, CALLS_MAX, event, tooManyCalls, Turns } from "./waiting.
 export const RETRY_MS = 100;
 /** A stream is given up after this time without a message. */
 export const SILENCE_MS = 10_000;
-/** All processes of a pod share the 128 connections of the port. */
+/** All processes of a pod share the 128 open calls of the port. */
 const CONNECTIONS_MAX = 16;
 const DirectRequest = original(ClientRequest.prototype);
 

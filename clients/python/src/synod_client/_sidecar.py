@@ -17,7 +17,7 @@ Message = dict[str, Any]
 RETRY_SECONDS = 0.1
 # The errors of a connection, and of an answer that is cut off or is not from a sidecar.
 _BROKEN = (OSError, HTTPException, ValueError)
-# All processes of a pod share the 128 connections of the port.
+# All processes of a pod share the 128 open calls of the port.
 CALLS_MAX = 16
 
 

@@ -90,7 +90,8 @@ public final class MemoryBudget {
 
     /** The limits for the clients of the native API at a member. */
     static CallLimits callLimits(Settings settings) {
-        return CallLimits.without(taken(settings).sum());
+        return CallLimits.without(taken(settings).sum(),
+                Math.toIntExact(memberOptions(settings).waitingBytesMax()));
     }
 
     private static IntStream taken(Settings settings) {

@@ -6,6 +6,7 @@ import dev.synod.node.admin.AdminRoles;
 import dev.synod.node.admin.AdminService;
 import dev.synod.node.core.ExitCode;
 import dev.synod.node.core.HostPort;
+import dev.synod.node.core.SharedLimit;
 import dev.synod.node.core.StartException;
 import dev.synod.node.front.Offers;
 import dev.synod.node.leader.Campaign;
@@ -117,7 +118,7 @@ public final class Ports implements AutoCloseable {
         this.settings = settings;
         this.loops = loops;
         int busy = CallLimits.DEFAULT.connectionsMax();
-        this.applications = new Connections("applications", withIdle(busy));
+        this.applications = new Connections("applications", withIdle(SharedLimit.withReserve(busy)));
         // Some agents have a second connection for tunnels. Members must get in even then.
         this.peers = new Connections("members and agents", withIdle(CallLimits.DEFAULT.agentsMax() + busy));
         this.administrators =

@@ -352,10 +352,13 @@ final class HoldTest {
         HoldLines greedy = connect().open("greedy");
         int fitting = fill(greedy);
         HoldLines other = connect().open("other");
-        assertThat(fill(other)).isEqualTo(1);
+        int few = fill(other);
+        assertThat(few).isBetween(1, fitting / 8);
 
-        other.drop(1);
-        other.ended(1);
+        for (int id = 1; id <= few; id++) {
+            other.drop(id);
+            other.ended(id);
+        }
         greedy.send("{'close':{}}");
         assertThat(greedy.hasEnded()).isTrue();
         assertThat(fill(other)).isEqualTo(fitting);

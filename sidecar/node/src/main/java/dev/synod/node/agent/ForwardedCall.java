@@ -84,7 +84,7 @@ final class ForwardedCall extends ServerCall.Listener<byte[]> {
     void answer(Opaque message) {
         if (!answered) {
             answered = true;
-            request = null; // it is never sent again, and HeldRequests no longer counts it
+            request = null; // it is never sent again, and the gate no longer counts it
             call.sendHeaders(new Metadata());
         }
         call.sendMessage(((Message) message).bytes());

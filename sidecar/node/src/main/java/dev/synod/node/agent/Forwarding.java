@@ -1,9 +1,10 @@
 package dev.synod.node.agent;
 
 import com.google.protobuf.Message;
-import dev.synod.coordination.v1.LockServiceGrpc;
 import dev.synod.node.rpc.Backlog;
+import dev.synod.node.rpc.CallKind;
 import dev.synod.node.rpc.Feed;
+import dev.synod.node.rpc.Methods;
 import dev.synod.node.rpc.Uncaught;
 import dev.synod.node.rpc.Viewer;
 import io.grpc.Context;
@@ -101,13 +102,19 @@ final class Forwarding {
     private final class Handler implements ServerCallHandler<byte[], byte[]> {
         private final ForwardedMethod method;
         private final Function<byte[], Message> parser;
-        private final boolean isShort;
+        private final CallKind kind;
 
         Handler(MethodDescriptor<byte[], byte[]> method, MethodDescriptor<?, ?> typed) {
             this.parser = answer -> (Message) typed.parseResponse(new ByteArrayInputStream(answer));
             this.method = new ForwardedMethod(method);
-            this.isShort = method.getType() == MethodType.UNARY
-                    && !isSame(method, LockServiceGrpc.getAcquireLockMethod());
+            this.kind = Methods.of(method).kind();
+        }
+
+        /** A release only waits for earlier calls of its own application, which may need the lock. */
+        private boolean usesWindow() {
+            return kind == CallKind.RELEASE
+                    ? window.delays(application.get().name())
+                    : method.descriptor().getType() == MethodType.UNARY && kind != CallKind.ACQUIRE;
         }
 
         @Override
@@ -134,7 +141,7 @@ final class Forwarding {
             Uncaught.then(ended, over -> forwarded.onCancel());
             forwarded.onMessage(request);
             Runnable start = forwarded::onHalfClose;
-            if (isShort) {
+            if (usesWindow()) {
                 window.enter(application.get().name(), ended, Context.current().wrap(start));
             } else {
                 start.run();

@@ -14,6 +14,7 @@ import java.util.Set;
  *   <li>An empty budget accepts any size, so that nothing waits forever.
  *   <li>Connections that hold nothing are served in their order, and no later action passes them.
  *   <li>Small sizes may use a reserve, and never wait for large ones.
+ *   <li>A connection that keeps others waiting must {@linkplain #mustMakeWay make way}.
  * </ul>
  *
  * <p>Call it on the event loop.
@@ -22,7 +23,7 @@ public final class ByteBudget {
     /** The size to ask for if it is not known yet. It needs one free byte outside the reserve. */
     public static final int UNKNOWN = -1;
 
-    /** How often to call {@link Share#staysStalled} within the time for which a client may be inactive. */
+    /** How often to call {@link #mustMakeWay} within the time for which a client may be inactive. */
     public static final int STALL_CHECKS = 32;
 
     /** The bytes that one connection holds, and its waiting actions. It belongs to one budget. */
@@ -31,6 +32,9 @@ public final class ByteBudget {
         private long bytes;
         private long progressNanos;
         private int failedChecks;
+        /** When it last returned bytes, or began to hold some. */
+        private long turnedNanos;
+        private int slowChecks;
 
         /** The bytes that it holds. */
         public long bytes() {
@@ -43,17 +47,15 @@ public final class ByteBudget {
             failedChecks = 0;
         }
 
+        private void turned() {
+            progress();
+            turnedNanos = progressNanos;
+            slowChecks = 0;
+        }
+
         /** Whether it has held bytes for this long without progress. */
         public boolean isStalled(long nowNanos, long forNanos) {
             return bytes > 0 && nowNanos - progressNanos >= forNanos;
-        }
-
-        /**
-         * Whether it is stalled, and was so at the last few calls. The time alone proves nothing, because it
-         * also passes while this process does not run. Between two checks, the event loop serves its sockets.
-         */
-        public boolean staysStalled(long nowNanos, long forNanos) {
-            return isStalled(nowNanos, forNanos) && ++failedChecks >= STALL_CHECKS / 4;
         }
     }
 
@@ -127,6 +129,26 @@ public final class ByteBudget {
         return promised;
     }
 
+    /**
+     * Whether a connection must give up its memory for others that wait: if it has made no progress for this
+     * long, or if it has finished nothing and, as in {@link SharedLimit}, uses much more than they want. It
+     * must be so at several calls. The time alone proves nothing, because it also passes while this process
+     * does not run. Between two checks, the event loop serves its sockets.
+     */
+    public boolean mustMakeWay(Share share, long nowNanos, long forNanos) {
+        if (share.isStalled(nowNanos, forNanos) && ++share.failedChecks >= STALL_CHECKS / 4) {
+            return true;
+        }
+        return nowNanos - share.turnedNanos >= forNanos && usesMuchMoreThanOneThatWaits(share)
+                && ++share.slowChecks >= STALL_CHECKS / 4;
+    }
+
+    private boolean usesMuchMoreThanOneThatWaits(Share share) {
+        return share.bytes > 0 && waiting.stream().filter(other -> other.bytes == 0)
+                .map(other -> other.waiters.element().bytes)
+                .anyMatch(wanted -> wanted != UNKNOWN && SharedLimit.isMuchMore(share.bytes, wanted));
+    }
+
     /** Whether a connection may take this many more bytes now. */
     public boolean has(Share share, int wanted) {
         return (isSmall(wanted) || !promised || serving) && fits(share, wanted);
@@ -144,7 +166,7 @@ public final class ByteBudget {
     /** Takes bytes, even if that exceeds the limit. */
     public void take(Share share, long taken) {
         if (share.bytes == 0) {
-            share.progress();
+            share.turned();
         }
         share.bytes += taken;
         bytes += taken;
@@ -153,7 +175,7 @@ public final class ByteBudget {
     /** Returns bytes, and runs the actions that can have their memory now. */
     public void giveBack(Share share, long given) {
         share.bytes -= given;
-        share.progress();
+        share.turned();
         bytes -= given;
         serve();
     }

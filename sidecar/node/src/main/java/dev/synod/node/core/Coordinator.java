@@ -51,7 +51,7 @@ public interface Coordinator {
      * Reads the state on the event loop as soon as {@code consistency} allows it.
      *
      * @param query must not keep a reference to the state
-     * @return the result of {@code query}, or {@link RequestFailedException}
+     * @return the result of {@code query}, or {@link RequestFailedException}; cancelling it ends the wait
      */
     <T> CompletableFuture<T> read(Consistency consistency, Duration timeout, Function<StateMachine, T> query);
 

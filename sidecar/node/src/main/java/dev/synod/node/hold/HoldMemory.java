@@ -1,7 +1,7 @@
 package dev.synod.node.hold;
 
 import dev.synod.coordination.v1.HoldRequest;
-import dev.synod.node.core.ByteBudget;
+import dev.synod.node.core.SharedLimit;
 import dev.synod.node.rpc.LocalClient;
 import java.util.HashMap;
 import java.util.Map;
@@ -10,17 +10,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The memory of the holds of one stream. Consecutive holds with the same token share a client, which counts
- * once. The last eighth of the budget is for streams with few holds, so that one stream cannot block others.
+ * once.
  */
 final class HoldMemory {
     /** Estimates for the objects of a hold without its request, and of a client without its token. */
     private static final int HOLD_BYTES = 400;
     private static final int JOB_BYTES = 900;
     private static final int CLIENT_BYTES = 512;
-    private static final int FEW_BYTES = 16 << 10;
 
-    private final ByteBudget budget;
-    private final ByteBudget.Share share = new ByteBudget.Share();
+    private final SharedLimit.Use share;
     private final Map<LocalClient, Use> uses = new HashMap<>(2);
     private @Nullable LocalClient last;
 
@@ -34,8 +32,8 @@ final class HoldMemory {
         }
     }
 
-    HoldMemory(ByteBudget budget) {
-        this.budget = budget;
+    HoldMemory(SharedLimit.Use share) {
+        this.share = share;
     }
 
     /** Takes the memory for a hold, and returns the client that it must use; null if there is no memory. */
@@ -43,12 +41,9 @@ final class HoldMemory {
     LocalClient take(HoldRequest.Hold request, LocalClient fresh, int tokenBytes) {
         LocalClient client = last != null && last.hasTokenOf(fresh) ? last : fresh;
         Use use = uses.getOrDefault(client, new Use(CLIENT_BYTES + tokenBytes));
-        int bytes = bytes(request, use);
-        long bytesMax = share.bytes() < FEW_BYTES ? budget.largeBytesMax() : budget.largeBytesMax() / 8 * 7;
-        if (budget.bytes() + bytes > bytesMax) {
+        if (!share.take(bytes(request, use))) {
             return null;
         }
-        budget.take(share, bytes);
         use.holds++;
         uses.put(client, use);
         last = client;
@@ -58,7 +53,7 @@ final class HoldMemory {
     void giveBack(Hold hold) {
         Use use = Objects.requireNonNull(uses.get(hold.client));
         use.holds--;
-        budget.giveBack(share, bytes(hold.request, use));
+        share.giveBack(bytes(hold.request, use));
         if (use.holds == 0) {
             uses.remove(hold.client);
             if (hold.client.equals(last)) {

@@ -1,13 +1,14 @@
 package dev.synod.node.hold;
 
 import dev.synod.coordination.v1.HoldServiceGrpc;
-import dev.synod.node.core.ByteBudget;
+import dev.synod.node.core.SharedLimit;
 import dev.synod.node.rpc.ApiSettings;
 import dev.synod.node.rpc.CommonApi;
 import dev.synod.node.rpc.LocalClient;
 import io.grpc.ServerServiceDefinition;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Supplier;
 
 /**
  * What all streams of {@code Hold} share.
@@ -15,15 +16,15 @@ import java.util.concurrent.ScheduledExecutorService;
  * @param clients calls the other services
  * @param settings the limits, and how long a call may wait for a leader
  * @param eventLoop the event loop of the API
- * @param memory the memory of all holds
+ * @param memory returns the memory for the holds of the stream that begins
  */
 public record HoldService(LocalClient.Factory clients, ApiSettings settings,
-        ScheduledExecutorService eventLoop, ByteBudget memory) {
+        ScheduledExecutorService eventLoop, Supplier<SharedLimit.Use> memory) {
     /** Returns the service, which works by calls to {@code services}. */
     public static ServerServiceDefinition of(List<ServerServiceDefinition> services, CommonApi api,
             ApiSettings settings, ScheduledExecutorService eventLoop) {
         var service = new HoldService(new LocalClient.Factory(services, api), settings, eventLoop,
-                api.backlog().holds());
+                api.backlog()::holds);
         return ServerServiceDefinition.builder(HoldServiceGrpc.getServiceDescriptor())
                 .addMethod(HoldServiceGrpc.getHoldMethod(),
                         (call, headers) -> new HoldStream(service, call, headers))

@@ -72,7 +72,7 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
         this.service = service;
         this.call = call;
         this.headers = headers;
-        this.memory = new HoldMemory(service.memory());
+        this.memory = new HoldMemory(service.memory().get());
         call.sendHeaders(new Metadata());
         reading = true;
         call.request(1);

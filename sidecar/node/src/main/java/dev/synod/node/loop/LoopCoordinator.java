@@ -97,6 +97,13 @@ final class LoopCoordinator implements Coordinator {
             requests.read(id, result, query);
             loop.add(new MemberEvent.Read(id, consistency, nanos(timeout)));
         }, fail);
+        if (consistency instanceof Consistency.AtLeast) { // other reads end soon by themselves
+            result.whenComplete((value, thrown) -> {
+                if (result.isCancelled()) {
+                    cancel(id);
+                }
+            });
+        }
         return result;
     }
 

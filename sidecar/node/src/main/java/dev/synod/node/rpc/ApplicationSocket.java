@@ -49,9 +49,9 @@ public final class ApplicationSocket extends ChannelDuplexHandler {
         this.channel = channel;
     }
 
-    /** Adds the socket to the attributes of all connections of a server without TLS. */
-    static void on(NettyServerBuilder server) {
-        server.protocolNegotiator(new Negotiator());
+    /** Adds the socket to the attributes of all connections of a server without TLS, and observes them. */
+    static void on(NettyServerBuilder server, PartialRequests requests) {
+        server.protocolNegotiator(new Negotiator(requests));
     }
 
     /** Observes a connection that gRPC does not serve, and returns its attributes. */
@@ -120,7 +120,8 @@ public final class ApplicationSocket extends ChannelDuplexHandler {
      * gRPC gives no access to its channels. So this replaces the handler that starts a connection, which
      * gRPC's own transports also use for such attributes.
      */
-    private static final class Negotiator implements InternalProtocolNegotiator.ProtocolNegotiator {
+    private record Negotiator(PartialRequests requests)
+            implements InternalProtocolNegotiator.ProtocolNegotiator {
         @Override
         public AsciiString scheme() {
             return AsciiString.of("http");
@@ -128,6 +129,7 @@ public final class ApplicationSocket extends ChannelDuplexHandler {
 
         @Override
         public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
+            requests.observe(grpc);
             return InternalProtocolNegotiators.waitUntilActiveHandler(
                     new Start(InternalProtocolNegotiators.grpcNegotiationHandler(grpc)),
                     grpc.getNegotiationLogger());

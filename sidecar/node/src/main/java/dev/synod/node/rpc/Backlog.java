@@ -2,6 +2,7 @@ package dev.synod.node.rpc;
 
 import com.google.protobuf.MessageLite;
 import dev.synod.node.core.ByteBudget;
+import dev.synod.node.core.SharedLimit;
 import dev.synod.state.StateEvent;
 import java.lang.ref.WeakReference;
 import java.util.IdentityHashMap;
@@ -11,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The messages that wait for slow clients, for all streams of a process. A message that waits on several
- * streams uses its memory only once and is counted once. Call it on the event loop.
+ * streams uses its memory only once and is counted once. When the memory is full, streams of the client that
+ * is furthest behind end. Call it on the event loop.
  */
 public final class Backlog {
     /** A message, and the number of streams that have not sent it yet. */
@@ -56,12 +58,17 @@ public final class Backlog {
     private final IdentityHashMap<Object, Kept> kept = new IdentityHashMap<>();
     private final ByteBudget budget;
     private final ByteBudget.Share all = new ByteBudget.Share();
-    private final ByteBudget holds = ByteBudget.of(CallLimits.HOLD_BYTES);
+    /** How far each client is behind. It only compares them, because they share messages. */
+    private final SharedLimit behind = new SharedLimit(Long.MAX_VALUE);
+    /** Its reserve fits into the memory for holds, too. */
+    private final SharedLimit holds = new SharedLimit(CallLimits.HOLD_BYTES / 8 * 7);
+    private final Supplier<OpenCall<?, ?>> current;
     private @Nullable Worded last;
 
-    /** An empty backlog. */
-    public Backlog(CallLimits limits) {
+    /** @param current the call that is being handled */
+    Backlog(CallLimits limits, Supplier<OpenCall<?, ?>> current) {
         this.limits = limits;
+        this.current = current;
         long bytesMax = limits.backlogSumBytesMax();
         this.budget = ByteBudget.of(bytesMax + bytesMax / 4).withReserve(bytesMax / 4, SMALL_BYTES_MAX);
     }
@@ -75,38 +82,54 @@ public final class Backlog {
         return budget.bytes();
     }
 
-    /** The memory of all holds. The backlog has that much less for large messages. */
-    public ByteBudget holds() {
-        return holds;
+    /**
+     * The memory for the holds of the current call, which leaves that much less for large messages. It never
+     * has to make way, because that would cost locks.
+     */
+    public SharedLimit.Use holds() {
+        return holds.use(current.get().client(), null);
+    }
+
+    /** The part of the current call; see {@link #use(OpenCall, Runnable)}. */
+    SharedLimit.Use use(Runnable end) {
+        return use(current.get(), end);
+    }
+
+    /** The part of a call. Unless it is the stream of a session, {@code end} may have to end it. */
+    SharedLimit.Use use(OpenCall<?, ?> call, Runnable end) {
+        return behind.use(call.client(), call.kind() == CallKind.SESSION ? null : end);
     }
 
     private boolean needsMemoryOfHolds(int size) {
         return size > SMALL_BYTES_MAX && budget.bytes() > 0
-                && budget.bytes() + holds.bytes() + size > budget.largeBytesMax();
+                && budget.bytes() + holds.used() + size > budget.largeBytesMax();
     }
 
     /** Keeps a message for one more stream; returns false if there is no memory for it. */
-    boolean keep(Object message) {
+    boolean keep(Object message, SharedLimit.Use stream) {
         Kept present = kept.get(message);
         if (present == null) {
             int size = Messages.bytes(message);
-            if (!budget.has(all, size) || needsMemoryOfHolds(size)) {
-                return false;
+            while (!budget.has(all, size) || needsMemoryOfHolds(size)) {
+                if (!stream.endLarger(size)) {
+                    return false;
+                }
             }
             present = new Kept(size);
             kept.put(message, present);
             budget.take(all, size);
         }
         present.streams++;
-        return true;
+        return stream.take(present.bytes);
     }
 
     /** Releases a message that a stream no longer needs. */
-    void release(Object message) {
+    void release(Object message, SharedLimit.Use stream) {
         Kept present = kept.get(message);
         if (present == null) {
             throw new IllegalStateException("the message was not kept");
         }
+        stream.giveBack(present.bytes);
         if (--present.streams == 0) {
             kept.remove(message);
             budget.giveBack(all, present.bytes);

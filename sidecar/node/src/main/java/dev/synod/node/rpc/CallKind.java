@@ -18,7 +18,7 @@ public enum CallKind {
     CREATE_SESSION,
     /** A unary read whose answer depends on the name and the rights of the client. */
     IDENTITY,
-    /** Gives up a claim or a session. A stopping process still accepts it. */
+    /** Gives up a claim or a session. A full or stopping process still accepts it. */
     RELEASE,
     /** All other calls of the coordination services. */
     COMMAND,
@@ -35,11 +35,6 @@ public enum CallKind {
         return this == READ || this == IDENTITY;
     }
 
-    /** Whether it is a unary call that changes the state. */
-    boolean isCommand() {
-        return this == COMMAND || this == RELEASE || this == CREATE_SESSION;
-    }
-
     /** Whether it may last as long as the client wants. */
     boolean mayLast() {
         return this == SESSION || this == CALLS || this == ACQUIRE || isWatch();
@@ -47,6 +42,6 @@ public enum CallKind {
 
     /** Whether its answers count against the budget for answers. */
     boolean usesBudget() {
-        return this != SESSION && this != CALLS && this != CAMPAIGN;
+        return this != SESSION && this != CALLS && this != CAMPAIGN && this != RELEASE;
     }
 }

@@ -9,13 +9,14 @@ import java.time.Duration;
  * @param sessionsMax sessions attached over one connection
  * @param watchesMax open watches, campaigns and observations of one connection
  * @param waitsMax open calls of one connection that acquire locks
- * @param callsMax open calls of all connections
+ * @param callsMax open calls of all connections; see {@link CallPlaces}
  * @param backlogEventsMax unsent events of one stream
  * @param backlogBytesMax unsent bytes of one stream
  * @param backlogSumBytesMax unsent bytes of all streams; a message for several streams counts once
  * @param requestBytesMax bytes of unfinished requests of all connections; see {@link PartialRequests}
+ * @param heldBytesMax bytes of the requests that wait for their first answer
  * @param answerBytesMax bytes of unsent answers of all connections
- * @param unreadMax how long a client may read nothing of its answers while other clients wait for the memory
+ * @param unreadMax how long a client may send or read nothing while other clients need its memory
  */
 public record CallLimits(
         int connectionsMax,
@@ -27,10 +28,17 @@ public record CallLimits(
         int backlogBytesMax,
         int backlogSumBytesMax,
         int requestBytesMax,
+        int heldBytesMax,
         int answerBytesMax,
         Duration unreadMax) {
     /** The limit for the other calls of one connection, which are short. */
     private static final int SHORT_CALLS_MAX = 1_024;
+
+    /** The limit for the reads, for the writes, for the watches and for the releases of all connections. */
+    public static final int CALLS_OF_KIND_MAX = 4_096;
+
+    /** The limit for the calls of the HTTP API, without releases and streams. */
+    public static final int HTTP_CALLS_MAX = 128;
 
     /** The heap for answers, watches, holds and requests at the ports for applications. */
     public static final int HEAP_BYTES = 12 << 20;
@@ -42,12 +50,13 @@ public record CallLimits(
     public static final int HOLD_BYTES = 2 << 20;
 
     /** The limits of a process whose front ends take none of this memory. */
-    public static final CallLimits DEFAULT = without(0);
+    public static final CallLimits DEFAULT = without(0, 8 << 20);
 
     /** The limits of a process whose front ends take some of {@link #HEAP_BYTES}. */
-    public static CallLimits without(int takenBytes) {
+    public static CallLimits without(int takenBytes, int heldBytesMax) {
         return new CallLimits(OpenFiles.connections(1_024, 4), 32, 256, 4_096, 16_384, 1_000, 4 << 20,
-                HEAP_BYTES - HTTP_BYTES - takenBytes, 6 << 20, HEAP_BYTES, Duration.ofSeconds(5));
+                HEAP_BYTES - HTTP_BYTES - takenBytes, 6 << 20, heldBytesMax, HEAP_BYTES,
+                Duration.ofSeconds(5));
     }
 
     /** Maximum number of connections of agents with an open call, beside those of applications. */

@@ -6,7 +6,6 @@ import dev.synod.node.access.Caller;
 import io.grpc.Metadata;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.ServerStreamTracer;
 import io.grpc.ServerTransportFilter;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.services.ProtoReflectionService;
@@ -104,8 +103,8 @@ public final class CommonApi {
         }
     }
 
-    /** See {@link ServedApi#requestTracers}. */
-    public ServerStreamTracer.Factory requestTracers() {
+    /** Counts the bytes of partly received requests. */
+    PartialRequests partialRequests() {
         return gate.requests();
     }
 
@@ -121,7 +120,7 @@ public final class CommonApi {
 
     /** The client of the call that is being handled. */
     public Viewer viewer() {
-        return gate.viewer();
+        return gate.current().viewer();
     }
 
     long unsentBytes() {

@@ -2,6 +2,7 @@ package dev.synod.node.rpc;
 
 import dev.synod.node.access.Caller;
 import dev.synod.node.core.ByteBudget;
+import dev.synod.node.core.SharedLimit;
 import io.grpc.Attributes;
 import io.grpc.ServerTransportFilter;
 import io.grpc.StatusRuntimeException;
@@ -36,6 +37,7 @@ public final class Connection {
     private final CallLimits limits;
     private final Caller peer;
     private final boolean isOfAgent;
+    private final boolean isShared;
     private final @Nullable ApplicationSocket socket;
     private final ByteBudget.Share share = new ByteBudget.Share();
     private final Set<Session> sessions = new HashSet<>();
@@ -45,6 +47,8 @@ public final class Connection {
     private final StreamedCalls streamed;
     /** Sessions that were requested, until the member has answered. */
     private final Set<Session> requested = new HashSet<>();
+    /** Its place among the connections with open calls. */
+    private SharedLimit.@Nullable Use place;
     private long name;
     private int calls;
     private int watches;
@@ -74,7 +78,7 @@ public final class Connection {
 
     private Connection(CallLimits limits, Caller peer, Attributes attributes,
             @Nullable ApplicationSocket socket) {
-        boolean isShared = Viewer.isShared(attributes);
+        this.isShared = Viewer.isShared(attributes);
         this.isOfAgent = isOfAgent(attributes);
         this.limits = limits;
         this.peer = peer;
@@ -123,6 +127,11 @@ public final class Connection {
 
     boolean isOfAgent() {
         return isOfAgent;
+    }
+
+    /** Whether it stands for many connections, whose clients cannot be told apart. */
+    boolean isShared() {
+        return isShared;
     }
 
     /** The client, as far as the connection itself proves it. */
@@ -183,18 +192,26 @@ public final class Connection {
         return share;
     }
 
-    /** Counts a call of any service; returns whether it is the only one. */
-    boolean enters() {
-        return ++calls == 1;
+    /** Takes a place among the connections with open calls, unless it has one. */
+    boolean takePlace(SharedLimit connections, List<Object> client) {
+        if (place == null) {
+            SharedLimit.Use wanted = connections.use(client, null); // its end would cost the client its locks
+            place = wanted.take(1) ? wanted : null;
+        }
+        return place != null;
     }
 
-    /** Removes an ended call; returns whether it was the last one. */
-    boolean leaves() {
-        return --calls == 0;
+    /** Counts a call of any service. */
+    void enters() {
+        calls++;
     }
 
-    boolean isIdle() {
-        return calls == 0;
+    /** Removes a call that has ended, or was refused. */
+    void leaves() {
+        if (--calls == 0 && place != null) {
+            place.release();
+            place = null;
+        }
     }
 
     /** The error if the connection may not have another call of that kind; null if it may. */

@@ -354,11 +354,20 @@ public final class Errors {
     }
 
     /** The limit of open calls is reached. */
-    static StatusRuntimeException tooManyCalls(String what, int bound) {
+    static StatusRuntimeException tooManyCalls(String what, long bound) {
         return new Problem(new Row(Status.Code.RESOURCE_EXHAUSTED, ErrorReason.ERROR_REASON_OVERLOADED),
                 "this sidecar has %s open %s, which is the maximum for all connections; wait and try again"
                         .formatted(bound, what))
-                .with("current", Integer.toString(bound)).retryable().raise();
+                .with("current", Long.toString(bound)).retryable().raise();
+    }
+
+    /** An open call ends, because its client uses much more of a shared limit than others. */
+    static StatusRuntimeException madeWay(boolean maybeApplied) {
+        var problem = new Problem(
+                new Row(Status.Code.RESOURCE_EXHAUSTED, ErrorReason.ERROR_REASON_OVERLOADED), """
+                        this sidecar is at a limit, and has ended the call because this client uses far more \
+                        than others; make fewer or smaller calls at a time""");
+        return (maybeApplied ? problem.with("maybe_applied", "true") : problem).retryable().raise();
     }
 
     /** A request to the health or the reflection service is too large. */

@@ -1,5 +1,6 @@
 package dev.synod.node.rpc;
 
+import dev.synod.node.core.SharedLimit;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.ArrayDeque;
@@ -14,6 +15,7 @@ public final class Feed<T> {
 
     private final ServerCallStreamObserver<T> out;
     private final Backlog backlog;
+    private final SharedLimit.Use use;
     private final Runnable atEnd;
     private final ArrayDeque<Waiting<T>> waiting = new ArrayDeque<>();
     private int eventsWaiting;
@@ -29,6 +31,7 @@ public final class Feed<T> {
     public Feed(ServerCallStreamObserver<T> out, Backlog backlog, Runnable atEnd) {
         this.out = out;
         this.backlog = backlog;
+        this.use = backlog.use(this::fallBehind);
         this.atEnd = atEnd;
         out.setOnReadyHandler(this::send);
         out.setOnCancelHandler(this::end);
@@ -54,13 +57,17 @@ public final class Feed<T> {
         // One message alone may be larger.
         boolean tooFar = !waiting.isEmpty() && (eventsWaiting + events > limits.backlogEventsMax()
                 || bytesWaiting + bytes > limits.backlogBytesMax());
-        if (tooFar || !backlog.keep(message)) {
-            fail(Errors.slowConsumer(limits, revisionSent));
+        if (tooFar || !backlog.keep(message, use)) {
+            fallBehind();
             return;
         }
         waiting.add(new Waiting<>(message, events, bytes, revision));
         eventsWaiting += events;
         bytesWaiting += bytes;
+    }
+
+    private void fallBehind() {
+        fail(Errors.slowConsumer(backlog.limits(), revisionSent));
     }
 
     /** Sends a message without new data, unless other messages are waiting. */
@@ -101,7 +108,7 @@ public final class Feed<T> {
             eventsWaiting -= next.events;
             bytesWaiting -= next.bytes;
             revisionSent = next.revision;
-            backlog.release(next.message);
+            backlog.release(next.message, use);
             out.onNext(next.message);
         }
         if (!over && complete && waiting.isEmpty()) {
@@ -117,7 +124,7 @@ public final class Feed<T> {
     private void end() {
         if (!over) {
             over = true;
-            waiting.forEach(left -> backlog.release(left.message));
+            waiting.forEach(left -> backlog.release(left.message, use));
             waiting.clear();
             atEnd.run();
         }

@@ -5,6 +5,7 @@ import dev.synod.node.access.AuditLog;
 import dev.synod.node.access.CallCheck;
 import dev.synod.node.access.Caller;
 import dev.synod.node.core.ByteBudget;
+import dev.synod.node.core.SharedLimit;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -41,7 +42,9 @@ final class Gate {
     private final ByteBudget answers;
     private final Backlog backlog;
     private final PartialRequests requests;
-    private final HeldRequests held = new HeldRequests();
+    private final CallPlaces places;
+    /** The memory for requests that wait for their first answer. */
+    private final SharedLimit held;
     private final PublicCalls publicCalls = new PublicCalls();
     private final RefusedCalls refused = new RefusedCalls();
     /** The kind and check of each method, so that they are not looked up by name for each call. */
@@ -50,10 +53,10 @@ final class Gate {
     private final CompletableFuture<Void> drained = new CompletableFuture<>();
     private final Linger linger = new Linger();
     /** Connections with an open call. Agents count separately, so that they cannot shut out this pod. */
-    private int applications;
-    private int agents;
-    /** The client of the call that is being handled. */
-    private @Nullable Viewer viewer;
+    private final SharedLimit applications;
+    private final SharedLimit agents;
+    /** The call that is being handled. */
+    private @Nullable OpenCall<?, ?> current;
     private boolean draining;
     private boolean looking;
 
@@ -66,8 +69,12 @@ final class Gate {
         this.audit = audit;
         this.eventLoop = eventLoop;
         this.answers = OpenCall.budget(limits.answerBytesMax());
-        this.backlog = new Backlog(limits);
-        this.requests = new PartialRequests(limits.requestBytesMax(), eventLoop);
+        this.backlog = new Backlog(limits, this::current);
+        this.requests = new PartialRequests(limits.requestBytesMax(), limits.unreadMax(), eventLoop);
+        this.places = new CallPlaces(limits);
+        this.held = new SharedLimit(limits.heldBytesMax());
+        this.applications = new SharedLimit(limits.connectionsMax());
+        this.agents = new SharedLimit(limits.agentsMax());
     }
 
     /** The connection of a call that has not been accepted yet. */
@@ -78,41 +85,29 @@ final class Gate {
     /** Accepts or refuses a call of {@code caller}. */
     <Q, R> ServerCall.Listener<Q> enter(ServerCall<Q, R> call, Metadata headers,
             ServerCallHandler<Q, R> next, Connection connection, Caller caller) {
-        if (connection.isIdle() && connection.isOfAgent() && agents >= limits.agentsMax()) {
-            return refuse(call, caller, Errors.tooManyAgents(limits.agentsMax()));
-        }
-        if (connection.isIdle() && !connection.isOfAgent() && applications >= limits.connectionsMax()) {
-            return refuse(call, caller, Errors.tooManyConnections(limits.connectionsMax()));
-        }
         Entry method = methods.computeIfAbsent(call.getMethodDescriptor(), this::entry);
         CallKind kind = method.kind;
-        if (kind == CallKind.PUBLIC) {
-            return enterPublic(call, headers, next, connection, caller);
+        Viewer viewer = Viewer.of(connection, headers);
+        List<Object> client = viewer.client(caller);
+        connection.enters();
+        StatusRuntimeException wrong = wrong(kind, connection, client);
+        if (wrong == null && kind == CallKind.PUBLIC) {
+            return publicCalls.enter(call, connection.isOfAgent(), client,
+                    () -> next.startCall(call, headers), why -> refuse(call, caller, why),
+                    connection::leaves);
         }
-        StatusRuntimeException wrong = wrong(kind, connection);
-        if (wrong != null) {
-            return refuse(call, caller, wrong);
+        if (wrong == null) {
+            var opened = new OpenCall<>(this, call, kind, viewer, client,
+                    new Authorization(caller, method.check, audit, refused), next);
+            wrong = places.take(opened);
+            if (wrong == null) {
+                connection.begins(kind);
+                open.add(opened);
+                return opened.begin(headers);
+            }
         }
-        enter(connection);
-        connection.begins(kind);
-        var opened = new OpenCall<>(this, call, kind, connection,
-                new Authorization(caller, method.check, audit, refused), next);
-        open.add(opened);
-        return opened.begin(headers);
-    }
-
-    private <Q, R> ServerCall.Listener<Q> enterPublic(ServerCall<Q, R> call, Metadata headers,
-            ServerCallHandler<Q, R> next, Connection connection, Caller caller) {
-        MethodDescriptor<Q, R> method = call.getMethodDescriptor();
-        var group =
-                new PublicCalls.Group(method.getFullMethodName(), method.getType(), connection.isOfAgent());
-        StatusRuntimeException full = publicCalls.refusal(group);
-        if (full != null) {
-            return refuse(call, caller, full);
-        }
-        enter(connection);
-        return publicCalls.begin(group, next.startCall(call, headers), why -> refuse(call, caller, why),
-                () -> leave(connection));
+        connection.leaves();
+        return refuse(call, caller, wrong);
     }
 
     private Entry entry(MethodDescriptor<?, ?> descriptor) {
@@ -120,33 +115,18 @@ final class Gate {
         return new Entry(method.kind(), method.check(access));
     }
 
-    private void enter(Connection connection) {
-        count(connection, connection.enters() ? 1 : 0);
-    }
-
-    private void leave(Connection connection) {
-        count(connection, connection.leaves() ? -1 : 0);
-    }
-
-    private void count(Connection connection, int change) {
-        if (connection.isOfAgent()) {
-            agents += change;
-        } else {
-            applications += change;
+    /** The reason why a connection may not have another call of that kind; null if it may. */
+    private @Nullable StatusRuntimeException wrong(CallKind kind, Connection connection,
+            List<Object> client) {
+        if (kind == CallKind.RELEASE) {
+            return null;
         }
-    }
-
-    /** The reason why a call is refused; null if it is accepted. */
-    private @Nullable StatusRuntimeException wrong(CallKind kind, Connection connection) {
-        if (draining && kind != CallKind.RELEASE) {
-            return Errors.draining();
+        if (!connection.takePlace(connection.isOfAgent() ? agents : applications, client)) {
+            return connection.isOfAgent()
+                    ? Errors.tooManyAgents(limits.agentsMax())
+                    : Errors.tooManyConnections(limits.connectionsMax());
         }
-        // Calls that free something or keep a session alive are still accepted when others are refused.
-        int callsMax = limits.callsMax() + (kind.isCommand() ? limits.callsMax() / 8 : 0);
-        if (open.size() >= callsMax && kind != CallKind.SESSION) {
-            return Errors.tooManyCalls("calls", callsMax);
-        }
-        return connection.wrong(kind);
+        return draining && kind != CallKind.PUBLIC ? Errors.draining() : connection.wrong(kind);
     }
 
     <Q, R> ServerCall.Listener<Q> refuse(ServerCall<Q, R> call, Caller caller, StatusRuntimeException why) {
@@ -160,20 +140,20 @@ final class Gate {
         return trailers == null ? new Metadata() : trailers;
     }
 
-    /** Sets the client of the call that is being handled, and returns the previous one. */
+    /** Sets the call that is being handled, and returns the previous one. */
     @Nullable
-    Viewer handles(@Nullable Viewer next) {
-        Viewer before = viewer;
-        viewer = next;
+    OpenCall<?, ?> handles(@Nullable OpenCall<?, ?> next) {
+        OpenCall<?, ?> before = current;
+        current = next;
         return before;
     }
 
-    /** The client of the call that is being handled. */
-    Viewer viewer() {
-        if (viewer == null) {
+    /** The call that is being handled. */
+    OpenCall<?, ?> current() {
+        if (current == null) {
             throw new IllegalStateException("every call passes the gate");
         }
-        return viewer;
+        return current;
     }
 
     RefusedCalls refused() {
@@ -188,7 +168,7 @@ final class Gate {
         return requests;
     }
 
-    HeldRequests held() {
+    SharedLimit held() {
         return held;
     }
 
@@ -213,9 +193,10 @@ final class Gate {
 
     private void cutUnread() {
         long nowNanos = System.nanoTime();
+        long patienceNanos = limits.unreadMax().toNanos();
         Set<Connection> of = new HashSet<>();
         open.forEach(call -> of.add(call.connection()));
-        of.removeIf(connection -> !connection.share().staysStalled(nowNanos, limits.unreadMax().toNanos()));
+        of.removeIf(connection -> !answers.mustMakeWay(connection.share(), nowNanos, patienceNanos));
         List<OpenCall<?, ?>> unread = open.stream().filter(call -> of.contains(call.connection())).toList();
         int cut = 0;
         // Waiting calls come first, because they would use the memory that the others return.
@@ -227,7 +208,7 @@ final class Gate {
         }
         if (cut > 0) {
             LOG.warn("""
-                    {} calls of {} connections were cancelled: their clients have read nothing for {} ms, \
+                    {} calls of {} connections were cancelled: their clients have read too little for {} ms, \
                     and other clients need the memory""",
                     cut, of.size(), limits.unreadMax().toMillis());
         }
@@ -280,7 +261,7 @@ final class Gate {
     /** Removes a call that has ended. */
     void left(OpenCall<?, ?> call) {
         call.connection().ends(call.kind());
-        leave(call.connection());
+        call.connection().leaves();
         open.remove(call);
     }
 }

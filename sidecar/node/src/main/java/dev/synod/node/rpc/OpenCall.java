@@ -3,6 +3,7 @@ package dev.synod.node.rpc;
 import dev.synod.member.Answer;
 import dev.synod.member.Failure;
 import dev.synod.node.core.ByteBudget;
+import dev.synod.node.core.SharedLimit;
 import io.grpc.Context;
 import io.grpc.Context.CancellableContext;
 import io.grpc.Contexts;
@@ -14,6 +15,8 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,16 +41,22 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private static final int SMALL_BYTES_MAX = 4_096;
     /** The part of the memory that is reserved for small answers. */
     private static final int RESERVE_PART = 8;
+    /** No valid release is larger, unless it has unknown fields. Only their number is limited. */
+    private static final int RELEASE_BYTES_MAX = 1_024;
 
     private final Gate gate;
     private final ByteBudget answers;
     private final Connection connection;
-    private Viewer viewer;
+    private final Viewer viewer;
+    /** The client in the shared limits. */
+    private final List<Object> client;
+    private final Runnable makeWay = this::makeWay;
+    private final List<SharedLimit.Use> places = new ArrayList<>(2);
     private final CallKind kind;
     private final Authorization authorization;
     private final ServerCallHandler<Q, R> handler;
     private final @Nullable CancellableContext context = PartialRequests.contextOfCall();
-    private final Runnable delivered;
+    private Runnable delivered = () -> {};
     private ServerCall.Listener<Q> listener = new ServerCall.Listener<>() {};
     /** Starts the handler again, to repeat a read. */
     private @Nullable Runnable restart;
@@ -56,7 +65,7 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     /** The memory that its unsent answers take. */
     private int cost;
     /** The memory that its request takes until the first answer. */
-    private int heldBytes;
+    private SharedLimit.@Nullable Use held;
     private boolean headersSent;
     private ByteBudget.@Nullable Waiter waits;
     /** Whether the answer was discarded, so that further messages of the handler are ignored. */
@@ -64,32 +73,32 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private @Nullable Kept<R> kept;
     private boolean closed;
     private boolean over;
+    private boolean gaveUp;
 
     /** A waiting answer, and the status with which the call ends after it. */
     private static final class Kept<R> {
         private final R message;
+        private final SharedLimit.Use use;
         private @Nullable Status status;
         private Metadata trailers = new Metadata();
 
-        Kept(R message) {
+        Kept(R message, SharedLimit.Use use) {
             this.message = message;
+            this.use = use;
         }
     }
 
-    OpenCall(Gate gate, ServerCall<Q, R> call, CallKind kind, Connection connection,
+    OpenCall(Gate gate, ServerCall<Q, R> call, CallKind kind, Viewer viewer, List<Object> client,
             Authorization authorization, ServerCallHandler<Q, R> handler) {
         super(call);
         this.gate = gate;
         this.answers = gate.answers();
-        this.connection = connection;
-        this.viewer = connection.viewer();
+        this.connection = viewer.connection();
+        this.viewer = viewer;
+        this.client = client;
         this.kind = kind;
         this.authorization = authorization;
         this.handler = handler;
-        if (kind.usesBudget() && !isUnary()) {
-            call.setOnReadyThreshold(READY_BYTES);
-        }
-        delivered = PartialRequests.onRefused(getMethodDescriptor().getType(), this::giveUp);
     }
 
     /** The budget for the unsent answers of all connections. */
@@ -110,13 +119,34 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         return connection;
     }
 
+    Viewer viewer() {
+        return viewer;
+    }
+
+    List<Object> client() {
+        return client;
+    }
+
+    /** Takes a place under a limit until the call ends; returns false if there is none for it. */
+    boolean takePlace(SharedLimit limit) {
+        places.add(limit.use(client, makeWay));
+        return places.getLast().take(1);
+    }
+
+    void releasePlaces() {
+        places.forEach(SharedLimit.Use::release);
+    }
+
     private boolean isUnary() {
         return getMethodDescriptor().getType() == MethodType.UNARY;
     }
 
     /** Starts the handler. gRPC must pass all events of the call to the listener that this returns. */
     ServerCall.Listener<Q> begin(Metadata headers) {
-        viewer = Viewer.of(connection, headers);
+        if (kind.usesBudget() && !isUnary()) {
+            delegate().setOnReadyThreshold(READY_BYTES);
+        }
+        delivered = PartialRequests.onRefused(getMethodDescriptor().getType(), client, this::giveUp);
         Context own = kind == CallKind.IDENTITY ? Callers.context(authorization.caller()) : Context.current();
         restart = () -> listener = Contexts.interceptCall(own, this, headers, handler);
         if (kind == CallKind.IDENTITY) {
@@ -133,15 +163,20 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
             return true;
         }
         int bytes = Messages.bytes(message);
-        boolean fits = gate.held().hold(bytes);
-        heldBytes += fits ? bytes : 0;
-        return fits;
+        if (kind == CallKind.RELEASE && bytes <= RELEASE_BYTES_MAX) {
+            return true;
+        }
+        if (held == null) {
+            held = gate.held().use(client, makeWay);
+        }
+        return held.take(bytes);
     }
 
     private void releaseRequest() {
         request = null;
-        gate.held().release(heldBytes);
-        heldBytes = 0;
+        if (held != null) {
+            held.release();
+        }
     }
 
     // ---- answers ------------------------------------------------------------------------------------------
@@ -211,8 +246,11 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         if (request != null) {
             again = true;
             await(needed, this::repeat);
-        } else if (gate.backlog().keep(message)) {
-            kept = new Kept<>(message);
+            return;
+        }
+        SharedLimit.Use use = gate.backlog().use(this, makeWay);
+        if (gate.backlog().keep(message, use)) {
+            kept = new Kept<>(message, use);
             await(needed, this::sendKept);
         } else {
             end(Errors.unreadAnswers());
@@ -250,7 +288,7 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
 
     private void forgetKept() {
         if (kept != null) {
-            gate.backlog().release(kept.message);
+            gate.backlog().release(kept.message, kept.use);
             kept = null;
         }
     }
@@ -301,9 +339,22 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         if (over) {
             return;
         }
+        gaveUp = true;
         end(why);
         leave();
         listener.onCancel();
+    }
+
+    @Override
+    public boolean isCancelled() {
+        return gaveUp || super.isCancelled();
+    }
+
+    /** Ends the call for another client. A call that has its answer ends by itself. */
+    private void makeWay() {
+        if (!closed && !discardUnread()) {
+            giveUp(Errors.madeWay(!kind.isRead() && kind != CallKind.WATCH));
+        }
     }
 
     /**
@@ -330,14 +381,9 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         return true;
     }
 
-    /**
-     * Cancels the call if its client has not read all sent data, and returns whether it did. The stream must
-     * be reset, because a status would wait behind the unread answer. gRPC only resets a stream at once if
-     * its deadline has passed.
-     */
+    /** Resets the call if its client has not read all sent data, and returns whether it did. */
     boolean discardUnread() {
-        return cost > 0 && context != null && context.cancel(Status.DEADLINE_EXCEEDED.withDescription(
-                "the client has not read the answer, and other clients need the memory").asException());
+        return cost > 0 && context != null && PartialRequests.reset(context);
     }
 
     private void giveBack() {
@@ -358,6 +404,7 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
                 answers.cancel(waits);
                 waits = null;
             }
+            releasePlaces();
             gate.left(this);
             giveBack();
         }
@@ -369,7 +416,7 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         if (over) {
             return;
         }
-        Viewer before = gate.handles(viewer);
+        OpenCall<?, ?> before = gate.handles(this);
         try {
             step.run();
         } catch (RuntimeException e) {

@@ -1,14 +1,16 @@
 package dev.synod.node.rpc;
 
-import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
-import io.grpc.MethodDescriptor.MethodType;
+import dev.synod.node.core.SharedLimit;
+import io.grpc.Context.CancellableContext;
+import io.grpc.ForwardingServerCallListener;
 import io.grpc.ServerCall;
 import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthGrpc;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
 
 /**
  * The open calls of the health and reflection services. They have their own limits, so that a full or
@@ -23,51 +25,60 @@ final class PublicCalls {
     /** It is low, because unread answers of this service are large and are not counted. */
     static final int REFLECTION_CALLS_MAX = 64;
 
-    private final Map<Group, Integer> open = new HashMap<>();
+    private final Map<Group, SharedLimit> open = new HashMap<>();
 
     /**
      * Calls with a common limit. So watches cannot shut out checks, and applications cannot shut out agents.
      */
-    record Group(String method, MethodType type, boolean isOfAgents) {}
-
-    /** The reason why another call is refused; null if it is accepted. */
-    @Nullable
-    StatusRuntimeException refusal(Group group) {
-        boolean isHealth = group.method.startsWith(HealthGrpc.SERVICE_NAME);
-        int callsMax = isHealth ? HEALTH_CALLS_MAX : REFLECTION_CALLS_MAX;
-        return open.getOrDefault(group, 0) < callsMax
-                ? null
-                : Errors.tooManyCalls("calls of " + group.method, callsMax);
-    }
+    private record Group(String method, boolean isOfAgents) {}
 
     /**
-     * Counts the current call, and returns its listener.
+     * Accepts or refuses the current call, and returns its listener.
      *
+     * @param start starts the handler
      * @param close ends the call with an error
-     * @param ended runs when the call has ended
+     * @param ended runs when the call has ended, or was refused
      */
-    <Q> ServerCall.Listener<Q> begin(Group group, ServerCall.Listener<Q> handler,
-            Consumer<StatusRuntimeException> close,
-            Runnable ended) {
-        open.merge(group, 1, Integer::sum);
-        return new Call<>(group, handler, close, ended);
+    <Q> ServerCall.Listener<Q> enter(ServerCall<Q, ?> call, boolean isOfAgent, List<Object> client,
+            Supplier<ServerCall.Listener<Q>> start, Consumer<StatusRuntimeException> close, Runnable ended) {
+        String method = call.getMethodDescriptor().getFullMethodName();
+        SharedLimit limit = open.computeIfAbsent(new Group(method, isOfAgent), group -> new SharedLimit(
+                method.startsWith(HealthGrpc.SERVICE_NAME) ? HEALTH_CALLS_MAX : REFLECTION_CALLS_MAX));
+        var listener = new Call<Q>(method, limit, client, close, ended);
+        if (!listener.place.take(1)) {
+            ended.run();
+            close.accept(Errors.tooManyCalls("calls of " + method, limit.max()));
+            return new ServerCall.Listener<>() {};
+        }
+        listener.delivered =
+                PartialRequests.onRefused(call.getMethodDescriptor().getType(), client, listener::refuse);
+        listener.handler = start.get();
+        return listener;
     }
 
     /** After a refusal, the handler only learns of the end, because it must not write to a closed call. */
-    private final class Call<Q> extends SimpleForwardingServerCallListener<Q> {
+    private static final class Call<Q> extends ForwardingServerCallListener<Q> {
+        private final String method;
+        private final SharedLimit.Use place;
         private final Consumer<StatusRuntimeException> close;
         private final Runnable ended;
-        private final Group group;
-        private final Runnable delivered;
+        private ServerCall.Listener<Q> handler = new ServerCall.Listener<>() {};
+        private Runnable delivered = () -> {};
         private boolean refused;
 
-        Call(Group group, ServerCall.Listener<Q> handler, Consumer<StatusRuntimeException> close,
+        Call(String method, SharedLimit limit, List<Object> client, Consumer<StatusRuntimeException> close,
                 Runnable ended) {
-            super(handler);
+            this.method = method;
+            // A status cannot end it, because its handler may have closed it, or may write later.
+            CancellableContext context = PartialRequests.contextOfCall();
+            this.place = limit.use(client, context == null ? null : () -> PartialRequests.reset(context));
             this.close = close;
             this.ended = ended;
-            this.group = group;
-            this.delivered = PartialRequests.onRefused(group.type, this::refuse);
+        }
+
+        @Override
+        protected ServerCall.Listener<Q> delegate() {
+            return handler;
         }
 
         private void refuse(StatusRuntimeException why) {
@@ -81,7 +92,7 @@ final class PublicCalls {
         public void onMessage(Q request) {
             delivered.run();
             if (Messages.bytes(request) > REQUEST_BYTES_MAX) {
-                refuse(Errors.requestTooLarge(group.method, REQUEST_BYTES_MAX));
+                refuse(Errors.requestTooLarge(method, REQUEST_BYTES_MAX));
             } else if (!refused) {
                 super.onMessage(request);
             }
@@ -114,7 +125,7 @@ final class PublicCalls {
         }
 
         private void leave() {
-            open.merge(group, -1, Integer::sum);
+            place.release();
             ended.run();
         }
     }

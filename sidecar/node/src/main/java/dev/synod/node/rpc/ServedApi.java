@@ -5,7 +5,6 @@ import io.grpc.ServerBuilder;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.ServerStreamTracer;
 import io.grpc.ServerTransportFilter;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyServerBuilder;
@@ -49,11 +48,6 @@ public interface ServedApi {
     /** Counts the calls and sessions of each connection. */
     default ServerTransportFilter transportFilter() {
         return common().transportFilter();
-    }
-
-    /** Counts the bytes of partly received requests. */
-    default ServerStreamTracer.Factory requestTracers() {
-        return common().requestTracers();
     }
 
     /** The limits for clients. */
@@ -104,10 +98,10 @@ public interface ServedApi {
 
     /** Adds the services, interceptors and limits to a server without TLS. */
     default void serveBy(NettyServerBuilder server, Trust trust) {
-        ApplicationSocket.on(server);
+        ApplicationSocket.on(server, common().partialRequests());
         server.directExecutor().maxInboundMessageSize(ApiSettings.REQUEST_BYTES_MAX)
                 .maxConcurrentCallsPerConnection(limits().callsOfConnectionMax())
-                .addTransportFilter(transportFilter()).addStreamTracerFactory(requestTracers());
+                .addTransportFilter(transportFilter()).addStreamTracerFactory(common().partialRequests());
         services().forEach(service -> server.addService(ReadableRequests.of(service)));
         server.addService(ReadableRequests.of(callStreams(trust)));
         interceptors(trust).forEach(server::intercept);
@@ -124,7 +118,7 @@ public interface ServedApi {
         server.directExecutor().maxConcurrentCallsPerConnection(2 * limits().callsMax())
                 .maxRstFramesPerWindow(Integer.MAX_VALUE, 1)
                 .addTransportFilter(Connection.OF_AGENTS).addTransportFilter(transportFilter())
-                .addStreamTracerFactory(requestTracers());
+                .addStreamTracerFactory(common().partialRequests());
         for (ServerServiceDefinition service : services()) {
             server.addService(checked.apply(
                     ServerInterceptors.intercept(ReadableRequests.of(service),

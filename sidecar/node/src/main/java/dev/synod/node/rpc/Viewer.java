@@ -1,5 +1,7 @@
 package dev.synod.node.rpc;
 
+import dev.synod.node.access.Caller;
+import dev.synod.node.core.SharedLimit;
 import dev.synod.state.Claimant;
 import dev.synod.state.StateEvent;
 import io.grpc.Attributes;
@@ -73,6 +75,11 @@ public final class Viewer {
         var headers = new Metadata();
         headers.put(APPLICATION, Long.toString(application));
         return headers;
+    }
+
+    /** This client in a {@link SharedLimit}: its proved name, its connection, and its application. */
+    List<Object> client(Caller caller) {
+        return List.of((caller.isNamed() ? caller : connection.peer()).key(), connection, application);
     }
 
     /** The number with which an agent identifies this client to members. */

@@ -22,7 +22,7 @@ final class CallWindowTest {
     @BeforeEach
     void fill() {
         for (int i = 0; i < CallWindow.CALLS_MAX; i++) {
-            running.add(enter(1, "early"));
+            running.add(enter(1 + i % 2, "early"));
         }
         assertThat(started).hasSize(CallWindow.CALLS_MAX);
         started.clear();
@@ -40,9 +40,18 @@ final class CallWindowTest {
     }
 
     @Test
+    void anApplicationWithFewCallsDoesNotWaitForThoseThatFillTheWindow() {
+        enter(1, "a1");
+        enter(3, "c1").complete(true);
+        enter(3, "c2");
+
+        assertThat(started).containsExactly("c1", "c2");
+    }
+
+    @Test
     void aCallThatEndsWhileItWaitsNeverStartsAndFreesNoPlace() {
         CompletableFuture<Boolean> cancelled = enter(2, "cancelled");
-        running.add(enter(3, "next"));
+        running.add(enter(1, "next"));
 
         cancelled.complete(true);
         assertThat(started).isEmpty();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class ByteBudgetTest {
@@ -67,5 +68,25 @@ final class ByteBudgetTest {
         budget.cancel(cancelled);
         assertThat(served).containsExactly("later");
         assertThat(budget.isShort()).isFalse();
+    }
+
+    /** Whether it has to at one of many checks, although it makes progress just before each. */
+    private static boolean mustMakeWay(ByteBudget budget, ByteBudget.Share share) {
+        return IntStream.range(0, ByteBudget.STALL_CHECKS).anyMatch(check -> {
+            share.progress();
+            return budget.mustMakeWay(share, System.nanoTime(), 0);
+        });
+    }
+
+    @Test
+    void aConnectionThatFinishesNothingMakesWayOnlyForAMuchSmallerOne() {
+        var budget = ByteBudget.of(100);
+        budget.take(one, 100);
+        budget.await(other, 51, () -> {});
+        assertThat(mustMakeWay(budget, one)).isFalse();
+
+        budget.await(third, 50, () -> {});
+
+        assertThat(mustMakeWay(budget, one)).isTrue();
     }
 }

@@ -5,8 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Empty;
+import com.google.protobuf.util.Durations;
 import dev.synod.coordination.v1.AcquireLockRequest;
 import dev.synod.coordination.v1.AcquireLockResponse;
+import dev.synod.coordination.v1.CreateSessionRequest;
+import dev.synod.coordination.v1.CreateSessionResponse;
 import dev.synod.coordination.v1.GetValueRequest;
 import dev.synod.coordination.v1.GetValueResponse;
 import dev.synod.coordination.v1.LockServiceGrpc;
@@ -53,7 +56,8 @@ class CallLimitsTest {
 
     CallLimitsTest(Form form) {
         served = new ServedCoordinator(form, ApiSettings.of("c", "m", null).with(new CallLimits(1_024, 32,
-                256, WAITS_MAX, CALLS_MAX, 1_000, 4 << 20, 8 << 20, 4 << 20, 4 << 20, UNREAD_MAX)));
+                256, WAITS_MAX, CALLS_MAX, 1_000, 4 << 20, 8 << 20, 4 << 20, 8 << 20, 4 << 20,
+                UNREAD_MAX)));
     }
 
     @AfterEach
@@ -169,8 +173,11 @@ class CallLimitsTest {
     void asManyCallsAsAreAllowedAreOpenOverAllConnectionsAndASessionStillComesIn() {
         AttachedSession session = served.session("a");
         acquire(session, "first").next();
+        CreateSessionResponse other =
+                served.sessions().createSession(CreateSessionRequest.newBuilder()
+                        .setTtl(Durations.fromSeconds(60)).build());
         List<Received<?>> watches = new ArrayList<>();
-        for (int i = 0; i < CALLS_MAX; i++) {
+        for (int i = 0; i <= CALLS_MAX; i++) {
             var watch = new Received<dev.synod.coordination.v1.WatchLockResponse>();
             LockServiceGrpc.newStub(served.channel).watchLock(dev.synod.coordination.v1.WatchLockRequest
                     .newBuilder().setName("orders").build(), watch);
@@ -179,7 +186,7 @@ class CallLimitsTest {
 
         assertThat(watches.stream().map(Received::any).filter(Throwable.class::isInstance).map(
                 error -> Shown.of((Throwable) error).reason())).isNotEmpty().containsOnly("OVERLOADED");
-        served.session("b").received().next();
+        served.attach(served.channel, other).received().next();
     }
 
     /**

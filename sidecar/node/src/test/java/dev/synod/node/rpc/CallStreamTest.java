@@ -341,7 +341,7 @@ class CallStreamTest {
         served.close();
         served = new ServedCoordinator(form, new ApiSettings("c", "m", Access.toAll(null),
                 java.time.Duration.ofSeconds(5), new CallLimits(1_024, 32, 256, 100, 1_000, 1_000, 4 << 20,
-                        8 << 20, 4 << 20, 4 * LARGE, unreadMax)));
+                        8 << 20, 4 << 20, 8 << 20, 4 * LARGE, unreadMax)));
         served.values().putValue(PutValueRequest.newBuilder().setKey("large")
                 .setValue(ByteString.copyFrom(new byte[LARGE])).build());
     }

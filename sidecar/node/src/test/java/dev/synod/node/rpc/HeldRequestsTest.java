@@ -27,7 +27,7 @@ class HeldRequestsTest {
     void requestsAreRefusedWhileTooManyWaitAndAcceptedAfterwards(Form form) {
         try (var served = new ServedCoordinator(form)) {
             served.coordinator.fallSilent();
-            int fitting = HeldRequests.BYTES_MAX / REQUEST.getSerializedSize();
+            int fitting = CallLimits.DEFAULT.heldBytesMax() / REQUEST.getSerializedSize();
             List<Received<?>> calls =
                     Stream.<Received<?>>generate(() -> put(served)).limit(fitting + 1).toList();
 

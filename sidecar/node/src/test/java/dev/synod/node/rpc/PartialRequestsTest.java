@@ -2,11 +2,15 @@ package dev.synod.node.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.node.core.SharedLimit;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerStreamTracer;
+import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
@@ -14,8 +18,8 @@ final class PartialRequestsTest {
     private static final int LARGE = 100_000;
 
     private final Queue<Runnable> eventLoop = new ArrayDeque<>();
-    private final PartialRequests requests = new PartialRequests(LARGE, eventLoop::add);
-    private int refused;
+    private PartialRequests requests = new PartialRequests(LARGE, Duration.ofDays(1), eventLoop::add);
+    private final List<String> refused = new ArrayList<>();
     /** Delivers the request of the last call. */
     private Runnable deliver;
 
@@ -24,9 +28,14 @@ final class PartialRequestsTest {
     }
 
     private ServerStreamTracer call(MethodType type) {
+        return call(type, "one");
+    }
+
+    private ServerStreamTracer call(MethodType type, String client) {
         ServerStreamTracer tracer = requests.newServerStreamTracer("service/method", new Metadata());
         tracer.filterContext(Context.ROOT)
-                .run(() -> deliver = PartialRequests.onRefused(type, why -> refused++));
+                .run(() -> deliver =
+                        PartialRequests.onRefused(type, List.of(client), why -> refused.add(client)));
         return tracer;
     }
 
@@ -41,7 +50,7 @@ final class PartialRequestsTest {
         call().inboundWireSize(LARGE + 1);
         runEventLoop();
 
-        assertThat(refused).isEqualTo(1);
+        assertThat(refused).hasSize(1);
         assertThat(requests.bytes()).isZero();
     }
 
@@ -53,7 +62,7 @@ final class PartialRequestsTest {
         deliver.run();
         runEventLoop();
 
-        assertThat(refused).isZero();
+        assertThat(refused).isEmpty();
         assertThat(requests.bytes()).isZero();
     }
 
@@ -70,15 +79,27 @@ final class PartialRequestsTest {
     }
 
     @Test
-    void aStreamOfRequestsOnlyEndsForALargeOne() {
-        for (int i = 0; i < 5; i++) {
-            call(MethodType.BIDI_STREAMING).inboundWireSize(LARGE / 2);
+    void streamsOfTheClientThatUsesTheMostEndForTheRequestOfAnother() {
+        for (int i = 0; i < 20; i++) {
+            call(MethodType.BIDI_STREAMING, "greedy").inboundWireSize(LARGE / 10);
         }
-        call(MethodType.BIDI_STREAMING).inboundWireSize(LARGE);
+        call(MethodType.UNARY, "other").inboundWireSize(LARGE / 2);
         runEventLoop();
 
-        assertThat(refused).isEqualTo(1);
-        assertThat(requests.bytes()).isEqualTo(5 * LARGE / 2);
+        assertThat(refused).isNotEmpty().containsOnly("greedy");
+        assertThat(requests.bytes()).isLessThanOrEqualTo(SharedLimit.withReserve(2 * LARGE));
+    }
+
+    @Test
+    void stalledRequestsOfManySmallClientsMakeWayForALargerOne() {
+        requests = new PartialRequests(LARGE, Duration.ZERO, eventLoop::add);
+        for (int i = 0; i < 20; i++) {
+            call(MethodType.BIDI_STREAMING, "stalled " + i).inboundWireSize(LARGE / 10);
+        }
+        call(MethodType.UNARY, "other").inboundWireSize(LARGE / 5);
+        runEventLoop();
+
+        assertThat(refused).containsExactly("stalled 0", "stalled 1");
     }
 
     @Test
@@ -89,7 +110,7 @@ final class PartialRequestsTest {
         call().inboundWireSize(1_000);
         runEventLoop();
 
-        assertThat(refused).isEqualTo(1);
-        assertThat(requests.bytes()).isEqualTo(2 * LARGE + 1_000);
+        assertThat(refused).hasSize(1);
+        assertThat(requests.bytes()).isEqualTo(2 * LARGE);
     }
 }

@@ -168,9 +168,7 @@ public final class UnaryCalls {
 
     /** Reads the state with {@code query}, which may throw a status. */
     <T> CompletableFuture<T> read(Consistency consistency, Function<StateMachine, T> query) {
-        CompletableFuture<T> read = coordinator.read(consistency, timeout(), query);
-        // This returns a new future, because a cancelled call must not complete the future of the member.
-        return read.thenApply(Function.identity());
+        return coordinator.read(consistency, timeout(), query);
     }
 
     /** The newest revision that this member has applied; 0 if it does not answer. */

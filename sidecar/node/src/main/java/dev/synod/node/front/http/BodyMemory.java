@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The memory of one HTTP connection: first for its request, and then for the answer. Larger bodies wait in
- * order for the budget of all connections. If others wait, a connection whose client has neither sent nor
- * read anything for some seconds is closed, because it could delay them forever. Used on the event loop.
+ * order for the budget of all connections. If others wait, a connection whose client is too slow is closed,
+ * because it could delay them forever; see {@link ByteBudget#mustMakeWay}. Used on the event loop.
  */
 final class BodyMemory {
     /**
@@ -33,7 +33,7 @@ final class BodyMemory {
     private ByteBudget.@Nullable Waiter waiter;
     private @Nullable Future<?> check;
 
-    /** @param stalled called if others wait while the client has been inactive for {@code patienceMillis} */
+    /** @param stalled called if others wait while the client has been too slow for {@code patienceMillis} */
     BodyMemory(ByteBudget budget, EventExecutor loop, long patienceMillis, Runnable stalled) {
         this.budget = budget;
         this.loop = loop;
@@ -90,7 +90,8 @@ final class BodyMemory {
     private void check() {
         if (share.bytes() == 0) {
             endCheck();
-        } else if (clientIsNext && budget.isShort() && share.staysStalled(System.nanoTime(), patienceNanos)) {
+        } else if (clientIsNext && budget.isShort()
+                && budget.mustMakeWay(share, System.nanoTime(), patienceNanos)) {
             stalled.run();
         }
     }

@@ -1,9 +1,11 @@
 package dev.synod.node.front.http;
 
 import dev.synod.node.core.ByteBudget;
+import dev.synod.node.core.SharedLimit;
 import dev.synod.node.http.ConnectionLimit;
 import dev.synod.node.http.ConnectionLimit.WhenAllAreServed;
 import dev.synod.node.http.PacedAnswer;
+import dev.synod.node.rpc.CallLimits;
 import dev.synod.node.rpc.LocalClient;
 import dev.synod.node.rpc.ServedApi;
 import dev.synod.node.rpc.Viewer;
@@ -32,7 +34,8 @@ public final class HttpApi {
     /** A connection without traffic for this time is closed. */
     static final int IDLE_SECONDS = 60;
 
-    private static final int CONNECTIONS_MAX = 128;
+    /** More than can have a call that waits, so that releases and new streams always find a place. */
+    private static final int CONNECTIONS_MAX = SharedLimit.withReserve(CallLimits.HTTP_CALLS_MAX) + 16;
     private static final int BACKLOG = 128;
     /** A small buffer, so that at most about 100 of the shortest requests are read at once. */
     private static final int READ_BYTES = 2 << 10;

@@ -62,7 +62,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         this.share = new BodyMemory(bodies, channel.eventLoop(), patienceMillis, () -> {
             LOG.warn(
                     """
-                            closing the connection of {} to the HTTP API: its client has been inactive \
+                            closing the connection of {} to the HTTP API: its client has been too slow \
                             for {} ms and has {}, while other clients wait for the memory that it uses""",
                     channel.remoteAddress(), patienceMillis,
                     sending == null && answering == null

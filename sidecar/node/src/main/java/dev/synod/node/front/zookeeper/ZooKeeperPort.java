@@ -5,6 +5,7 @@ import dev.synod.node.access.AuditLog;
 import dev.synod.node.access.Caller;
 import dev.synod.node.core.ByteBudget;
 import dev.synod.node.core.Coordinator;
+import dev.synod.node.core.SharedLimit;
 import dev.synod.node.loop.NodeStatus;
 import dev.synod.node.rpc.Callers;
 import dev.synod.node.socket.EndOfInput;
@@ -29,6 +30,7 @@ import java.net.SocketAddress;
 import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -57,7 +59,8 @@ public final class ZooKeeperPort {
     static final int NOTICES_BYTES = 2 << 20;
     /** The memory for requests that all connections share: the rest is for one small request of each. */
     static final int SHARED_REQUEST_BYTES = REQUESTS_BYTES
-            - CONNECTIONS_MAX * (ZooKeeperConnection.SMALL_BYTES + ZooKeeperConnection.OVERHEAD_BYTES);
+            - SharedLimit.withReserve(CONNECTIONS_MAX)
+                    * (ZooKeeperConnection.SMALL_BYTES + ZooKeeperConnection.OVERHEAD_BYTES);
     /** Direct memory for large buffers that sockets have not accepted yet. */
     private static final int BUFFERS_BYTES = 4 << 20;
 
@@ -75,6 +78,7 @@ public final class ZooKeeperPort {
     private final AuditLog audit;
     private final EventLoop loop;
     private final Set<ZooKeeperConnection> connections = new LinkedHashSet<>();
+    private final SharedLimit places = new SharedLimit(CONNECTIONS_MAX);
     private @Nullable InetSocketAddress address;
     private final Map<String, Long> warnedNanos = new HashMap<>();
 
@@ -168,7 +172,9 @@ public final class ZooKeeperPort {
         if (!channel.eventLoop().equals(loop)) {
             throw new IllegalStateException("the connection is not on the event loop of the member");
         }
-        if (connections.size() == CONNECTIONS_MAX) {
+        // It never has to make way, because the end of a connection can cost a session.
+        SharedLimit.Use place = places.use(List.of(caller.key(), host), null);
+        if (!place.take(1)) {
             warn(channel, CONNECTIONS_MAX + " connections are open, as many as allowed");
             channel.close();
             return;
@@ -176,7 +182,10 @@ public final class ZooKeeperPort {
         PathCheck check = checkOf(caller);
         var connection = new ZooKeeperConnection(this, channel, new AuthId("ip", host), check);
         connections.add(connection);
-        channel.closeFuture().addListener(closed -> connections.remove(connection));
+        channel.closeFuture().addListener(closed -> {
+            connections.remove(connection);
+            place.release();
+        });
         channel.pipeline().addLast(
                 new EndOfInput(),
                 new FourLetterWord(this, check),

@@ -17,6 +17,7 @@ import dev.synod.node.front.grpc.AttachedSession;
 import dev.synod.node.front.grpc.Received;
 import dev.synod.node.front.grpc.ServedCoordinator;
 import dev.synod.node.rpc.ApiSettings;
+import dev.synod.node.rpc.CallLimits;
 import dev.synod.node.socket.Sockets;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -32,6 +33,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -388,6 +390,30 @@ class HttpApiTest {
         }
         String value = "{\"key\":\"digits\",\"value\":\"" + digits + "\"}";
         assertThat(post("/v1/ValueService/PutValue", value).statusCode()).isEqualTo(200);
+    }
+
+    @Test
+    void callsThatWaitLeaveAConnectionForARelease() throws Exception {
+        long session = served.session("a").id();
+        long token = served.locks().acquireLock(AcquireLockRequest.newBuilder().setSessionId(session)
+                .setName("orders").setOwnerId("holder").build()).getFencingToken();
+        String lock = "{\"sessionId\":\"" + session + "\",\"name\":\"orders\",\"ownerId\":\"%s\",%s}";
+        String waits = "\"waitForever\":{}";
+        List<CompletableFuture<?>> waiting = new ArrayList<>();
+        for (int i = 0; i < CallLimits.HTTP_CALLS_MAX; i++) {
+            waiting.add(http.sendAsync(to("/v1/LockService/AcquireLock").timeout(Duration.ofDays(1))
+                    .POST(BodyPublishers.ofString(lock.formatted(i, waits))).build(),
+                    BodyHandlers.discarding()));
+        }
+        await().until(
+                () -> served.coordinator.look(s -> s.lock("default/orders")).queue().size()
+                        == waiting.size());
+
+        assertThat(post("/v1/LockService/AcquireLock", lock.formatted("late", waits)).body())
+                .contains("OVERLOADED");
+        assertThat(post("/v1/LockService/ReleaseLock", lock.formatted("holder", "\"fencingToken\":" + token))
+                .statusCode()).isEqualTo(200);
+        http.shutdownNow();
     }
 
     @Test

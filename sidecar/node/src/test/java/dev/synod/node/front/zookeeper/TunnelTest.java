@@ -1,6 +1,7 @@
 package dev.synod.node.front.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import dev.synod.node.AgentNode;
 import dev.synod.node.WholeMember;
@@ -59,6 +60,28 @@ final class TunnelTest {
             var who = new WhoAmIResponse();
             who.deserialize(client.ask(Opcode.WHO_AM_I).body(), "");
             assertThat(who.getClientInfo()).containsExactly(new ClientInfo("ip", "127.0.0.1"));
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void theConnectionsOfOnePodLeavePlacesForAnother(@TempDir Path folder) throws Exception {
+        var lasting = new ConnectRequest(0, 0, Integer.MAX_VALUE, 0, new byte[16], false);
+        List<RawClient> greedy = new ArrayList<>();
+        try (var full = new WholeMember(folder, Map.of(Setting.ZOOKEEPER_SESSION_MAX, "60m"));
+                AgentNode other = full.agent()) {
+            while (greedy.size() < ZooKeeperPort.CONNECTIONS_MAX) {
+                greedy.add(new RawClient(full.zooKeeperPort(), lasting));
+            }
+            assertThatIOException().isThrownBy(() -> greedy.add(new RawClient(full.zooKeeperPort())));
+
+            try (var client = new RawClient(other.ports().port(Setting.LISTEN_ZOOKEEPER))) {
+                assertThat(client.session).isNotZero();
+            }
+        } finally {
+            for (RawClient client : greedy) {
+                client.close();
+            }
         }
     }
 

@@ -1,0 +1,65 @@
+package dev.synod.node.rpc;
+
+import dev.synod.node.core.SharedLimit;
+import io.grpc.StatusRuntimeException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The limits for the open calls of all connections. Streams that renew sessions, and releases, have limits of
+ * their own, so that no other calls can keep them out. The queues of a member are longer than these limits,
+ * because a full queue refuses every client. Used on the event loop.
+ */
+final class CallPlaces {
+    private record Limit(String calls, SharedLimit places) {
+        Limit(String calls, int max) {
+            this(calls, new SharedLimit(max));
+        }
+    }
+
+    private final Limit streams;
+    private final Limit releases = new Limit("releases", CallLimits.CALLS_OF_KIND_MAX);
+    private final Limit others;
+    private final Limit reads = new Limit("reads", CallLimits.CALLS_OF_KIND_MAX);
+    private final Limit writes = new Limit("writes", CallLimits.CALLS_OF_KIND_MAX);
+    private final Limit watches = new Limit("watches", CallLimits.CALLS_OF_KIND_MAX);
+    private final Limit ofHttp = new Limit("calls of the HTTP API", CallLimits.HTTP_CALLS_MAX);
+
+    CallPlaces(CallLimits limits) {
+        streams = new Limit("streams of sessions and calls", limits.callsMax());
+        others = new Limit("calls", limits.callsMax());
+    }
+
+    /** Gives a call its places. Returns the error if it is refused; then it has none. */
+    @Nullable
+    StatusRuntimeException take(OpenCall<?, ?> call) {
+        Limit full = switch (call.kind()) {
+            case SESSION, CALLS -> take(call, List.of(streams));
+            case RELEASE -> take(call, List.of(releases));
+            case READ, IDENTITY -> takeOrdinary(call, List.of(reads, others));
+            case COMMAND, CREATE_SESSION -> takeOrdinary(call, List.of(writes, others));
+            case WATCH -> takeOrdinary(call, List.of(watches, others));
+            case ACQUIRE, CAMPAIGN -> takeOrdinary(call, List.of(others));
+            case PUBLIC -> throw new IllegalArgumentException("public calls have their own limits");
+        };
+        if (full == null) {
+            return null;
+        }
+        call.releasePlaces();
+        return Errors.tooManyCalls(full.calls, full.places.max());
+    }
+
+    private @Nullable Limit takeOrdinary(OpenCall<?, ?> call, List<Limit> limits) {
+        return call.connection().isShared() && !call.takePlace(ofHttp.places) ? ofHttp : take(call, limits);
+    }
+
+    /** Returns the first limit that has no place for the call. */
+    private static @Nullable Limit take(OpenCall<?, ?> call, List<Limit> limits) {
+        for (Limit limit : limits) {
+            if (!call.takePlace(limit.places)) {
+                return limit;
+            }
+        }
+        return null;
+    }
+}
