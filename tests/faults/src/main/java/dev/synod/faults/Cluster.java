@@ -5,6 +5,7 @@ import dev.synod.launcher.Certificate;
 import dev.synod.launcher.Distribution;
 import dev.synod.launcher.SidecarProcess;
 import dev.synod.launcher.SidecarProcess.Port;
+import dev.synod.launcher.SlowDisk;
 import dev.synod.testkit.link.LinkProxy;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -16,7 +17,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-/** Three members and two agents with TLS, the proxies before some of them, and their network. */
+/** Three members and two agents with TLS, the proxies before some of them, their network and their disks. */
 final class Cluster implements AutoCloseable {
     private static final int MEMBERS = 3;
     private static final int AGENTS = 2;
@@ -29,15 +30,21 @@ final class Cluster implements AutoCloseable {
     final List<SidecarProcess> members = new ArrayList<>();
     final List<SidecarProcess> agents = new ArrayList<>();
     final List<LinkProxy> proxies = new ArrayList<>();
+    private final List<SlowDisk> disks = new ArrayList<>();
 
     /** Starts no process yet. All files go to {@code folder}. */
-    Cluster(Distribution distribution, Path folder)
+    Cluster(Distribution distribution, Path slowDisk, Path folder)
             throws IOException, InterruptedException, GeneralSecurityException {
         Certificate certificate = Certificate.make(folder);
         for (int i = 0; i < MEMBERS + AGENTS; i++) {
             boolean isMember = i < MEMBERS;
-            SidecarProcess sidecar = new SidecarProcess(distribution,
-                    folder.resolve(isMember ? "member-" + i : "agent-" + (i - MEMBERS)), certificate,
+            Path own = folder.resolve(isMember ? "member-" + i : "agent-" + (i - MEMBERS));
+            if (isMember) {
+                disks.add(new SlowDisk(slowDisk, own));
+            }
+            SidecarProcess sidecar = new SidecarProcess(
+                    isMember ? distribution.startedBy(disks.getLast().prefix(), own) : distribution, own,
+                    certificate,
                     isMember ? FREQUENT_SNAPSHOTS : SidecarProcess.agentFlags(members));
             sidecar.serveZooKeeper();
             sidecar.dialPeersAt("127.0.1." + (i + 1));
@@ -76,6 +83,13 @@ final class Cluster implements AutoCloseable {
 
     Optional<SidecarProcess> leader() {
         return members.stream().filter(SidecarProcess::leads).findFirst();
+    }
+
+    /** Makes each sync of these members take this much longer from now on. */
+    void delaySyncs(List<SidecarProcess> slow, Duration delay) throws IOException {
+        for (SidecarProcess member : slow) {
+            disks.get(members.indexOf(member)).delay(delay);
+        }
     }
 
     /** The number of entries that snapshots have replaced in the log of the first member. */

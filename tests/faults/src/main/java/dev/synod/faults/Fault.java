@@ -26,7 +26,11 @@ enum Fault {
     /** No packets between a sidecar and its applications, in one direction or both. */
     CUT_APPLICATIONS,
     /** The proxies close their connections at one end or both, and refuse new ones. */
-    BREAK_CONNECTIONS;
+    BREAK_CONNECTIONS,
+    /** Each sync takes up to 2 s, at one member, at the leader, or at all members. */
+    SLOW_DISKS,
+    /** No sync finishes there. */
+    STALL_DISKS;
 
     @Override
     public String toString() {

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.function.Consumer;
 import org.slf4j.event.Level;
 
 /**
@@ -32,6 +33,7 @@ public final class Faults {
     private final Path folder;
     private final Results results;
     private final Injector injector;
+    private final DiskTrial diskTrial;
     private final Applications applications;
     private final long beganNanos = System.nanoTime();
 
@@ -40,11 +42,16 @@ public final class Faults {
         this.cluster = cluster;
         this.folder = folder;
         this.results = results;
-        injector = new Injector(cluster, seed, what -> log.println(Instant.now() + " " + what));
+        Consumer<String> timed = what -> log.println(Instant.now() + " " + what);
+        injector = new Injector(cluster, seed, timed);
+        diskTrial = new DiskTrial(cluster, results, timed);
         applications = new Applications(cluster);
     }
 
-    /** The arguments are the distribution, an empty folder for all files, the seconds and the seed. */
+    /**
+     * The arguments are the distribution, an empty folder for all files, the seconds, the seed, and the
+     * program slowdisk.
+     */
     public static void main(String[] arguments) {
         LogBackend.install().configure(Level.ERROR, false); // clients warn of each lost connection
         Results results = new Results(System.out);
@@ -53,7 +60,7 @@ public final class Faults {
             results.failed(RUNS, thread.getName() + ": " + thrown);
         });
         Path folder = Path.of(arguments[1]).toAbsolutePath();
-        try (Cluster cluster = new Cluster(Distribution.in(arguments[0]), folder);
+        try (Cluster cluster = new Cluster(Distribution.in(arguments[0]), Path.of(arguments[4]), folder);
                 PrintStream log =
                         new PrintStream(folder.resolve("faults.log").toFile(), StandardCharsets.UTF_8)) {
             cluster.start();
@@ -69,12 +76,14 @@ public final class Faults {
     private void run(long seconds) throws IOException, InterruptedException {
         long rounds = Math.ceilDiv(seconds, ROUND_SECONDS);
         for (long round = 1; round <= rounds; round++) {
-            round("round-" + round, beganNanos + Duration.ofSeconds(seconds * round / rounds).toNanos());
+            round("round-" + round, round % 2 == 1,
+                    beganNanos + Duration.ofSeconds(seconds * round / rounds).toNanos());
         }
         results.exercised(injector.injected(), cluster.network.dropped(), cluster.entriesInSnapshots());
     }
 
-    private void round(String name, long untilNanos) throws IOException, InterruptedException {
+    private void round(String name, boolean triesDisks, long untilNanos)
+            throws IOException, InterruptedException {
         History history = new History();
         Path file = folder.resolve(name + ".history");
         Moment since;
@@ -86,6 +95,10 @@ public final class Faults {
             });
             applications.awaitService();
             since = Moment.now();
+            if (triesDisks) {
+                progress(name + ": slow disks alone");
+                diskTrial.run(name);
+            }
             do {
                 injector.injectPair();
                 progress("%s: %s faults in all, %s operations acknowledged in this round".formatted(name,

@@ -2,6 +2,7 @@ package dev.synod.faults;
 
 import dev.synod.launcher.Distribution;
 import dev.synod.launcher.SidecarProcess;
+import dev.synod.launcher.SlowDisk;
 import dev.synod.testkit.link.LinkProxy;
 import dev.synod.testkit.link.LinkProxy.Ends;
 import java.io.IOException;
@@ -24,6 +25,7 @@ final class Injector {
     private static final int SHORT_MILLIS_MAX = 4_500;
     private static final int LONG_MILLIS_MAX = 13_000;
     private static final int MILLIS_MIN = 300;
+    private static final int SYNC_MILLIS_MAX = 2_000;
     private static final int CALM_MILLIS_MAX = 2_000;
 
     private interface Action {
@@ -134,7 +136,21 @@ final class Injector {
                     steps.add(new Step(until, "repair " + proxy, proxy::heal));
                 }
             }
+            case SLOW_DISKS -> delaySyncs(disks(details, member, leader),
+                    Duration.ofMillis(details.nextInt(MILLIS_MIN, SYNC_MILLIS_MAX)), from, until);
+            case STALL_DISKS -> delaySyncs(disks(details, member, leader), SlowDisk.STALLED, from, until);
         }
+    }
+
+    private List<SidecarProcess> disks(Random details, SidecarProcess member, SidecarProcess leader) {
+        return List.of(List.of(member), List.of(leader), cluster.members).get(details.nextInt(3));
+    }
+
+    private void delaySyncs(List<SidecarProcess> members, Duration delay, long from, long until) {
+        steps.add(new Step(from, "delay the syncs of %s by %s".formatted(members, delay),
+                () -> cluster.delaySyncs(members, delay)));
+        steps.add(new Step(until, "pass the syncs of " + members,
+                () -> cluster.delaySyncs(members, Duration.ZERO)));
     }
 
     private SidecarProcess pick(Random details, List<SidecarProcess> among) {
