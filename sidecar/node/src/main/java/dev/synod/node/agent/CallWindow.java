@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntSupplier;
 
 /**
  * Limits the short calls that are on their way to the member. A member reads its connections in turns, but
@@ -27,7 +28,13 @@ final class CallWindow {
     /** By application, in the order of their turns. No set is empty. */
     private final LinkedHashMap<Long, SequencedSet<Call>> waiting = new LinkedHashMap<>();
     private final SharedLimit running = new SharedLimit(CALLS_MAX);
+    private final IntSupplier callsMax;
     private boolean starting;
+
+    /** @param callsMax the current limit, from 1 to {@link #CALLS_MAX} */
+    CallWindow(IntSupplier callsMax) {
+        this.callsMax = callsMax;
+    }
 
     /**
      * Starts a call now or later.
@@ -62,6 +69,7 @@ final class CallWindow {
             return; // a call has ended while it started
         }
         starting = true;
+        running.resize(callsMax.getAsInt());
         try {
             boolean started = true;
             while (started && !waiting.isEmpty()) {

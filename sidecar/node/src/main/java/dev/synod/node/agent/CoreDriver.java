@@ -62,6 +62,11 @@ final class CoreDriver implements LocalSessions {
         return core.sessionCount() > 0 || !requests.isEmpty();
     }
 
+    /** See {@link Upstream#callsMax}. */
+    int callsMax() {
+        return upstream.callsMax();
+    }
+
     /** The error for a call or a stream that found no member. */
     StatusRuntimeException noMember() {
         return upstream.unreachable();

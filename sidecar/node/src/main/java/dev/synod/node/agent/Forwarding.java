@@ -55,7 +55,7 @@ final class Forwarding {
     private final CoreDriver driver;
     private final Supplier<Viewer> application;
     private final Backlog backlog;
-    private final CallWindow window = new CallWindow();
+    private final CallWindow window;
     private final StreamAnswers.Copies copies = new StreamAnswers.Copies();
 
     /**
@@ -67,6 +67,7 @@ final class Forwarding {
         this.driver = driver;
         this.application = application;
         this.backlog = backlog;
+        this.window = new CallWindow(driver::callsMax);
     }
 
     /** Forwards all methods of a service, except for those that {@code own} implements. */

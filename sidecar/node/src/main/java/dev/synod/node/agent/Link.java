@@ -1,6 +1,7 @@
 package dev.synod.node.agent;
 
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * that disappears without closing the connection, for example with its machine. The keep-alive of gRPC needs
  * more than 10 s for that, which is the default TTL of a session.
  *
+ * <p>A member that answers late lacks processor time. It then gets fewer calls at once, so that the
+ * heartbeats of sessions come first.
+ *
  * <p>Tunnels have a second connection, which outlives the link. Their clients decide by their own timeouts
  * whether a member is gone, and would lose their leaderships if a short pause of the member ended them.
  */
@@ -28,8 +32,12 @@ public final class Link {
     private static final String READY = "ready";
     private static final int LINGER_SECONDS = 10;
     private static final int HEARTBEAT_MILLIS = 1_000;
-    /** Heartbeats without an answer after which the link counts as broken. */
-    private static final int UNANSWERED_MAX = 3;
+    /** Heartbeats without an answer after which the link counts as silent, and as broken. */
+    private static final int UNANSWERED_SILENT = 3;
+    private static final int UNANSWERED_BROKEN = 10;
+    /** Each heartbeat divides the number of calls by this if the member is late, or multiplies it by half. */
+    private static final int CALLS_DIVISOR = 8;
+    private static final int CALLS_MIN = 2;
 
     private final Upstream.Target address;
     private final ManagedChannel channel;
@@ -37,8 +45,13 @@ public final class Link {
     private final EventLoop eventLoop;
     private @Nullable ManagedChannel tunnels;
     private @Nullable Future<?> timer;
-    private boolean isAnswered;
+    private BiConsumer<Link, Standing> news = (link, standing) -> {};
+    /** What the member has reported last; null before its first report. */
+    private @Nullable Standing reported;
     private int unanswered;
+    /** Whether the member has sent nothing since a heartbeat was really sent. */
+    private boolean isAsked;
+    private int callsMax = CallWindow.CALLS_MAX;
     /** Whether the member has sent a message of a call since the last heartbeat was due. */
     private boolean isHeard;
     private boolean closed;
@@ -53,23 +66,22 @@ public final class Link {
 
     /** The state of a link, as the member reports it or as the agent observes it. */
     enum Standing {
-        READY, NOT_READY, BROKEN
+        READY, NOT_READY, SILENT, BROKEN
     }
 
-    /** Starts to listen; {@code news} receives each change on the event loop, and BROKEN as the last one. */
-    void open(BiConsumer<Link, Standing> news) {
-        timer = eventLoop.schedule(
-                () -> news.accept(this, Standing.BROKEN), OPEN_MILLIS, TimeUnit.MILLISECONDS);
+    /** Starts to listen; {@code listener} receives each change on the event loop, and BROKEN last. */
+    void open(BiConsumer<Link, Standing> listener) {
+        news = listener;
+        timer = eventLoop.schedule(() -> tell(Standing.BROKEN), OPEN_MILLIS, TimeUnit.MILLISECONDS);
         HealthGrpc.newStub(channel).watch(HealthCheckRequest.newBuilder().setService(READY).build(),
                 new StreamObserver<>() {
                     @Override
                     public void onNext(HealthCheckResponse response) {
-                        if (!isAnswered && !closed) {
-                            isAnswered = true;
-                            beginHeartbeats(news);
+                        if (reported == null && !closed) {
+                            beginHeartbeats();
                         }
-                        failure = LinkFailure.NOT_READY;
-                        tell(response.getStatus() == ServingStatus.SERVING
+                        unanswered = 0;
+                        report(response.getStatus() == ServingStatus.SERVING
                                 ? Standing.READY
                                 : Standing.NOT_READY);
                     }
@@ -84,20 +96,26 @@ public final class Link {
                     public void onCompleted() {
                         tell(Standing.BROKEN);
                     }
-
-                    private void tell(Standing standing) {
-                        if (!closed) {
-                            news.accept(Link.this, standing);
-                        }
-                    }
                 });
     }
 
-    private void beginHeartbeats(BiConsumer<Link, Standing> news) {
+    private void report(Standing standing) {
+        reported = standing;
+        failure = LinkFailure.NOT_READY;
+        tell(standing);
+    }
+
+    private void tell(Standing standing) {
+        if (!closed) {
+            news.accept(this, standing);
+        }
+    }
+
+    private void beginHeartbeats() {
         cancelTimer();
         // A fixed delay: an agent that was paused does not count the heartbeats that it did not send.
         timer = eventLoop.scheduleWithFixedDelay(
-                () -> heartbeat(news), HEARTBEAT_MILLIS, HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS);
+                this::heartbeat, HEARTBEAT_MILLIS, HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void cancelTimer() {
@@ -106,13 +124,17 @@ public final class Link {
         }
     }
 
-    private void heartbeat(BiConsumer<Link, Standing> news) {
-        if (unanswered == UNANSWERED_MAX) {
+    private void heartbeat() {
+        callsMax = Math.clamp(isAsked ? callsMax / CALLS_DIVISOR : callsMax * CALLS_DIVISOR / 2, CALLS_MIN,
+                CallWindow.CALLS_MAX);
+        int missed = unanswered++;
+        if (missed == UNANSWERED_SILENT || missed == UNANSWERED_BROKEN) {
             failure = LinkFailure.NO_ANSWER;
-            news.accept(this, Standing.BROKEN);
-            return;
+            tell(missed == UNANSWERED_SILENT ? Standing.SILENT : Standing.BROKEN);
         }
-        unanswered++;
+        if (missed >= UNANSWERED_SILENT) {
+            return; // enough questions wait for the member
+        }
         if (tunnels != null) {
             // The member pings only idle connections, and closes them if this agent is paused just then.
             var _ = HealthGrpc.newFutureStub(tunnels).check(HealthCheckRequest.getDefaultInstance());
@@ -121,16 +143,20 @@ public final class Link {
             isHeard = false; // with thousands of agents, these calls would be most of the member's work
             return;
         }
+        isAsked = true;
         HealthGrpc.newStub(channel).check(HealthCheckRequest.newBuilder().setService(READY).build(),
                 new StreamObserver<>() {
                     @Override
                     public void onNext(HealthCheckResponse response) {
-                        unanswered = 0;
+                        answered();
                     }
 
                     @Override
                     public void onError(Throwable error) {
-                        unanswered = 0; // a refusal is an answer; the watch reports broken links
+                        // A refusal is an answer. The watch reports broken links.
+                        if (Status.fromThrowable(error).getCode() != Status.Code.UNAVAILABLE) {
+                            answered();
+                        }
                     }
 
                     @Override
@@ -140,8 +166,22 @@ public final class Link {
 
     /** The member has sent a message, which answers the heartbeats so far and replaces the next one. */
     void heard() {
-        unanswered = 0;
         isHeard = true;
+        answered();
+    }
+
+    private void answered() {
+        boolean wasSilent = unanswered > UNANSWERED_SILENT;
+        unanswered = 0;
+        isAsked = false;
+        if (wasSilent && reported != null) {
+            report(reported);
+        }
+    }
+
+    /** How many short calls the member may have at once. */
+    int callsMax() {
+        return callsMax;
     }
 
     /** Why the member could not be used. */

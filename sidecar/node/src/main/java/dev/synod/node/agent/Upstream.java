@@ -43,7 +43,8 @@ import org.slf4j.LoggerFactory;
  * agent uses the first one that is ready, which may be the previous one, so that its sessions need not be
  * attached again.
  * <li>If a link breaks, or its member does not answer, a new round begins at once. It tries that member last,
- * because an attempt takes 2 s if the member has disappeared.
+ * because an attempt takes 2 s if the member has disappeared. A silent link stays open meanwhile, and is used
+ * again if its member answers first: a starved member needs seconds for a new connection.
  * </ol>
  */
 public final class Upstream {
@@ -71,6 +72,8 @@ public final class Upstream {
     private volatile @Nullable Link current;
     /** The candidate that was in use, and may still have calls. */
     private @Nullable Link resting;
+    /** The link that was in use until its member stopped answering. It is not a candidate. */
+    private @Nullable Link silent;
     /** The candidate whose turn it is. */
     private @Nullable Link trying;
     private @Nullable Target lost;
@@ -116,6 +119,12 @@ public final class Upstream {
     @Nullable
     Link current() {
         return current;
+    }
+
+    /** How many short calls the current member may have at once. */
+    int callsMax() {
+        Link link = current;
+        return link == null ? CallWindow.CALLS_MAX : link.callsMax();
     }
 
     /** Whether a member has ever accepted a connection of this agent, even if it was not ready. */
@@ -267,8 +276,8 @@ public final class Upstream {
         } else if (standing == Standing.READY) {
             take(link);
         } else {
-            if (standing == Standing.BROKEN) {
-                candidates.remove(link.address());
+            if (standing != Standing.NOT_READY) {
+                candidates.remove(link.address(), link);
                 link.close();
             }
             if (link == trying) {
@@ -279,7 +288,11 @@ public final class Upstream {
 
     private void take(Link link) {
         cancelTimer();
-        candidates.remove(link.address());
+        candidates.remove(link.address(), link);
+        if (link != silent) {
+            closeSilent();
+        }
+        silent = null;
         for (Link other : candidates.values()) {
             if (other == resting) {
                 other.retire();
@@ -304,9 +317,13 @@ public final class Upstream {
     private void lose(Link link, Standing standing) {
         current = null;
         outage.failed(link.address().authority, link.failure());
-        if (standing == Standing.BROKEN) {
+        if (standing != Standing.NOT_READY) {
             lost = link.address();
-            link.close();
+            if (standing == Standing.SILENT) {
+                silent = link;
+            } else {
+                link.close();
+            }
             after(jittered(DELAY_MILLIS_MIN), this::lookUp);
         } else {
             resting = link;
@@ -314,6 +331,12 @@ public final class Upstream {
             after(jittered(REST_MILLIS), this::lookUp);
         }
         changed.run();
+    }
+
+    private void closeSilent() {
+        if (silent != null) {
+            silent.close();
+        }
     }
 
     private void after(long millis, Runnable step) {
@@ -338,6 +361,7 @@ public final class Upstream {
         closed = true;
         cancelTimer();
         candidates.values().forEach(Link::close);
+        closeSilent();
         Link last = current;
         if (last != null) {
             last.close();

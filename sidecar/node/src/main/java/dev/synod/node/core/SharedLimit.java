@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 public final class SharedLimit {
     private static final int RESERVE_PART = 8;
 
-    private final long max;
     private final Group all = new Group(null, "");
+    private long max;
 
     /** The clients whose keys begin in the same way. Only a group without parts has uses. */
     private static final class Group {
@@ -103,6 +103,11 @@ public final class SharedLimit {
     /** The limit without the reserve. */
     public long max() {
         return max;
+    }
+
+    /** Changes the limit. Clients keep what they have taken. */
+    public void resize(long newMax) {
+        max = newMax;
     }
 
     /** What all clients use. */

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 final class CallWindowTest {
-    private final CallWindow window = new CallWindow();
+    private final CallWindow window = new CallWindow(() -> CallWindow.CALLS_MAX);
     private final List<String> started = new ArrayList<>();
     private final List<CompletableFuture<Boolean>> running = new ArrayList<>();
 

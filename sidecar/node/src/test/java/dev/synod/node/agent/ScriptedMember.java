@@ -24,6 +24,7 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
@@ -35,6 +36,7 @@ final class ScriptedMember implements AutoCloseable {
     private final BlockingQueue<Attaching> attaching = new LinkedBlockingQueue<>();
     private final BlockingQueue<StreamObserver<AcquireLockResponse>> acquiring = new LinkedBlockingQueue<>();
     private final Server server;
+    private volatile CompletableFuture<Boolean> answersChecks = CompletableFuture.completedFuture(true);
     private ServingStatus standing = ServingStatus.UNKNOWN;
 
     ScriptedMember(EventLoopGroup group) {
@@ -70,6 +72,12 @@ final class ScriptedMember implements AutoCloseable {
     private synchronized void become(ServingStatus status) {
         standing = status;
         watches.forEach(watch -> watch.say(status));
+    }
+
+    /** Answers the heartbeats of links only when the result is completed. */
+    CompletableFuture<Boolean> starve() {
+        answersChecks = new CompletableFuture<>();
+        return answersChecks;
     }
 
     /** The next caller that asks whether it is ready. */
@@ -113,6 +121,14 @@ final class ScriptedMember implements AutoCloseable {
 
     private HealthGrpc.HealthImplBase health() {
         return new HealthGrpc.HealthImplBase() {
+            @Override
+            public void check(HealthCheckRequest request, StreamObserver<HealthCheckResponse> out) {
+                var _ = answersChecks.thenRun(() -> {
+                    out.onNext(HealthCheckResponse.getDefaultInstance());
+                    out.onCompleted();
+                });
+            }
+
             @Override
             public void watch(HealthCheckRequest request, StreamObserver<HealthCheckResponse> out) {
                 watched(new Watch((ServerCallStreamObserver<HealthCheckResponse>) out));

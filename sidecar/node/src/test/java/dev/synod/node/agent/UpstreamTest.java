@@ -118,6 +118,25 @@ class UpstreamTest {
     }
 
     @Test
+    void aStarvedMemberGetsFewerCallsAndIsUsedAgainWithoutAnotherConnection() throws Exception {
+        CompletableFuture<Boolean> answers = member.starve();
+        find(lookUp());
+        member.watch().say(ServingStatus.SERVING);
+        lookUp(); // the link is silent, and this round never finds another member
+        assertThat(connected()).isFalse();
+
+        answers.complete(true);
+
+        await().until(this::connected);
+        assertThat(callsMax()).isLessThan(CallWindow.CALLS_MAX);
+        await().until(() -> callsMax() == CallWindow.CALLS_MAX);
+    }
+
+    private int callsMax() {
+        return CompletableFuture.supplyAsync(upstream::callsMax, served.group()).join();
+    }
+
+    @Test
     @Tag("long") // waits for the growing pauses between rounds
     void eachOutageIsLoggedOnceWhicheverMemberWasTriedLast() throws Exception {
         find(lookUp());
