@@ -36,11 +36,16 @@ final class SlowRun {
     record Write(long beganNanos, long endedNanos) {}
 
     /** @param steady the holders whose sessions were never in doubt */
-    record Result(long lost, long steady, long elections, double writtenShare, double gapSeconds) {
+    record Result(long lost, long steady, long elections, double writtenShare, double gapSeconds,
+            String remark) {
+        Result with(String newRemark) {
+            return new Result(lost, steady, elections, writtenShare, gapSeconds, newRemark);
+        }
+
         @Override
         public String toString() {
             return String.format(Locale.ROOT, "%d; %d; %.0f %%; %.1f s", lost, elections, 100 * writtenShare,
-                    gapSeconds);
+                    gapSeconds) + remark;
         }
     }
 
@@ -104,7 +109,8 @@ final class SlowRun {
                     () -> writes.stream().anyMatch(write -> write.beganNanos() > ended));
             Thread.sleep(AFTER);
             List<Standing> standings = holders.stream().map(Client::worstStanding).toList();
-            return result(standings, term(survivors) - term, List.copyOf(writes), began, length);
+            return result(standings, term(survivors) - term, List.copyOf(writes), began, length)
+                    .with(members.election());
         } finally {
             holders.forEach(Client::close);
             writers.forEach(Client::close);
@@ -144,6 +150,6 @@ final class SlowRun {
         return new Result(standings.stream().filter(Standing.LOST::equals).count(),
                 standings.stream().filter(Standing.STEADY::equals).count(), elections,
                 Math.min(1, (double) written / length.dividedBy(WRITE_INTERVAL)),
-                Outage.longestGap(answers, fromNanos) / 1e9);
+                Outage.longestGap(answers, fromNanos) / 1e9, "");
     }
 }
