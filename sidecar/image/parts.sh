@@ -42,6 +42,7 @@ link_runtime() {
     rm -rf "$target/runtime"
     "$SYNOD_JDK/bin/jlink" --add-modules "$(IFS=, && echo "${modules[*]}")" \
         --strip-debug --no-header-files --no-man-pages --compress zip-6 --output "$target/runtime"
+    [[ -z $zones ]] || replace_zones
     # The store of a JDK is often that of its machine, with the private authorities of a company. Other systems cannot
     # build an image or a release, so their folder keeps it.
     command -v dpkg-query >/dev/null || return 0
@@ -53,18 +54,57 @@ link_runtime() {
         "${certificates[@]}"
 }
 
+# Prints the version of the time zones in the runtime or JDK $1, such as 2026a.
+zone_version() { head -c 16 "$1/lib/tzdb.dat" | tail -c 5; }
+
+# Sets "zones" to the newest folder of time zones that is at least as new as those of the JDK, and "zone_source" to its
+# version. It uses the package tzdata: as installed, or from the package sources of the machine.
+find_zones() {
+    local folder version offered=''
+    zones='' zone_source=$(zone_version "$SYNOD_JDK")
+    ! command -v apt-cache >/dev/null ||
+        offered=$(LC_ALL=C apt-cache policy tzdata 2>/dev/null | sed -n 's/^ *Candidate: \([0-9].*\)/\1/p')
+    local unpacked=$target/tzdata-$offered
+    if [[ ${offered:0:5} > $zone_source && ! -d $unpacked ]]; then
+        mkdir -p "$unpacked.new"
+        (cd "$unpacked.new" && timeout 60 apt-get download -qq "tzdata=$offered" && dpkg-deb -x ./*.deb . &&
+            mv "$unpacked.new" "$unpacked") 2>/dev/null || rm -rf "$unpacked.new"
+    fi
+    for folder in /usr/share/zoneinfo "$unpacked/usr/share/zoneinfo"; do
+        version=$(sed -n '1s/^# version \([0-9]\{4\}[a-z]\)$/\1/p' "$folder/tzdata.zi" 2>/dev/null || true)
+        [[ $version < $zone_source ]] || zones=$folder zone_source=$version
+    done
+    [[ -n $zones && ! ${offered:0:5} > $zone_source ]] ||
+        echo "warning: the time zones have the version $zone_source, and may be outdated, which can move jobs by an" \
+            "hour; update the package tzdata, or run apt-get update" >&2
+}
+
+# The runtime itself must read the new zones correctly; it has no compiler, so the JDK provides the class.
+replace_zones() {
+    local classes=$target/zone-classes
+    "$SYNOD_JDK/bin/javac" -d "$classes" "$parts/src/main/java/dev/synod/image/ZoneData.java" &&
+        "$SYNOD_JDK/bin/java" -cp "$classes" dev.synod.image.ZoneData write "$zones" "$target/runtime/lib/tzdb.dat" &&
+        "$target/runtime/bin/java" -cp "$classes" dev.synod.image.ZoneData check "$zones" && return
+    cp "$SYNOD_JDK/lib/tzdb.dat" "$target/runtime/lib/tzdb.dat"
+}
+
 # Prints the files of Mozilla's certificate authorities in the package ca-certificates.
 authorities() { dpkg-query -L ca-certificates | grep '/mozilla/.*\.crt$' | LC_ALL=C sort; }
 
 build_runtime() {
-    local stamp=$target/runtime.made made
+    local stamp=$target/runtime.made made zones zone_source
+    find_zones
     made="$(cat "$SYNOD_JDK/release") $(declare -p modules) $(declare -f link_runtime)"
     made+=$(dpkg-query -W ca-certificates 2>/dev/null || true)
+    made+="$zones $zone_source $(cksum <"$parts/src/main/java/dev/synod/image/ZoneData.java")"
     if [[ -f $stamp && $(<"$stamp") == "$made" ]]; then
         return
     fi
     [[ -x $SYNOD_JDK/bin/jlink ]] || fail "'$SYNOD_JDK' has no bin/jlink; set SYNOD_JDK to a complete JDK"
     step "linking the runtime" runtime link_runtime
+    [[ $(zone_version "$target/runtime") == "$zone_source" ]] ||
+        echo "warning: the time zones $zone_source could not be converted, so those of the JDK remain; see" \
+            "$target/log/runtime" >&2
     echo "$made" >"$stamp"
 }
 

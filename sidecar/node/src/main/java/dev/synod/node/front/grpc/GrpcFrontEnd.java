@@ -1,11 +1,13 @@
 package dev.synod.node.front.grpc;
 
 import dev.synod.node.agent.Upstream;
+import dev.synod.node.core.ZoneVersion;
 import dev.synod.node.front.FrontEnd;
 import dev.synod.node.front.Offers;
 import dev.synod.node.front.Sidecar;
 import dev.synod.node.loop.MemberHost;
 import dev.synod.node.settings.Setting;
+import io.micrometer.core.instrument.Gauge;
 
 /** The native API over gRPC, on a port and optionally on a Unix socket. */
 public final class GrpcFrontEnd implements FrontEnd {
@@ -25,6 +27,9 @@ public final class GrpcFrontEnd implements FrontEnd {
 
     private static void offer(Sidecar sidecar) {
         sidecar.metrics().ofLoop(sidecar.api().common().refused()::counts, ApplicationMetrics::ofRefusals);
+        Gauge.builder("synod.zone.data", () -> 1).tag("version", ZoneVersion.read())
+                .description("1 for the version of the time zones that schedules of jobs use")
+                .register(sidecar.metrics().registry());
         sidecar.offers().ports.add(new Offers.GrpcPort(Setting.LISTEN_NATIVE));
         if (sidecar.settings().path(Setting.NATIVE_SOCKET) != null) {
             sidecar.offers().ports.add(new Offers.GrpcPort(Setting.NATIVE_SOCKET));
