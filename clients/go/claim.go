@@ -3,6 +3,7 @@ package synod
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"math"
 	"strings"
@@ -77,6 +78,7 @@ func (c *Client) hold(ctx context.Context, request *pb.HoldRequest_Hold, options
 	}
 	ctx, cancel := c.limited(ctx, limit)
 	defer cancel()
+	wasBusy := false
 	attempt := func(token string) error {
 		s, err := c.open(ctx, token)
 		if err != nil {
@@ -88,6 +90,12 @@ func (c *Client) hold(ctx context.Context, request *pb.HoldRequest_Hold, options
 			next.Wait = durationpb.New(max(0, wait-time.Since(began).Truncate(time.Millisecond)))
 		}
 		h, err = s.awaitGrant(ctx, next)
+		var refusal *Error
+		if request.GetJob() != nil && !wasBusy && errors.As(err, &refusal) &&
+			refusal.Code == codes.ResourceExhausted && refusal.isTemporary() {
+			wasBusy = true
+			c.log().Error("synod: the job does not run, and keeps trying", "job", nameOf(request), "error", err)
+		}
 		return err
 	}
 	if !c.claims.inTurn(ctx, request, wait, func() { err = c.retry(ctx, wait, attempt) }) {

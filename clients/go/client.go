@@ -35,6 +35,9 @@ type Client struct {
 	outage  atomic.Pointer[Error]   // why the last session has ended, until the next one is open
 	session atomic.Pointer[session] // the newest one
 
+	takesRuns context.Context // ends when Close begins, or with life
+	endRuns   context.CancelCauseFunc
+
 	mu       sync.Mutex
 	sessions map[*session]struct{} // also those that have ended, until they are closed
 	running  sync.WaitGroup        // counts the sessions
@@ -85,6 +88,7 @@ func New(options ...Option) *Client {
 	}
 	c.endpoint, _, _ = strings.Cut(c.endpoint, ",")
 	c.life, c.stop = context.WithCancelCause(context.Background())
+	c.takesRuns, c.endRuns = context.WithCancelCause(c.life)
 	var err error
 	// With these pings, gRPC replaces a connection that has become silent.
 	c.conn, err = c.connect(grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: patience, Timeout: patience / 2}))
@@ -97,10 +101,23 @@ func New(options ...Option) *Client {
 // Close ends all calls, and cancels the contexts of all holds. It then waits, for at most one [TTL], until the
 // functions of jobs and those in [Client.WithLock], [Candidate.IfLeader] and [Candidate.WhileLeading] have
 // returned, and frees the locks for others. It does not wait for work under [Client.Lock] or [Client.Lead], so
-// stop that first.
+// stop that first. Before all that, runs of jobs get their [FinishWithin], during which the client still works.
 //
 // In the goroutine of such a function, Close returns at once, and the rest happens in the background.
 func (c *Client) Close() error {
+	switch wait := c.finishRuns(); {
+	case wait == nil:
+		c.closeNow()
+	case isInBlock():
+		go func() { wait(); c.closeNow() }()
+	default:
+		wait()
+		c.closeNow()
+	}
+	return nil
+}
+
+func (c *Client) closeNow() {
 	hasBlocks := false
 	c.mu.Lock()
 	for s := range c.sessions {
@@ -115,7 +132,6 @@ func (c *Client) Close() error {
 	if !hasBlocks || !isInBlock() {
 		c.running.Wait()
 	}
-	return nil
 }
 
 func (c *Client) log() *slog.Logger { return cmp.Or(c.logger, slog.Default()) }

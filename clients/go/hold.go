@@ -22,10 +22,14 @@ type Hold struct {
 	dropped chan struct{} // closed when the client has given its claim up
 	gone    chan struct{} // closed when the sidecar has ended it
 
+	finishWithin time.Duration // of a job
+
 	// These need the mutex of the session. The token does not change after the hold is handed out.
 	token     int64
 	grant     *pb.HoldResponse_Granted
-	outcome   pb.JobOutcome // what the drop of a job says
+	outcome   pb.JobOutcome // what the drop of a job says, like the next two
+	failure   string
+	cancelled bool
 	handedOut bool
 	blocks    map[*block]struct{}
 	unwanted  bool        // it is dropped when its last block ends
@@ -39,6 +43,7 @@ func newHold(ctx context.Context, s *session, request *pb.HoldRequest_Hold) *Hol
 		h.kind = pb.ClaimKind_CLAIM_KIND_ELECTION
 	}
 	h.isJob, h.outcome = request.GetJob() != nil, pb.JobOutcome_JOB_OUTCOME_NOT_STARTED
+	h.finishWithin = request.GetJob().GetFinishWithin().AsDuration()
 	h.ctx, h.cancel = context.WithCancelCause(context.WithoutCancel(ctx))
 	return h
 }

@@ -1,9 +1,13 @@
 package synod
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"math"
+	"slices"
+	"strings"
 	"time"
 
 	"google.golang.org/grpc/codes"
@@ -29,14 +33,33 @@ func Attempts(count int) JobOption {
 	return func(j *pb.JobSpec) { j.Attempts = int32(max(-1, min(count, math.MaxInt32))) }
 }
 
+// Retries sets how often a failed run is repeated, after growing delays: at most 20 times. The default is never.
+func Retries(count int) JobOption {
+	return func(j *pb.JobSpec) { j.Retries = int32(max(-1, min(count, math.MaxInt32))) }
+}
+
+// TimeLimit sets how long a run may take, at least 1 s. After that, its context ends, and it has failed.
+func TimeLimit(d time.Duration) JobOption {
+	return func(j *pb.JobSpec) { j.TimeLimit = durationpb.New(d) }
+}
+
+// FinishWithin sets how long a run may continue when the context of its job ends or the client is closed. Only
+// then does the context of its work end. The default is 0.
+func FinishWithin(d time.Duration) JobOption {
+	return func(j *pb.JobSpec) { j.FinishWithin = durationpb.New(max(d, 0)) }
+}
+
 // Run is one run of a job. It holds the lock with the name of the job.
 type Run struct{ *Hold }
 
-// Planned returns the time of the schedule for which this run was started, in UTC.
+// Planned returns the time of the schedule for which this run was started, or of its trigger, in UTC.
 func (r *Run) Planned() time.Time { return r.grant.Planned.AsTime() }
 
-// Attempt returns 1 for the first run of the planned time, and more if a lost run is repeated.
+// Attempt returns 1 for the first run of the planned time, and more if a run is repeated.
 func (r *Run) Attempt() int { return int(r.grant.Attempt) }
+
+// Triggered reports whether somebody has triggered this run, so that it is not one of the schedule.
+func (r *Run) Triggered() bool { return r.grant.Triggered }
 
 // RunJob calls work for each run that this client gets. Call it in every replica: each planned time starts at
 // most once. The schedule has the five fields of a CronJob, or is a word such as "@daily" or "@every 5m".
@@ -49,12 +72,12 @@ func (r *Run) Attempt() int { return int(r.grant.Attempt) }
 // not allowed, or if the sidecar is too old.
 func (c *Client) RunJob(ctx context.Context, name, schedule string, work func(context.Context, *Run) error,
 	options ...JobOption) error {
-	waiting, cancel := c.bound(ctx)
-	defer cancel(nil)
+	waiting, cancel := c.untilClose(ctx)
+	defer cancel()
 	logged := "" // the reason of the last refusal
-	isOver := func() bool { return ctx.Err() != nil || c.life.Err() != nil }
+	isOver := func() bool { return ctx.Err() != nil || c.takesRuns.Err() != nil }
 	for !isOver() {
-		h, err := c.hold(ctx, jobRequest(name, schedule, options), nil)
+		h, err := c.hold(waiting, jobRequest(name, schedule, options), nil)
 		if err == nil {
 			logged = ""
 			if err := h.perform(ctx, work); err != nil && h.failed() {
@@ -83,7 +106,9 @@ func (c *Client) RunJob(ctx context.Context, name, schedule string, work func(co
 // and nil if no run is due, or another client has it.
 func (c *Client) RunDue(ctx context.Context, name, schedule string, work func(context.Context, *Run) error,
 	options ...JobOption) (bool, error) {
-	h, err := c.hold(ctx, jobRequest(name, schedule, options), []HoldOption{Wait(dueWait)})
+	waiting, cancel := c.untilClose(ctx)
+	defer cancel()
+	h, err := c.hold(waiting, jobRequest(name, schedule, options), []HoldOption{Wait(dueWait)})
 	if errors.Is(err, errNotDue) {
 		return false, nil
 	}
@@ -91,6 +116,63 @@ func (c *Client) RunDue(ctx context.Context, name, schedule string, work func(co
 		return false, err
 	}
 	return true, h.perform(ctx, work)
+}
+
+// untilClose returns a context that also ends when Close begins.
+func (c *Client) untilClose(ctx context.Context) (context.Context, func()) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	end := func() { cancel(context.Cause(c.takesRuns)) }
+	stop := context.AfterFunc(c.takesRuns, end)
+	if c.takesRuns.Err() != nil {
+		end()
+	}
+	return ctx, func() { stop(); cancel(nil) }
+}
+
+// finishRuns takes no further run. If a current one may finish, it returns a function that waits for that.
+func (c *Client) finishRuns() (wait func()) {
+	c.endRuns(ErrClosed)
+	var runs []*Hold
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for s := range c.sessions {
+		s.locked(func() {
+			for _, h := range s.holds {
+				if h.isJob && h.handedOut {
+					runs = append(runs, h)
+				}
+			}
+		})
+	}
+	if !slices.ContainsFunc(runs, func(h *Hold) bool { return h.finishWithin > 0 }) {
+		return nil
+	}
+	slices.SortFunc(runs, func(a, b *Hold) int { return cmp.Compare(a.finishWithin, b.finishWithin) })
+	began := time.Now()
+	return func() {
+		for _, h := range runs {
+			select {
+			case <-h.gone:
+			case <-h.session.life.Done():
+			case <-time.After(h.finishWithin - time.Since(began)):
+				h.session.locked(func() { h.session.lose(h, h.loss(closed())) })
+			}
+		}
+	}
+}
+
+// delayed returns a context that ends some time after its parent.
+func delayed(parent context.Context, d time.Duration) (context.Context, func()) {
+	if d == 0 {
+		return parent, func() {}
+	}
+	ctx, cancel := context.WithCancelCause(context.WithoutCancel(parent))
+	stop := context.AfterFunc(parent, func() {
+		if pause(ctx, d) {
+			cancel(context.Cause(parent))
+		}
+	})
+	return ctx, func() { stop(); cancel(nil) }
 }
 
 func jobRequest(name, schedule string, options []JobOption) *pb.HoldRequest_Hold {
@@ -104,16 +186,30 @@ func jobRequest(name, schedule string, options []JobOption) *pb.HoldRequest_Hold
 // perform runs work as a block, and waits until the sidecar has stored its outcome.
 func (h *Hold) perform(ctx context.Context, work func(context.Context, *Run) error) (err error) {
 	defer func() { err = withLoss(err, h.Release()) }()
+	ctx, cancel := delayed(ctx, h.finishWithin)
+	defer cancel()
 	return h.run(ctx, func(ctx context.Context, _ *Hold) (err error) {
-		outcome := pb.JobOutcome_JOB_OUTCOME_FAILED
+		hasReturned := false
 		defer func() {
-			if outcome == pb.JobOutcome_JOB_OUTCOME_SUCCEEDED || h.Held() && ctx.Err() == nil {
-				h.session.locked(func() { h.outcome = outcome })
+			failure := fmt.Sprintf("%.200v", err)
+			if !hasReturned { // the caller may recover, and runtime.Goexit prints nothing
+				failure = "the work has panicked, or ended its goroutine"
+				h.session.client.log().Error("synod: "+failure+", which ends the job", "job", h.name)
 			}
+			isHeld := h.Held()
+			h.session.locked(func() {
+				switch {
+				case hasReturned && err == nil:
+					h.outcome = pb.JobOutcome_JOB_OUTCOME_SUCCEEDED
+				case isHeld && ctx.Err() == nil:
+					h.outcome, h.failure = pb.JobOutcome_JOB_OUTCOME_FAILED, strings.ToValidUTF8(failure, "?")
+				case isHeld:
+					h.cancelled = errors.Is(ctx.Err(), context.Canceled)
+				}
+			})
 		}()
-		if err = work(ctx, &Run{h}); err == nil {
-			outcome = pb.JobOutcome_JOB_OUTCOME_SUCCEEDED
-		}
+		err = work(ctx, &Run{h})
+		hasReturned = true
 		return err
 	})
 }

@@ -29,13 +29,14 @@ type script struct {
 	stream   pb.HoldService_HoldServer
 }
 
-func startScript(t *testing.T, hasJobs bool) (*script, *synod.Client) {
+func startScript(t *testing.T, hasJobs bool, options ...synod.Option) (*script, *synod.Client) {
 	t.Parallel()
 	s, server := &script{t: t, hasJobs: hasJobs, requests: make(chan *pb.HoldRequest, 16)}, grpc.NewServer()
 	pb.RegisterHoldServiceServer(server, s)
 	listener := must(net.Listen("tcp", "127.0.0.1:0"))
 	go server.Serve(listener)
-	c := synod.New(synod.Endpoint(listener.Addr().String()), synod.TTL(time.Hour), synod.Logger(slog.New(slog.DiscardHandler)))
+	c := synod.New(append([]synod.Option{synod.Endpoint(listener.Addr().String()), synod.TTL(time.Hour),
+		synod.Logger(slog.New(slog.DiscardHandler))}, options...)...)
 	t.Cleanup(func() { server.Stop(); _ = c.Close() })
 	return s, c
 }
@@ -191,4 +192,57 @@ func TestAClosingClientWaitsUntilASuccessIsStored(t *testing.T) {
 	s.expectDrop(id, "SUCCEEDED")
 	s.confirmLate(id, closed)
 	is(t, <-job, nil)
+}
+
+func TestASidecarWithoutJobControlGetsNoRetries(t *testing.T) {
+	_, c := startScript(t, true)
+	hasReason(t, c.RunJob(t.Context(), "report", "@daily", nil, synod.Retries(1)), "UNIMPLEMENTED", "0.5.0")
+}
+
+func TestARunFinishesAfterItsContextHasEndedAndItsClientIsClosed(t *testing.T) {
+	s, c := startScript(t, true)
+	ctx, cancel := context.WithCancel(t.Context())
+	begun, finish := make(chan struct{}), make(chan struct{})
+	job := inGoroutine(func() error {
+		return c.RunJob(ctx, "report", "@daily", func(ctx context.Context, _ *synod.Run) error {
+			close(begun)
+			<-finish
+			return ctx.Err()
+		}, synod.FinishWithin(time.Hour))
+	})
+	id := s.grant(s.hold(), 1)
+	<-begun
+	cancel()
+	closed := inGoroutine(c.Close)
+	before := s.pings.Load()
+	eventually(func() bool { return s.pings.Load() > before+1 })
+	close(finish)
+	s.confirm(id, "SUCCEEDED")
+	is(t, <-closed, nil)
+	is(t, <-job, nil)
+}
+
+func TestARunThatDoesNotFinishInTimeIsAGracefulStop(t *testing.T) {
+	s, c := startScript(t, true)
+	job := inGoroutine(func() error {
+		return c.RunJob(t.Context(), "report", "@daily", func(ctx context.Context, _ *synod.Run) error {
+			_ = c.Close()
+			<-ctx.Done()
+			return ctx.Err()
+		}, synod.FinishWithin(time.Millisecond))
+	})
+	id := s.grant(s.hold(), 1)
+	if drop := (<-s.requests).GetDrop(); !drop.GetGraceful() {
+		t.Fatalf("got %v, want a graceful drop", drop)
+	}
+	s.end(id, "DROPPED", "OK")
+	is(t, <-job, nil)
+}
+
+func TestAJobOverTheLimitOfTheSidecarIsLogged(t *testing.T) {
+	var lines logLines
+	s, c := startScript(t, true, lines.option())
+	goJob(t.Context(), c, nil)
+	s.end(s.hold(), "OVERLOADED", "RESOURCE_EXHAUSTED")
+	lines.await("the job does not run")
 }

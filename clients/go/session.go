@@ -38,6 +38,8 @@ type session struct {
 	until    time.Time   // the end of the guarantee
 	expiry   *time.Timer
 	closing  bool // whether the client is closed
+
+	hasJobControl bool
 }
 
 func newSession(c *Client) *session {
@@ -84,6 +86,11 @@ func (s *session) claim(h *Hold, request *pb.HoldRequest_Hold) error {
 		return &Error{Code: codes.Unimplemented, Reason: "UNIMPLEMENTED",
 			Message: "the sidecar at " + s.client.endpoint + " is too old for jobs; upgrade it to 0.4.0 or later"}
 	}
+	if job := request.GetJob(); !s.hasJobControl && (job.GetTimeLimit() != nil || job.GetRetries() != 0) {
+		return &Error{Code: codes.Unimplemented, Reason: "UNIMPLEMENTED",
+			Message: "the sidecar at " + s.client.endpoint + " is too old for TimeLimit and Retries; upgrade it to 0.5.0 or later"}
+	}
+	request.JobControl = h.isJob && s.hasJobControl
 	s.lastID++
 	h.id, request.Id, s.holds[s.lastID] = s.lastID, s.lastID, h
 	s.send(&pb.HoldRequest{Message: &pb.HoldRequest_Hold_{Hold: request}})
@@ -114,6 +121,15 @@ func (s *session) handle(response *pb.HoldResponse) {
 	} else if h := s.holds[response.GetGranted().GetId()]; h != nil {
 		h.grant, h.token = response.GetGranted(), response.GetGranted().GetFencingToken()
 		s.handOut(h)
+	} else if h := s.holds[response.GetStop().GetId()]; h != nil {
+		why := &Error{Code: codes.Aborted, Reason: response.GetStop().Reason, Message: response.GetStop().Message}
+		if h.handedOut {
+			s.lose(h, h.loss(why))
+		} else {
+			h.signal(why)
+		}
+	} else if warning := response.GetWarning(); warning != nil {
+		go s.client.log().Warn("synod: " + warning.Message)
 	} else if h := s.holds[response.GetEnded().GetId()]; h != nil && !isClosed(h.gone) {
 		ended := response.GetEnded()
 		failure := &Error{Reason: ended.Reason, Message: ended.Message, cause: causes[ended.Reason]}
@@ -214,7 +230,9 @@ func (s *session) drop(h *Hold) {
 	} else {
 		drop := &pb.HoldRequest_Drop{Id: h.id}
 		if h.isJob {
-			drop.Outcome = h.outcome
+			drop.Outcome, drop.Error = h.outcome, h.failure
+			drop.Graceful = h.outcome == pb.JobOutcome_JOB_OUTCOME_LOST &&
+				(h.cancelled || errors.Is(context.Cause(h.ctx), ErrClosed))
 			time.AfterFunc(patience, func() { s.locked(func() { delete(s.holds, h.id); s.checkIdle() }) })
 		}
 		s.send(&pb.HoldRequest{Message: &pb.HoldRequest_Drop_{Drop: drop}})

@@ -84,6 +84,7 @@ func (s *session) handshake(ctx context.Context, conn *grpc.ClientConn) (err err
 	opened := response.GetOpened()
 	s.locked(func() {
 		s.key, s.number, s.hasJobs = opened.GetSessionId(), opened.GetSessionNumber(), opened.GetJobs()
+		s.hasJobControl = opened.GetJobControl()
 	})
 	return err
 }

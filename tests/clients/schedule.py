@@ -18,13 +18,35 @@ from cluster import LISTENERS, Sidecar, require, until
 from driver import Driver
 
 NAMESPACE, PERIOD_SECONDS, TTL_SECONDS = "schedule", 2, 3
-# The work of the drivers fails at these planned times.
+# The work of the drivers fails in the first attempt of these planned times. That of a trigger waits for its signal.
 FAILING_EVERY_SECONDS = 10
-OUTCOMES = ("SUCCEEDED", "FAILED", "LOST", "MISSED")
+OUTCOMES = ("SUCCEEDED", "FAILED", "LOST", "MISSED", "STOPPED", "SKIPPED")
 
 
 def seconds(text: str) -> int:
     return int(datetime.fromisoformat(f"{text[:19]}+00:00").timestamp())
+
+
+def trigger_of(entry: dict) -> int:
+    return int(entry.get("trigger", {}).get("id", 0))
+
+
+def key_of(entry: dict) -> tuple[str, int, str]:
+    return entry["fencingToken"], trigger_of(entry), entry["planned"]
+
+
+def is_plausible(entry: dict, has_started: bool) -> bool:
+    """Whether the work of the drivers can end as this entry says."""
+    fails = entry["attempt"] == 1 and bool(trigger_of(entry) or seconds(entry["planned"]) % FAILING_EVERY_SECONDS == 0)
+    match entry["outcome"]:
+        case "SUCCEEDED":
+            return has_started and not fails
+        case "FAILED":
+            return "time limit" in entry["error"] or (has_started and fails and "work has failed" in entry["error"])
+        case "MISSED" | "SKIPPED":
+            return not has_started
+        case outcome:
+            return outcome in ("LOST", "STOPPED")
 
 
 def faketime() -> Path:
@@ -61,6 +83,9 @@ class Schedule:
         self._closed = set()
         self._entries, self._revision = [], 0  # all that the record has shown, the oldest first
         self._faults = collections.Counter()
+        self._triggers: set[int] = set()  # those that a member has confirmed
+        self._job: dict = {}
+        self._steers = True
 
     async def run(self) -> str:
         """Returns a sentence with the figures of the run."""
@@ -74,8 +99,12 @@ class Schedule:
         watchers = [asyncio.create_task(self._watch(member)) for member in self._cluster.members]
         try:
             await asyncio.gather(self._cluster.heal(), *(replica.start() for replica in self._replicas))
+            await asyncio.gather(*map(self._control_own_job, self._replicas))
             await self._let_each_language_run()
+            watchers.append(steering := asyncio.create_task(self._steer()))
             await self._inject_faults(600 if self._full else 8)
+            self._steers = False
+            await steering
             await self._finish()
         finally:
             for watcher in watchers:
@@ -85,6 +114,47 @@ class Schedule:
             nft("delete table ip schedule")
             self._note("\n".join(map(str, self._entries)))
         return self._check()
+
+    async def _control(self, name: str, action: str, member: Sidecar | None = None) -> int:
+        request = {"namespace": NAMESPACE, "name": name, "action": f"JOB_ACTION_{action}"}
+        return int((await self._cluster.call("JobService/ControlJob", member, **request))["triggerId"])
+
+    async def _control_own_job(self, replica: Driver) -> None:
+        """In the shared job, chance decides which language gets a stop or reaches the time limit."""
+        name, agent = f"own-{self._replicas.index(replica)}", self._cluster.agent
+        client = replica.send("connect", agent.grpc, agent.http, NAMESPACE, 10_000, self._cluster.token_file)
+        await client.wait("done")
+        job = replica.send("job", client.id, name)
+        await job.wait("granted")
+        for wanted, error in (("STOPPED", "stopped by"), ("FAILED", "time limit")):
+
+            async def ended(wanted: str = wanted, error: str = error) -> bool:
+                answer = await self._cluster.call("JobService/ListJobs", namespace=NAMESPACE, prefix=name)
+                runs = answer["jobs"][0]["runs"]
+                if not (trigger_of(runs[0]) and runs[0]["outcome"] == "JOB_OUTCOME_RUNNING"):
+                    await self._control(name, "TRIGGER", agent)
+                elif wanted == "STOPPED":
+                    await self._control(name, "STOP", agent)
+                signalled = {event["token"] for event in job.seen("granted") if event["triggered"]}
+                return any(
+                    run["outcome"] == f"JOB_OUTCOME_{wanted}" and error in run["error"] and "duration" in run
+                    for run in runs
+                    if int(run["fencingToken"]) in signalled
+                )
+
+            await until(f"a run of {replica.language} that has {wanted.lower()}", ended)
+        await replica.finish(client, "close", "done")
+
+    async def _steer(self) -> None:
+        """Somebody on call acts during the faults. A call may fail, and may take effect all the same."""
+        chance = random.Random(self._seed)
+        for action in itertools.cycle(("TRIGGER", "STOP", "PAUSE", "RESUME", "TRIGGER", "RESUME")):
+            if not self._steers:
+                return
+            self._note(action.lower())
+            with suppress(OSError, HTTPException):
+                self._triggers.add(await self._control("tick", action, chance.choice(self._cluster.members)))
+            await asyncio.sleep(chance.uniform(0.5, 6 if self._full else 2.5))
 
     async def _let_each_language_run(self) -> None:
         """The same replica may win each time, so a winner is killed in its run until all languages had one."""
@@ -257,8 +327,11 @@ class Schedule:
         last = max(start["planned"] for start in self._starts())
 
         async def ran_again():
-            ended = [entry for entry in self._entries if entry["outcome"] in ("SUCCEEDED", "FAILED")]
-            return ended and seconds(ended[-1]["planned"]) > last
+            if "paused" in self._job:
+                with suppress(OSError, HTTPException):
+                    await self._control("tick", "RESUME")
+            ended = [each for each in self._entries if each["outcome"] == "SUCCEEDED" and not trigger_of(each)]
+            return ended and seconds(ended[-1]["planned"]) > last and "trigger" not in self._job
 
         await until("a run after the faults", ran_again)
         await asyncio.gather(*map(self._close, self._replicas))
@@ -278,11 +351,12 @@ class Schedule:
             await asyncio.sleep(1)
 
     async def _read(self, member: Sidecar) -> None:
-        answer = await self._cluster.call("JobService/ListJobs", member, namespace=NAMESPACE)
+        answer = await self._cluster.call("JobService/ListJobs", member, namespace=NAMESPACE, prefix="tick")
         if int(answer["revision"]) >= self._revision and answer["jobs"] and (runs := answer["jobs"][0]["runs"]):
-            self._revision = int(answer["revision"])
+            self._revision, self._job = int(answer["revision"]), answer["jobs"][0]
             shown = [{**run, "outcome": run["outcome"].removeprefix("JOB_OUTCOME_")} for run in reversed(runs)]
-            self._entries = [entry for entry in self._entries if entry["planned"] < shown[0]["planned"]] + shown
+            older = itertools.takewhile(lambda entry: key_of(entry) != key_of(shown[0]), self._entries)
+            self._entries = [entry for entry in older if entry["outcome"] != "RUNNING"] + shown
 
     def _starts(self) -> list[dict]:
         return [{**event, "language": job.driver.language} for job in self._jobs for event in job.seen("granted")]
@@ -292,34 +366,41 @@ class Schedule:
             require(condition, f"{message}; SCHEDULE_SEED={self._seed}; see {self._log}")
 
         starts = sorted(self._starts(), key=lambda start: start["token"])
-        for earlier, later in itertools.pairwise(starts):
-            need(earlier["planned"] != later["planned"], f"a planned time started twice: {earlier}, {later}")
-            need(earlier["planned"] < later["planned"], f"a planned time went back: {earlier}, {later}")
-            need(earlier["token"] < later["token"], f"two runs have the same token: {earlier}, {later}")
         held = {event["token"]: event["micros"] for job in self._jobs for event in job.seen("held")}
         for earlier, later in itertools.pairwise(starts):
+            need(earlier["token"] < later["token"], f"two runs have the same token: {earlier}, {later}")
             need(held.get(earlier["token"], 0) < later["micros"], f"two runs overlapped: {earlier}, {later}")
+        times = [(start["planned"], start["attempt"]) for start in starts if not start["triggered"]]
+        for earlier, later in itertools.pairwise(times):
+            need(earlier < later, f"a planned time started twice, or went back: {earlier}, {later}")
 
-        outcomes, tokens = [], {}
+        by_token = {int(entry["fencingToken"]): entry for entry in self._entries}
+        for start in starts:
+            entry = by_token.get(start["token"])
+            shown = entry and (seconds(entry["planned"]), entry["attempt"], bool(trigger_of(entry)))
+            need(shown == (start["planned"], start["attempt"], start["triggered"]), f"{start} is recorded as {entry}")
+        triggers = [trigger_of(entry) for entry in self._entries if trigger_of(entry) and entry["attempt"] < 2]
+        need(len(set(triggers)) == len(triggers), f"a trigger started twice: {triggers}")
+        need(self._triggers - {0} <= set(triggers), f"of the triggers {self._triggers}, the record has {triggers}")
+        for earlier, later in itertools.pairwise(self._entries):
+            is_retry = (earlier["outcome"], earlier["attempt"], earlier["planned"]) == ("FAILED", 1, later["planned"])
+            need(later["attempt"] < 2 or is_retry, f"{later} is no retry of {earlier}")
+
+        outcomes, started = [], {start["token"] for start in starts}
         for entry in self._entries:
+            need(is_plausible(entry, int(entry["fencingToken"]) in started), f"the work did not end as in {entry}")
             first, last = seconds(entry["planned"]), seconds(entry.get("lastMissed") or entry["planned"])
-            outcomes += [(planned, entry["outcome"]) for planned in range(first, last + 1, PERIOD_SECONDS)]
-            tokens[first] = int(entry["fencingToken"])
+            if not trigger_of(entry) and entry["attempt"] < 2:
+                outcomes += [(planned, entry["outcome"]) for planned in range(first, last + 1, PERIOD_SECONDS)]
         for (earlier, _), (later, _) in itertools.pairwise(outcomes):
             need(later - earlier == PERIOD_SECONDS, f"in the record, {later} follows {earlier}")
-        started = {start["planned"]: start["token"] for start in starts}
-        for planned, token in started.items():
-            need(tokens.get(planned) == token, f"the run of {planned} with the token {token} is not in the record")
-        for planned, outcome in outcomes:
-            ending = "SUCCEEDED" if planned % FAILING_EVERY_SECONDS else "FAILED"
-            allowed = (ending, "LOST") if planned in started else ("LOST", "MISSED")
-            need(outcome in allowed, f"{planned} is recorded as {outcome}, but must be one of {allowed}")
 
         counts = collections.Counter(outcome for _, outcome in outcomes)
         languages = collections.Counter(start["language"] for start in starts)
         return (
             f"of {len(outcomes)} planned times, {', '.join(f'{counts[each]} {each.lower()}' for each in OUTCOMES)}; "
             f"{len(starts)} starts ({', '.join(f'{name} {count}' for name, count in sorted(languages.items()))}); "
+            f"{len(triggers)} triggers, {sum(start['attempt'] > 1 for start in starts)} retries; "
             f"{self._faults.total()} faults of {len(self._faults)} kinds; SCHEDULE_SEED={self._seed}"
         )
 

@@ -260,6 +260,10 @@ const (
 	ErrorReason_ERROR_REASON_JOB_NOT_DUE ErrorReason = 60
 	// FAILED_PRECONDITION: the value "_synod-job/NAME" is not the record of a job; delete the job.
 	ErrorReason_ERROR_REASON_JOB_RECORD_INVALID ErrorReason = 61
+	// NOT_FOUND: the job does not exist.
+	ErrorReason_ERROR_REASON_JOB_NOT_FOUND ErrorReason = 62
+	// FAILED_PRECONDITION: the state of the job does not allow the action, for example a trigger while it is paused.
+	ErrorReason_ERROR_REASON_JOB_ACTION_REFUSED ErrorReason = 63
 )
 
 // Enum value maps for ErrorReason.
@@ -308,6 +312,8 @@ var (
 		52: "ERROR_REASON_DEFECT",
 		60: "ERROR_REASON_JOB_NOT_DUE",
 		61: "ERROR_REASON_JOB_RECORD_INVALID",
+		62: "ERROR_REASON_JOB_NOT_FOUND",
+		63: "ERROR_REASON_JOB_ACTION_REFUSED",
 	}
 	ErrorReason_value = map[string]int32{
 		"ERROR_REASON_UNSPECIFIED":           0,
@@ -353,6 +359,8 @@ var (
 		"ERROR_REASON_DEFECT":                52,
 		"ERROR_REASON_JOB_NOT_DUE":           60,
 		"ERROR_REASON_JOB_RECORD_INVALID":    61,
+		"ERROR_REASON_JOB_NOT_FOUND":         62,
+		"ERROR_REASON_JOB_ACTION_REFUSED":    63,
 	}
 )
 
@@ -727,7 +735,7 @@ const file_synod_coordination_v1_common_proto_rawDesc = "" +
 	"\x11CAUSE_TRANSFERRED\x10\x04\x12\x10\n" +
 	"\fCAUSE_BROKEN\x10\x05\x12\x18\n" +
 	"\x14CAUSE_SESSION_CLOSED\x10\x06\x12\x19\n" +
-	"\x15CAUSE_SESSION_EXPIRED\x10\a*\xbc\v\n" +
+	"\x15CAUSE_SESSION_EXPIRED\x10\a*\x81\f\n" +
 	"\vErrorReason\x12\x1c\n" +
 	"\x18ERROR_REASON_UNSPECIFIED\x10\x00\x12\x1a\n" +
 	"\x16ERROR_REASON_NO_LEADER\x10\x01\x12\x1f\n" +
@@ -772,7 +780,9 @@ const file_synod_coordination_v1_common_proto_rawDesc = "" +
 	"\x1eERROR_REASON_PERMISSION_DENIED\x103\x12\x17\n" +
 	"\x13ERROR_REASON_DEFECT\x104\x12\x1c\n" +
 	"\x18ERROR_REASON_JOB_NOT_DUE\x10<\x12#\n" +
-	"\x1fERROR_REASON_JOB_RECORD_INVALID\x10=B*\n" +
+	"\x1fERROR_REASON_JOB_RECORD_INVALID\x10=\x12\x1e\n" +
+	"\x1aERROR_REASON_JOB_NOT_FOUND\x10>\x12#\n" +
+	"\x1fERROR_REASON_JOB_ACTION_REFUSED\x10?B*\n" +
 	"\x19dev.synod.coordination.v1B\vCommonProtoP\x01b\x06proto3"
 
 var (

@@ -172,6 +172,8 @@ type HoldResponse struct {
 	//	*HoldResponse_Pong_
 	//	*HoldResponse_Granted_
 	//	*HoldResponse_Ended_
+	//	*HoldResponse_Stop_
+	//	*HoldResponse_Warning_
 	Message       isHoldResponse_Message `protobuf_oneof:"message"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -250,6 +252,24 @@ func (x *HoldResponse) GetEnded() *HoldResponse_Ended {
 	return nil
 }
 
+func (x *HoldResponse) GetStop() *HoldResponse_Stop {
+	if x != nil {
+		if x, ok := x.Message.(*HoldResponse_Stop_); ok {
+			return x.Stop
+		}
+	}
+	return nil
+}
+
+func (x *HoldResponse) GetWarning() *HoldResponse_Warning {
+	if x != nil {
+		if x, ok := x.Message.(*HoldResponse_Warning_); ok {
+			return x.Warning
+		}
+	}
+	return nil
+}
+
 type isHoldResponse_Message interface {
 	isHoldResponse_Message()
 }
@@ -274,6 +294,16 @@ type HoldResponse_Ended_ struct {
 	Ended *HoldResponse_Ended `protobuf:"bytes,4,opt,name=ended,proto3,oneof"`
 }
 
+type HoldResponse_Stop_ struct {
+	// Sent at most once, after granted, for a hold with job_control.
+	Stop *HoldResponse_Stop `protobuf:"bytes,5,opt,name=stop,proto3,oneof"`
+}
+
+type HoldResponse_Warning_ struct {
+	// Sent only for a hold with job_control.
+	Warning *HoldResponse_Warning `protobuf:"bytes,6,opt,name=warning,proto3,oneof"`
+}
+
 func (*HoldResponse_Opened_) isHoldResponse_Message() {}
 
 func (*HoldResponse_Pong_) isHoldResponse_Message() {}
@@ -281,6 +311,10 @@ func (*HoldResponse_Pong_) isHoldResponse_Message() {}
 func (*HoldResponse_Granted_) isHoldResponse_Message() {}
 
 func (*HoldResponse_Ended_) isHoldResponse_Message() {}
+
+func (*HoldResponse_Stop_) isHoldResponse_Message() {}
+
+func (*HoldResponse_Warning_) isHoldResponse_Message() {}
 
 // Opens the session. This is the first message, and is sent only once.
 type HoldRequest_Open struct {
@@ -429,7 +463,10 @@ type HoldRequest_Hold struct {
 	Value []byte `protobuf:"bytes,7,opt,name=value,proto3" json:"value,omitempty"`
 	// The current token of the client, which may have changed since the stream began; empty for the token of the
 	// stream.
-	BearerToken   string `protobuf:"bytes,8,opt,name=bearer_token,json=bearerToken,proto3" json:"bearer_token,omitempty"`
+	BearerToken string `protobuf:"bytes,8,opt,name=bearer_token,json=bearerToken,proto3" json:"bearer_token,omitempty"`
+	// Only for a job, and only if opened has announced job_control: the client handles stop and warning. Without this,
+	// a run that must stop gets ended instead, and keeps its lock for one more TTL.
+	JobControl    bool `protobuf:"varint,10,opt,name=job_control,json=jobControl,proto3" json:"job_control,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -540,6 +577,13 @@ func (x *HoldRequest_Hold) GetBearerToken() string {
 	return ""
 }
 
+func (x *HoldRequest_Hold) GetJobControl() bool {
+	if x != nil {
+		return x.JobControl
+	}
+	return false
+}
+
 type isHoldRequest_Hold_Target interface {
 	isHoldRequest_Hold_Target()
 }
@@ -572,7 +616,11 @@ type HoldRequest_Drop struct {
 	Id int64 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
 	// Only for a job: SUCCEEDED, FAILED, LOST, or NOT_STARTED, which is also right if granted has not arrived. Wait for
 	// ended before closing the stream, or the run may be recorded as lost.
-	Outcome       JobOutcome `protobuf:"varint,2,opt,name=outcome,proto3,enum=synod.coordination.v1.JobOutcome" json:"outcome,omitempty"`
+	Outcome JobOutcome `protobuf:"varint,2,opt,name=outcome,proto3,enum=synod.coordination.v1.JobOutcome" json:"outcome,omitempty"`
+	// Why the run did not succeed. The first 200 bytes of the first line are kept. Needs job_control.
+	Error string `protobuf:"bytes,3,opt,name=error,proto3" json:"error,omitempty"`
+	// With LOST: the work was interrupted because its process was asked to stop. Needs job_control.
+	Graceful      bool `protobuf:"varint,4,opt,name=graceful,proto3" json:"graceful,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -619,6 +667,20 @@ func (x *HoldRequest_Drop) GetOutcome() JobOutcome {
 		return x.Outcome
 	}
 	return JobOutcome_JOB_OUTCOME_UNSPECIFIED
+}
+
+func (x *HoldRequest_Drop) GetError() string {
+	if x != nil {
+		return x.Error
+	}
+	return ""
+}
+
+func (x *HoldRequest_Drop) GetGraceful() bool {
+	if x != nil {
+		return x.Graceful
+	}
+	return false
 }
 
 // Ends the session and all its holds at once, and then the stream. Completing the stream does the same.
@@ -669,7 +731,9 @@ type HoldResponse_Opened struct {
 	// it to CloseSession at any sidecar when all work under its holds has ended. Otherwise others wait for the TTL.
 	SessionId int64 `protobuf:"varint,3,opt,name=session_id,json=sessionId,proto3" json:"session_id,omitempty"`
 	// Whether the sidecar runs jobs; false before release 0.4.0.
-	Jobs          bool `protobuf:"varint,4,opt,name=jobs,proto3" json:"jobs,omitempty"`
+	Jobs bool `protobuf:"varint,4,opt,name=jobs,proto3" json:"jobs,omitempty"`
+	// Whether the sidecar accepts the fields that need job_control; false before release 0.5.0.
+	JobControl    bool `protobuf:"varint,5,opt,name=job_control,json=jobControl,proto3" json:"job_control,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -728,6 +792,13 @@ func (x *HoldResponse_Opened) GetSessionId() int64 {
 func (x *HoldResponse_Opened) GetJobs() bool {
 	if x != nil {
 		return x.Jobs
+	}
+	return false
+}
+
+func (x *HoldResponse_Opened) GetJobControl() bool {
+	if x != nil {
+		return x.JobControl
 	}
 	return false
 }
@@ -797,8 +868,10 @@ type HoldResponse_Granted struct {
 	FencingToken int64 `protobuf:"varint,2,opt,name=fencing_token,json=fencingToken,proto3" json:"fencing_token,omitempty"`
 	// Only for a job: the planned time of the run, in whole seconds.
 	Planned *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=planned,proto3" json:"planned,omitempty"`
-	// Only for a job: 1 for the first run of the planned time, and more if a lost run is repeated.
-	Attempt       int32 `protobuf:"varint,4,opt,name=attempt,proto3" json:"attempt,omitempty"`
+	// Only for a job: 1 for the first run of the planned time, and more if a run is repeated.
+	Attempt int32 `protobuf:"varint,4,opt,name=attempt,proto3" json:"attempt,omitempty"`
+	// Only for a job: whether somebody has triggered the run. Then planned is the time of the trigger.
+	Triggered     bool `protobuf:"varint,5,opt,name=triggered,proto3" json:"triggered,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -861,6 +934,123 @@ func (x *HoldResponse_Granted) GetAttempt() int32 {
 	return 0
 }
 
+func (x *HoldResponse_Granted) GetTriggered() bool {
+	if x != nil {
+		return x.Triggered
+	}
+	return false
+}
+
+// The work of a run must end. Signal it as after a loss, and send drop when it has ended.
+type HoldResponse_Stop struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The id of the hold.
+	Id int64 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	// STOPPED or TIME_LIMIT.
+	Reason string `protobuf:"bytes,2,opt,name=reason,proto3" json:"reason,omitempty"`
+	// What happened.
+	Message       string `protobuf:"bytes,3,opt,name=message,proto3" json:"message,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *HoldResponse_Stop) Reset() {
+	*x = HoldResponse_Stop{}
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *HoldResponse_Stop) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*HoldResponse_Stop) ProtoMessage() {}
+
+func (x *HoldResponse_Stop) ProtoReflect() protoreflect.Message {
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use HoldResponse_Stop.ProtoReflect.Descriptor instead.
+func (*HoldResponse_Stop) Descriptor() ([]byte, []int) {
+	return file_synod_coordination_v1_hold_service_proto_rawDescGZIP(), []int{1, 3}
+}
+
+func (x *HoldResponse_Stop) GetId() int64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *HoldResponse_Stop) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+func (x *HoldResponse_Stop) GetMessage() string {
+	if x != nil {
+		return x.Message
+	}
+	return ""
+}
+
+// Something about a job that the client should log.
+type HoldResponse_Warning struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// A sentence with the name of the job.
+	Message       string `protobuf:"bytes,1,opt,name=message,proto3" json:"message,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *HoldResponse_Warning) Reset() {
+	*x = HoldResponse_Warning{}
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[11]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *HoldResponse_Warning) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*HoldResponse_Warning) ProtoMessage() {}
+
+func (x *HoldResponse_Warning) ProtoReflect() protoreflect.Message {
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[11]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use HoldResponse_Warning.ProtoReflect.Descriptor instead.
+func (*HoldResponse_Warning) Descriptor() ([]byte, []int) {
+	return file_synod_coordination_v1_hold_service_proto_rawDescGZIP(), []int{1, 4}
+}
+
+func (x *HoldResponse_Warning) GetMessage() string {
+	if x != nil {
+		return x.Message
+	}
+	return ""
+}
+
 // A hold has ended. The stream continues.
 type HoldResponse_Ended struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -879,7 +1069,7 @@ type HoldResponse_Ended struct {
 
 func (x *HoldResponse_Ended) Reset() {
 	*x = HoldResponse_Ended{}
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[10]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -891,7 +1081,7 @@ func (x *HoldResponse_Ended) String() string {
 func (*HoldResponse_Ended) ProtoMessage() {}
 
 func (x *HoldResponse_Ended) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[10]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -904,7 +1094,7 @@ func (x *HoldResponse_Ended) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HoldResponse_Ended.ProtoReflect.Descriptor instead.
 func (*HoldResponse_Ended) Descriptor() ([]byte, []int) {
-	return file_synod_coordination_v1_hold_service_proto_rawDescGZIP(), []int{1, 3}
+	return file_synod_coordination_v1_hold_service_proto_rawDescGZIP(), []int{1, 5}
 }
 
 func (x *HoldResponse_Ended) GetId() int64 {
@@ -939,7 +1129,7 @@ var File_synod_coordination_v1_hold_service_proto protoreflect.FileDescriptor
 
 const file_synod_coordination_v1_hold_service_proto_rawDesc = "" +
 	"\n" +
-	"(synod/coordination/v1/hold_service.proto\x12\x15synod.coordination.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1fsynod/coordination/v1/job.proto\x1a+synod/coordination/v1/session_service.proto\"\xaa\a\n" +
+	"(synod/coordination/v1/hold_service.proto\x12\x15synod.coordination.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1fsynod/coordination/v1/job.proto\x1a+synod/coordination/v1/session_service.proto\"\xfe\a\n" +
 	"\vHoldRequest\x12=\n" +
 	"\x04open\x18\x01 \x01(\v2'.synod.coordination.v1.HoldRequest.OpenH\x00R\x04open\x12=\n" +
 	"\x04ping\x18\x02 \x01(\v2'.synod.coordination.v1.HoldRequest.PingH\x00R\x04ping\x12=\n" +
@@ -952,7 +1142,7 @@ const file_synod_coordination_v1_hold_service_proto_rawDesc = "" +
 	"\tnamespace\x18\x03 \x01(\tR\tnamespace\x12;\n" +
 	"\x06socket\x18\x04 \x01(\v2#.synod.coordination.v1.ClientSocketR\x06socket\x1a\"\n" +
 	"\x04Ping\x12\x1a\n" +
-	"\bsequence\x18\x01 \x01(\x03R\bsequence\x1a\xa2\x02\n" +
+	"\bsequence\x18\x01 \x01(\x03R\bsequence\x1a\xc3\x02\n" +
 	"\x04Hold\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x03R\x02id\x12\x14\n" +
 	"\x04lock\x18\x02 \x01(\tH\x00R\x04lock\x12\x1c\n" +
@@ -962,32 +1152,48 @@ const file_synod_coordination_v1_hold_service_proto_rawDesc = "" +
 	"\apermits\x18\x05 \x01(\x05R\apermits\x12-\n" +
 	"\x04wait\x18\x06 \x01(\v2\x19.google.protobuf.DurationR\x04wait\x12\x14\n" +
 	"\x05value\x18\a \x01(\fR\x05value\x12!\n" +
-	"\fbearer_token\x18\b \x01(\tR\vbearerTokenB\b\n" +
-	"\x06target\x1aS\n" +
+	"\fbearer_token\x18\b \x01(\tR\vbearerToken\x12\x1f\n" +
+	"\vjob_control\x18\n" +
+	" \x01(\bR\n" +
+	"jobControlB\b\n" +
+	"\x06target\x1a\x85\x01\n" +
 	"\x04Drop\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x03R\x02id\x12;\n" +
-	"\aoutcome\x18\x02 \x01(\x0e2!.synod.coordination.v1.JobOutcomeR\aoutcome\x1a\a\n" +
+	"\aoutcome\x18\x02 \x01(\x0e2!.synod.coordination.v1.JobOutcomeR\aoutcome\x12\x14\n" +
+	"\x05error\x18\x03 \x01(\tR\x05error\x12\x1a\n" +
+	"\bgraceful\x18\x04 \x01(\bR\bgraceful\x1a\a\n" +
 	"\x05CloseB\t\n" +
-	"\amessage\"\x93\x06\n" +
+	"\amessage\"\xca\b\n" +
 	"\fHoldResponse\x12D\n" +
 	"\x06opened\x18\x01 \x01(\v2*.synod.coordination.v1.HoldResponse.OpenedH\x00R\x06opened\x12>\n" +
 	"\x04pong\x18\x02 \x01(\v2(.synod.coordination.v1.HoldResponse.PongH\x00R\x04pong\x12G\n" +
 	"\agranted\x18\x03 \x01(\v2+.synod.coordination.v1.HoldResponse.GrantedH\x00R\agranted\x12A\n" +
-	"\x05ended\x18\x04 \x01(\v2).synod.coordination.v1.HoldResponse.EndedH\x00R\x05ended\x1a\x8f\x01\n" +
+	"\x05ended\x18\x04 \x01(\v2).synod.coordination.v1.HoldResponse.EndedH\x00R\x05ended\x12>\n" +
+	"\x04stop\x18\x05 \x01(\v2(.synod.coordination.v1.HoldResponse.StopH\x00R\x04stop\x12G\n" +
+	"\awarning\x18\x06 \x01(\v2+.synod.coordination.v1.HoldResponse.WarningH\x00R\awarning\x1a\xb0\x01\n" +
 	"\x06Opened\x12%\n" +
 	"\x0esession_number\x18\x01 \x01(\x03R\rsessionNumber\x12+\n" +
 	"\x03ttl\x18\x02 \x01(\v2\x19.google.protobuf.DurationR\x03ttl\x12\x1d\n" +
 	"\n" +
 	"session_id\x18\x03 \x01(\x03R\tsessionId\x12\x12\n" +
-	"\x04jobs\x18\x04 \x01(\bR\x04jobs\x1ad\n" +
+	"\x04jobs\x18\x04 \x01(\bR\x04jobs\x12\x1f\n" +
+	"\vjob_control\x18\x05 \x01(\bR\n" +
+	"jobControl\x1ad\n" +
 	"\x04Pong\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x03R\bsequence\x12@\n" +
-	"\x0eguaranteed_for\x18\x02 \x01(\v2\x19.google.protobuf.DurationR\rguaranteedFor\x1a\x8e\x01\n" +
+	"\x0eguaranteed_for\x18\x02 \x01(\v2\x19.google.protobuf.DurationR\rguaranteedFor\x1a\xac\x01\n" +
 	"\aGranted\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x03R\x02id\x12#\n" +
 	"\rfencing_token\x18\x02 \x01(\x03R\ffencingToken\x124\n" +
 	"\aplanned\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\aplanned\x12\x18\n" +
-	"\aattempt\x18\x04 \x01(\x05R\aattempt\x1a]\n" +
+	"\aattempt\x18\x04 \x01(\x05R\aattempt\x12\x1c\n" +
+	"\ttriggered\x18\x05 \x01(\bR\ttriggered\x1aH\n" +
+	"\x04Stop\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\x03R\x02id\x12\x16\n" +
+	"\x06reason\x18\x02 \x01(\tR\x06reason\x12\x18\n" +
+	"\amessage\x18\x03 \x01(\tR\amessage\x1a#\n" +
+	"\aWarning\x12\x18\n" +
+	"\amessage\x18\x01 \x01(\tR\amessage\x1a]\n" +
 	"\x05Ended\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x03R\x02id\x12\x16\n" +
 	"\x06reason\x18\x02 \x01(\tR\x06reason\x12\x18\n" +
@@ -1010,7 +1216,7 @@ func file_synod_coordination_v1_hold_service_proto_rawDescGZIP() []byte {
 	return file_synod_coordination_v1_hold_service_proto_rawDescData
 }
 
-var file_synod_coordination_v1_hold_service_proto_msgTypes = make([]protoimpl.MessageInfo, 11)
+var file_synod_coordination_v1_hold_service_proto_msgTypes = make([]protoimpl.MessageInfo, 13)
 var file_synod_coordination_v1_hold_service_proto_goTypes = []any{
 	(*HoldRequest)(nil),           // 0: synod.coordination.v1.HoldRequest
 	(*HoldResponse)(nil),          // 1: synod.coordination.v1.HoldResponse
@@ -1022,12 +1228,14 @@ var file_synod_coordination_v1_hold_service_proto_goTypes = []any{
 	(*HoldResponse_Opened)(nil),   // 7: synod.coordination.v1.HoldResponse.Opened
 	(*HoldResponse_Pong)(nil),     // 8: synod.coordination.v1.HoldResponse.Pong
 	(*HoldResponse_Granted)(nil),  // 9: synod.coordination.v1.HoldResponse.Granted
-	(*HoldResponse_Ended)(nil),    // 10: synod.coordination.v1.HoldResponse.Ended
-	(*durationpb.Duration)(nil),   // 11: google.protobuf.Duration
-	(*ClientSocket)(nil),          // 12: synod.coordination.v1.ClientSocket
-	(*JobSpec)(nil),               // 13: synod.coordination.v1.JobSpec
-	(JobOutcome)(0),               // 14: synod.coordination.v1.JobOutcome
-	(*timestamppb.Timestamp)(nil), // 15: google.protobuf.Timestamp
+	(*HoldResponse_Stop)(nil),     // 10: synod.coordination.v1.HoldResponse.Stop
+	(*HoldResponse_Warning)(nil),  // 11: synod.coordination.v1.HoldResponse.Warning
+	(*HoldResponse_Ended)(nil),    // 12: synod.coordination.v1.HoldResponse.Ended
+	(*durationpb.Duration)(nil),   // 13: google.protobuf.Duration
+	(*ClientSocket)(nil),          // 14: synod.coordination.v1.ClientSocket
+	(*JobSpec)(nil),               // 15: synod.coordination.v1.JobSpec
+	(JobOutcome)(0),               // 16: synod.coordination.v1.JobOutcome
+	(*timestamppb.Timestamp)(nil), // 17: google.protobuf.Timestamp
 }
 var file_synod_coordination_v1_hold_service_proto_depIdxs = []int32{
 	2,  // 0: synod.coordination.v1.HoldRequest.open:type_name -> synod.coordination.v1.HoldRequest.Open
@@ -1038,22 +1246,24 @@ var file_synod_coordination_v1_hold_service_proto_depIdxs = []int32{
 	7,  // 5: synod.coordination.v1.HoldResponse.opened:type_name -> synod.coordination.v1.HoldResponse.Opened
 	8,  // 6: synod.coordination.v1.HoldResponse.pong:type_name -> synod.coordination.v1.HoldResponse.Pong
 	9,  // 7: synod.coordination.v1.HoldResponse.granted:type_name -> synod.coordination.v1.HoldResponse.Granted
-	10, // 8: synod.coordination.v1.HoldResponse.ended:type_name -> synod.coordination.v1.HoldResponse.Ended
-	11, // 9: synod.coordination.v1.HoldRequest.Open.ttl:type_name -> google.protobuf.Duration
-	12, // 10: synod.coordination.v1.HoldRequest.Open.socket:type_name -> synod.coordination.v1.ClientSocket
-	13, // 11: synod.coordination.v1.HoldRequest.Hold.job:type_name -> synod.coordination.v1.JobSpec
-	11, // 12: synod.coordination.v1.HoldRequest.Hold.wait:type_name -> google.protobuf.Duration
-	14, // 13: synod.coordination.v1.HoldRequest.Drop.outcome:type_name -> synod.coordination.v1.JobOutcome
-	11, // 14: synod.coordination.v1.HoldResponse.Opened.ttl:type_name -> google.protobuf.Duration
-	11, // 15: synod.coordination.v1.HoldResponse.Pong.guaranteed_for:type_name -> google.protobuf.Duration
-	15, // 16: synod.coordination.v1.HoldResponse.Granted.planned:type_name -> google.protobuf.Timestamp
-	0,  // 17: synod.coordination.v1.HoldService.Hold:input_type -> synod.coordination.v1.HoldRequest
-	1,  // 18: synod.coordination.v1.HoldService.Hold:output_type -> synod.coordination.v1.HoldResponse
-	18, // [18:19] is the sub-list for method output_type
-	17, // [17:18] is the sub-list for method input_type
-	17, // [17:17] is the sub-list for extension type_name
-	17, // [17:17] is the sub-list for extension extendee
-	0,  // [0:17] is the sub-list for field type_name
+	12, // 8: synod.coordination.v1.HoldResponse.ended:type_name -> synod.coordination.v1.HoldResponse.Ended
+	10, // 9: synod.coordination.v1.HoldResponse.stop:type_name -> synod.coordination.v1.HoldResponse.Stop
+	11, // 10: synod.coordination.v1.HoldResponse.warning:type_name -> synod.coordination.v1.HoldResponse.Warning
+	13, // 11: synod.coordination.v1.HoldRequest.Open.ttl:type_name -> google.protobuf.Duration
+	14, // 12: synod.coordination.v1.HoldRequest.Open.socket:type_name -> synod.coordination.v1.ClientSocket
+	15, // 13: synod.coordination.v1.HoldRequest.Hold.job:type_name -> synod.coordination.v1.JobSpec
+	13, // 14: synod.coordination.v1.HoldRequest.Hold.wait:type_name -> google.protobuf.Duration
+	16, // 15: synod.coordination.v1.HoldRequest.Drop.outcome:type_name -> synod.coordination.v1.JobOutcome
+	13, // 16: synod.coordination.v1.HoldResponse.Opened.ttl:type_name -> google.protobuf.Duration
+	13, // 17: synod.coordination.v1.HoldResponse.Pong.guaranteed_for:type_name -> google.protobuf.Duration
+	17, // 18: synod.coordination.v1.HoldResponse.Granted.planned:type_name -> google.protobuf.Timestamp
+	0,  // 19: synod.coordination.v1.HoldService.Hold:input_type -> synod.coordination.v1.HoldRequest
+	1,  // 20: synod.coordination.v1.HoldService.Hold:output_type -> synod.coordination.v1.HoldResponse
+	20, // [20:21] is the sub-list for method output_type
+	19, // [19:20] is the sub-list for method input_type
+	19, // [19:19] is the sub-list for extension type_name
+	19, // [19:19] is the sub-list for extension extendee
+	0,  // [0:19] is the sub-list for field type_name
 }
 
 func init() { file_synod_coordination_v1_hold_service_proto_init() }
@@ -1075,6 +1285,8 @@ func file_synod_coordination_v1_hold_service_proto_init() {
 		(*HoldResponse_Pong_)(nil),
 		(*HoldResponse_Granted_)(nil),
 		(*HoldResponse_Ended_)(nil),
+		(*HoldResponse_Stop_)(nil),
+		(*HoldResponse_Warning_)(nil),
 	}
 	file_synod_coordination_v1_hold_service_proto_msgTypes[4].OneofWrappers = []any{
 		(*HoldRequest_Hold_Lock)(nil),
@@ -1087,7 +1299,7 @@ func file_synod_coordination_v1_hold_service_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_synod_coordination_v1_hold_service_proto_rawDesc), len(file_synod_coordination_v1_hold_service_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   11,
+			NumMessages:   13,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

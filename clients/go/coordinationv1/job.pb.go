@@ -41,6 +41,10 @@ const (
 	JobOutcome_JOB_OUTCOME_RUNNING JobOutcome = 5
 	// No client could start these planned times before they were too old. In Drop, it means LOST.
 	JobOutcome_JOB_OUTCOME_MISSED JobOutcome = 6
+	// Somebody has stopped the run, or cancelled the trigger. In Drop, it means LOST.
+	JobOutcome_JOB_OUTCOME_STOPPED JobOutcome = 7
+	// These planned times passed while the job was paused. In Drop, it means LOST.
+	JobOutcome_JOB_OUTCOME_SKIPPED JobOutcome = 8
 )
 
 // Enum value maps for JobOutcome.
@@ -53,6 +57,8 @@ var (
 		4: "JOB_OUTCOME_LOST",
 		5: "JOB_OUTCOME_RUNNING",
 		6: "JOB_OUTCOME_MISSED",
+		7: "JOB_OUTCOME_STOPPED",
+		8: "JOB_OUTCOME_SKIPPED",
 	}
 	JobOutcome_value = map[string]int32{
 		"JOB_OUTCOME_UNSPECIFIED": 0,
@@ -62,6 +68,8 @@ var (
 		"JOB_OUTCOME_LOST":        4,
 		"JOB_OUTCOME_RUNNING":     5,
 		"JOB_OUTCOME_MISSED":      6,
+		"JOB_OUTCOME_STOPPED":     7,
+		"JOB_OUTCOME_SKIPPED":     8,
 	}
 )
 
@@ -106,13 +114,16 @@ const (
 	JobState_JOB_STATE_FAILED JobState = 3
 	// The last run that ended was lost.
 	JobState_JOB_STATE_LOST JobState = 4
-	// The next time passed more than two minutes ago: no client waits for the job, or a run does not end.
+	// The next time passed more than two minutes ago: no client waits for the job, or a run does not end. A trigger
+	// counts like a planned time while no run is active.
 	JobState_JOB_STATE_OVERDUE JobState = 5
 	// A client with a wrong clock has used a planned time that is more than five minutes in the future. No earlier
 	// time runs until the job is deleted.
 	JobState_JOB_STATE_AHEAD JobState = 6
 	// The value "_synod-job/NAME" is not the record of a job. Only the name is set.
 	JobState_JOB_STATE_INVALID JobState = 7
+	// No run starts until the job is resumed.
+	JobState_JOB_STATE_PAUSED JobState = 8
 )
 
 // Enum value maps for JobState.
@@ -126,6 +137,7 @@ var (
 		5: "JOB_STATE_OVERDUE",
 		6: "JOB_STATE_AHEAD",
 		7: "JOB_STATE_INVALID",
+		8: "JOB_STATE_PAUSED",
 	}
 	JobState_value = map[string]int32{
 		"JOB_STATE_UNSPECIFIED": 0,
@@ -136,6 +148,7 @@ var (
 		"JOB_STATE_OVERDUE":     5,
 		"JOB_STATE_AHEAD":       6,
 		"JOB_STATE_INVALID":     7,
+		"JOB_STATE_PAUSED":      8,
 	}
 )
 
@@ -172,14 +185,21 @@ type JobSpec struct {
 	// A name, which may have 11 characters fewer than other names. A run holds the lock with this name.
 	Name string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
 	// The five fields of a CronJob, such as "0 3 * * *"; a word such as "@daily"; or an interval of at least 2 s, such
-	// as "@every 5m", which counts from 1970.
+	// as "@every 5m", which counts from 1970. It may begin with a zone, as in "CRON_TZ=Europe/Berlin 0 3 * * *".
 	Schedule string `protobuf:"bytes,2,opt,name=schedule,proto3" json:"schedule,omitempty"`
 	// A time zone such as "Europe/Berlin"; empty for UTC. It has no effect on an interval.
 	Zone string `protobuf:"bytes,3,opt,name=zone,proto3" json:"zone,omitempty"`
 	// How late a run may start, 2 s to 366 days; unset for one hour, or for the length of an interval.
 	CatchUp *durationpb.Duration `protobuf:"bytes,4,opt,name=catch_up,json=catchUp,proto3" json:"catch_up,omitempty"`
-	// How often a planned time may start if its runs are lost, at most 100; 0 for once. A failed run is not repeated.
-	Attempts      int32 `protobuf:"varint,5,opt,name=attempts,proto3" json:"attempts,omitempty"`
+	// How often a planned time may start if its runs are lost, at most 100; 0 for once. With more than one, a run
+	// that is dropped as graceful does not count.
+	Attempts int32 `protobuf:"varint,5,opt,name=attempts,proto3" json:"attempts,omitempty"`
+	// A run that takes longer gets a stop and has failed: 1 s to 366 days; unset for no limit. Needs job_control.
+	TimeLimit *durationpb.Duration `protobuf:"bytes,6,opt,name=time_limit,json=timeLimit,proto3" json:"time_limit,omitempty"`
+	// How often a failed run is repeated, with a growing delay; at most 20. Needs job_control, and a hold without wait.
+	Retries int32 `protobuf:"varint,7,opt,name=retries,proto3" json:"retries,omitempty"`
+	// How long a client lets its run continue when it is asked to stop. Only the client uses this; it need not send it.
+	FinishWithin  *durationpb.Duration `protobuf:"bytes,8,opt,name=finish_within,json=finishWithin,proto3" json:"finish_within,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -249,6 +269,27 @@ func (x *JobSpec) GetAttempts() int32 {
 	return 0
 }
 
+func (x *JobSpec) GetTimeLimit() *durationpb.Duration {
+	if x != nil {
+		return x.TimeLimit
+	}
+	return nil
+}
+
+func (x *JobSpec) GetRetries() int32 {
+	if x != nil {
+		return x.Retries
+	}
+	return 0
+}
+
+func (x *JobSpec) GetFinishWithin() *durationpb.Duration {
+	if x != nil {
+		return x.FinishWithin
+	}
+	return nil
+}
+
 // A job and its last runs.
 type Job struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -259,7 +300,15 @@ type Job struct {
 	// The earliest planned time that has neither started nor been recorded as missed. It may be in the past.
 	Next *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=next,proto3" json:"next,omitempty"`
 	// The last ten entries, the newest first.
-	Runs          []*JobRun `protobuf:"bytes,4,rep,name=runs,proto3" json:"runs,omitempty"`
+	Runs []*JobRun `protobuf:"bytes,4,rep,name=runs,proto3" json:"runs,omitempty"`
+	// When the job was paused; unset if it is not.
+	Paused *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=paused,proto3" json:"paused,omitempty"`
+	// Who paused it.
+	PausedBy string `protobuf:"bytes,6,opt,name=paused_by,json=pausedBy,proto3" json:"paused_by,omitempty"`
+	// A trigger that has not started; unset if there is none.
+	Trigger *JobTrigger `protobuf:"bytes,7,opt,name=trigger,proto3" json:"trigger,omitempty"`
+	// When the newest run is repeated, unless another one starts first; unset if it is not repeated.
+	Repeat        *timestamppb.Timestamp `protobuf:"bytes,8,opt,name=repeat,proto3" json:"repeat,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -322,7 +371,99 @@ func (x *Job) GetRuns() []*JobRun {
 	return nil
 }
 
-// One run of a job, or consecutive planned times that were missed.
+func (x *Job) GetPaused() *timestamppb.Timestamp {
+	if x != nil {
+		return x.Paused
+	}
+	return nil
+}
+
+func (x *Job) GetPausedBy() string {
+	if x != nil {
+		return x.PausedBy
+	}
+	return ""
+}
+
+func (x *Job) GetTrigger() *JobTrigger {
+	if x != nil {
+		return x.Trigger
+	}
+	return nil
+}
+
+func (x *Job) GetRepeat() *timestamppb.Timestamp {
+	if x != nil {
+		return x.Repeat
+	}
+	return nil
+}
+
+// A request for one more run.
+type JobTrigger struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// A number above 0 that no other trigger of the job has.
+	Id int64 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	// When it was requested. This is also the planned time of its runs.
+	Time *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=time,proto3" json:"time,omitempty"`
+	// Who requested it.
+	By            string `protobuf:"bytes,3,opt,name=by,proto3" json:"by,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *JobTrigger) Reset() {
+	*x = JobTrigger{}
+	mi := &file_synod_coordination_v1_job_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *JobTrigger) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*JobTrigger) ProtoMessage() {}
+
+func (x *JobTrigger) ProtoReflect() protoreflect.Message {
+	mi := &file_synod_coordination_v1_job_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use JobTrigger.ProtoReflect.Descriptor instead.
+func (*JobTrigger) Descriptor() ([]byte, []int) {
+	return file_synod_coordination_v1_job_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *JobTrigger) GetId() int64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *JobTrigger) GetTime() *timestamppb.Timestamp {
+	if x != nil {
+		return x.Time
+	}
+	return nil
+}
+
+func (x *JobTrigger) GetBy() string {
+	if x != nil {
+		return x.By
+	}
+	return ""
+}
+
+// One run of a job, consecutive planned times that were missed or skipped, or a trigger that did not start.
 type JobRun struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The planned time, in whole seconds; for missed times, the first one.
@@ -337,17 +478,21 @@ type JobRun struct {
 	FencingToken int64 `protobuf:"varint,5,opt,name=fencing_token,json=fencingToken,proto3" json:"fencing_token,omitempty"`
 	// When the run started, by the clock of its sidecar; unset for missed times.
 	Started *timestamppb.Timestamp `protobuf:"bytes,6,opt,name=started,proto3" json:"started,omitempty"`
-	// How long the run took; set only if it succeeded or failed.
+	// How long the run took; set only if its client has reported its end.
 	Duration *durationpb.Duration `protobuf:"bytes,7,opt,name=duration,proto3" json:"duration,omitempty"`
-	// The last of the missed times; unset for a run.
-	LastMissed    *timestamppb.Timestamp `protobuf:"bytes,8,opt,name=last_missed,json=lastMissed,proto3" json:"last_missed,omitempty"`
+	// The last of the missed or skipped times; unset for a run.
+	LastMissed *timestamppb.Timestamp `protobuf:"bytes,8,opt,name=last_missed,json=lastMissed,proto3" json:"last_missed,omitempty"`
+	// The trigger of the run; unset for a planned time.
+	Trigger *JobTrigger `protobuf:"bytes,9,opt,name=trigger,proto3" json:"trigger,omitempty"`
+	// Why the run did not succeed, in one line of at most 200 bytes; may be empty. The client chooses this text.
+	Error         string `protobuf:"bytes,10,opt,name=error,proto3" json:"error,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *JobRun) Reset() {
 	*x = JobRun{}
-	mi := &file_synod_coordination_v1_job_proto_msgTypes[2]
+	mi := &file_synod_coordination_v1_job_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -359,7 +504,7 @@ func (x *JobRun) String() string {
 func (*JobRun) ProtoMessage() {}
 
 func (x *JobRun) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_job_proto_msgTypes[2]
+	mi := &file_synod_coordination_v1_job_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -372,7 +517,7 @@ func (x *JobRun) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JobRun.ProtoReflect.Descriptor instead.
 func (*JobRun) Descriptor() ([]byte, []int) {
-	return file_synod_coordination_v1_job_proto_rawDescGZIP(), []int{2}
+	return file_synod_coordination_v1_job_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *JobRun) GetPlanned() *timestamppb.Timestamp {
@@ -431,22 +576,49 @@ func (x *JobRun) GetLastMissed() *timestamppb.Timestamp {
 	return nil
 }
 
+func (x *JobRun) GetTrigger() *JobTrigger {
+	if x != nil {
+		return x.Trigger
+	}
+	return nil
+}
+
+func (x *JobRun) GetError() string {
+	if x != nil {
+		return x.Error
+	}
+	return ""
+}
+
 var File_synod_coordination_v1_job_proto protoreflect.FileDescriptor
 
 const file_synod_coordination_v1_job_proto_rawDesc = "" +
 	"\n" +
-	"\x1fsynod/coordination/v1/job.proto\x12\x15synod.coordination.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\x9f\x01\n" +
+	"\x1fsynod/coordination/v1/job.proto\x12\x15synod.coordination.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\xb3\x02\n" +
 	"\aJobSpec\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x1a\n" +
 	"\bschedule\x18\x02 \x01(\tR\bschedule\x12\x12\n" +
 	"\x04zone\x18\x03 \x01(\tR\x04zone\x124\n" +
 	"\bcatch_up\x18\x04 \x01(\v2\x19.google.protobuf.DurationR\acatchUp\x12\x1a\n" +
-	"\battempts\x18\x05 \x01(\x05R\battempts\"\xd3\x01\n" +
+	"\battempts\x18\x05 \x01(\x05R\battempts\x128\n" +
+	"\n" +
+	"time_limit\x18\x06 \x01(\v2\x19.google.protobuf.DurationR\ttimeLimit\x12\x18\n" +
+	"\aretries\x18\a \x01(\x05R\aretries\x12>\n" +
+	"\rfinish_within\x18\b \x01(\v2\x19.google.protobuf.DurationR\ffinishWithin\"\x95\x03\n" +
 	"\x03Job\x122\n" +
 	"\x04spec\x18\x01 \x01(\v2\x1e.synod.coordination.v1.JobSpecR\x04spec\x125\n" +
 	"\x05state\x18\x02 \x01(\x0e2\x1f.synod.coordination.v1.JobStateR\x05state\x12.\n" +
 	"\x04next\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\x04next\x121\n" +
-	"\x04runs\x18\x04 \x03(\v2\x1d.synod.coordination.v1.JobRunR\x04runs\"\x80\x03\n" +
+	"\x04runs\x18\x04 \x03(\v2\x1d.synod.coordination.v1.JobRunR\x04runs\x122\n" +
+	"\x06paused\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\x06paused\x12\x1b\n" +
+	"\tpaused_by\x18\x06 \x01(\tR\bpausedBy\x12;\n" +
+	"\atrigger\x18\a \x01(\v2!.synod.coordination.v1.JobTriggerR\atrigger\x122\n" +
+	"\x06repeat\x18\b \x01(\v2\x1a.google.protobuf.TimestampR\x06repeat\"\\\n" +
+	"\n" +
+	"JobTrigger\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\x03R\x02id\x12.\n" +
+	"\x04time\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\x12\x0e\n" +
+	"\x02by\x18\x03 \x01(\tR\x02by\"\xd3\x03\n" +
 	"\x06JobRun\x124\n" +
 	"\aplanned\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\aplanned\x12;\n" +
 	"\aoutcome\x18\x02 \x01(\x0e2!.synod.coordination.v1.JobOutcomeR\aoutcome\x12\x18\n" +
@@ -456,7 +628,10 @@ const file_synod_coordination_v1_job_proto_rawDesc = "" +
 	"\astarted\x18\x06 \x01(\v2\x1a.google.protobuf.TimestampR\astarted\x125\n" +
 	"\bduration\x18\a \x01(\v2\x19.google.protobuf.DurationR\bduration\x12;\n" +
 	"\vlast_missed\x18\b \x01(\v2\x1a.google.protobuf.TimestampR\n" +
-	"lastMissed*\xc0\x01\n" +
+	"lastMissed\x12;\n" +
+	"\atrigger\x18\t \x01(\v2!.synod.coordination.v1.JobTriggerR\atrigger\x12\x14\n" +
+	"\x05error\x18\n" +
+	" \x01(\tR\x05error*\xf2\x01\n" +
 	"\n" +
 	"JobOutcome\x12\x1b\n" +
 	"\x17JOB_OUTCOME_UNSPECIFIED\x10\x00\x12\x19\n" +
@@ -465,7 +640,9 @@ const file_synod_coordination_v1_job_proto_rawDesc = "" +
 	"\x17JOB_OUTCOME_NOT_STARTED\x10\x03\x12\x14\n" +
 	"\x10JOB_OUTCOME_LOST\x10\x04\x12\x17\n" +
 	"\x13JOB_OUTCOME_RUNNING\x10\x05\x12\x16\n" +
-	"\x12JOB_OUTCOME_MISSED\x10\x06*\xba\x01\n" +
+	"\x12JOB_OUTCOME_MISSED\x10\x06\x12\x17\n" +
+	"\x13JOB_OUTCOME_STOPPED\x10\a\x12\x17\n" +
+	"\x13JOB_OUTCOME_SKIPPED\x10\b*\xd0\x01\n" +
 	"\bJobState\x12\x19\n" +
 	"\x15JOB_STATE_UNSPECIFIED\x10\x00\x12\x10\n" +
 	"\fJOB_STATE_OK\x10\x01\x12\x14\n" +
@@ -474,7 +651,8 @@ const file_synod_coordination_v1_job_proto_rawDesc = "" +
 	"\x0eJOB_STATE_LOST\x10\x04\x12\x15\n" +
 	"\x11JOB_STATE_OVERDUE\x10\x05\x12\x13\n" +
 	"\x0fJOB_STATE_AHEAD\x10\x06\x12\x15\n" +
-	"\x11JOB_STATE_INVALID\x10\aB'\n" +
+	"\x11JOB_STATE_INVALID\x10\a\x12\x14\n" +
+	"\x10JOB_STATE_PAUSED\x10\bB'\n" +
 	"\x19dev.synod.coordination.v1B\bJobProtoP\x01b\x06proto3"
 
 var (
@@ -490,32 +668,40 @@ func file_synod_coordination_v1_job_proto_rawDescGZIP() []byte {
 }
 
 var file_synod_coordination_v1_job_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_synod_coordination_v1_job_proto_msgTypes = make([]protoimpl.MessageInfo, 3)
+var file_synod_coordination_v1_job_proto_msgTypes = make([]protoimpl.MessageInfo, 4)
 var file_synod_coordination_v1_job_proto_goTypes = []any{
 	(JobOutcome)(0),               // 0: synod.coordination.v1.JobOutcome
 	(JobState)(0),                 // 1: synod.coordination.v1.JobState
 	(*JobSpec)(nil),               // 2: synod.coordination.v1.JobSpec
 	(*Job)(nil),                   // 3: synod.coordination.v1.Job
-	(*JobRun)(nil),                // 4: synod.coordination.v1.JobRun
-	(*durationpb.Duration)(nil),   // 5: google.protobuf.Duration
-	(*timestamppb.Timestamp)(nil), // 6: google.protobuf.Timestamp
+	(*JobTrigger)(nil),            // 4: synod.coordination.v1.JobTrigger
+	(*JobRun)(nil),                // 5: synod.coordination.v1.JobRun
+	(*durationpb.Duration)(nil),   // 6: google.protobuf.Duration
+	(*timestamppb.Timestamp)(nil), // 7: google.protobuf.Timestamp
 }
 var file_synod_coordination_v1_job_proto_depIdxs = []int32{
-	5,  // 0: synod.coordination.v1.JobSpec.catch_up:type_name -> google.protobuf.Duration
-	2,  // 1: synod.coordination.v1.Job.spec:type_name -> synod.coordination.v1.JobSpec
-	1,  // 2: synod.coordination.v1.Job.state:type_name -> synod.coordination.v1.JobState
-	6,  // 3: synod.coordination.v1.Job.next:type_name -> google.protobuf.Timestamp
-	4,  // 4: synod.coordination.v1.Job.runs:type_name -> synod.coordination.v1.JobRun
-	6,  // 5: synod.coordination.v1.JobRun.planned:type_name -> google.protobuf.Timestamp
-	0,  // 6: synod.coordination.v1.JobRun.outcome:type_name -> synod.coordination.v1.JobOutcome
-	6,  // 7: synod.coordination.v1.JobRun.started:type_name -> google.protobuf.Timestamp
-	5,  // 8: synod.coordination.v1.JobRun.duration:type_name -> google.protobuf.Duration
-	6,  // 9: synod.coordination.v1.JobRun.last_missed:type_name -> google.protobuf.Timestamp
-	10, // [10:10] is the sub-list for method output_type
-	10, // [10:10] is the sub-list for method input_type
-	10, // [10:10] is the sub-list for extension type_name
-	10, // [10:10] is the sub-list for extension extendee
-	0,  // [0:10] is the sub-list for field type_name
+	6,  // 0: synod.coordination.v1.JobSpec.catch_up:type_name -> google.protobuf.Duration
+	6,  // 1: synod.coordination.v1.JobSpec.time_limit:type_name -> google.protobuf.Duration
+	6,  // 2: synod.coordination.v1.JobSpec.finish_within:type_name -> google.protobuf.Duration
+	2,  // 3: synod.coordination.v1.Job.spec:type_name -> synod.coordination.v1.JobSpec
+	1,  // 4: synod.coordination.v1.Job.state:type_name -> synod.coordination.v1.JobState
+	7,  // 5: synod.coordination.v1.Job.next:type_name -> google.protobuf.Timestamp
+	5,  // 6: synod.coordination.v1.Job.runs:type_name -> synod.coordination.v1.JobRun
+	7,  // 7: synod.coordination.v1.Job.paused:type_name -> google.protobuf.Timestamp
+	4,  // 8: synod.coordination.v1.Job.trigger:type_name -> synod.coordination.v1.JobTrigger
+	7,  // 9: synod.coordination.v1.Job.repeat:type_name -> google.protobuf.Timestamp
+	7,  // 10: synod.coordination.v1.JobTrigger.time:type_name -> google.protobuf.Timestamp
+	7,  // 11: synod.coordination.v1.JobRun.planned:type_name -> google.protobuf.Timestamp
+	0,  // 12: synod.coordination.v1.JobRun.outcome:type_name -> synod.coordination.v1.JobOutcome
+	7,  // 13: synod.coordination.v1.JobRun.started:type_name -> google.protobuf.Timestamp
+	6,  // 14: synod.coordination.v1.JobRun.duration:type_name -> google.protobuf.Duration
+	7,  // 15: synod.coordination.v1.JobRun.last_missed:type_name -> google.protobuf.Timestamp
+	4,  // 16: synod.coordination.v1.JobRun.trigger:type_name -> synod.coordination.v1.JobTrigger
+	17, // [17:17] is the sub-list for method output_type
+	17, // [17:17] is the sub-list for method input_type
+	17, // [17:17] is the sub-list for extension type_name
+	17, // [17:17] is the sub-list for extension extendee
+	0,  // [0:17] is the sub-list for field type_name
 }
 
 func init() { file_synod_coordination_v1_job_proto_init() }
@@ -529,7 +715,7 @@ func file_synod_coordination_v1_job_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_synod_coordination_v1_job_proto_rawDesc), len(file_synod_coordination_v1_job_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   3,
+			NumMessages:   4,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

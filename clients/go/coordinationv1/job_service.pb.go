@@ -21,6 +21,67 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+// What ControlJob does.
+type JobAction int32
+
+const (
+	// Not allowed.
+	JobAction_JOB_ACTION_UNSPECIFIED JobAction = 0
+	// Starts one more run when no other one is active. It does nothing while an earlier trigger waits.
+	JobAction_JOB_ACTION_TRIGGER JobAction = 1
+	// Starts no further run. A current one continues.
+	JobAction_JOB_ACTION_PAUSE JobAction = 2
+	// Ends a pause. The planned times of the pause are skipped.
+	JobAction_JOB_ACTION_RESUME JobAction = 3
+	// Signals the current run, which is not repeated. Without one, it cancels a trigger or a repetition that waits.
+	JobAction_JOB_ACTION_STOP JobAction = 4
+)
+
+// Enum value maps for JobAction.
+var (
+	JobAction_name = map[int32]string{
+		0: "JOB_ACTION_UNSPECIFIED",
+		1: "JOB_ACTION_TRIGGER",
+		2: "JOB_ACTION_PAUSE",
+		3: "JOB_ACTION_RESUME",
+		4: "JOB_ACTION_STOP",
+	}
+	JobAction_value = map[string]int32{
+		"JOB_ACTION_UNSPECIFIED": 0,
+		"JOB_ACTION_TRIGGER":     1,
+		"JOB_ACTION_PAUSE":       2,
+		"JOB_ACTION_RESUME":      3,
+		"JOB_ACTION_STOP":        4,
+	}
+)
+
+func (x JobAction) Enum() *JobAction {
+	p := new(JobAction)
+	*p = x
+	return p
+}
+
+func (x JobAction) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (JobAction) Descriptor() protoreflect.EnumDescriptor {
+	return file_synod_coordination_v1_job_service_proto_enumTypes[0].Descriptor()
+}
+
+func (JobAction) Type() protoreflect.EnumType {
+	return &file_synod_coordination_v1_job_service_proto_enumTypes[0]
+}
+
+func (x JobAction) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use JobAction.Descriptor instead.
+func (JobAction) EnumDescriptor() ([]byte, []int) {
+	return file_synod_coordination_v1_job_service_proto_rawDescGZIP(), []int{0}
+}
+
 // A request for the jobs of a namespace.
 type ListJobsRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -268,6 +329,143 @@ func (x *DeleteJobResponse) GetRevision() int64 {
 	return 0
 }
 
+// A request to control a job.
+type ControlJobRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Empty for "default".
+	Namespace string `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	// The name of the job.
+	Name string `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
+	// What to do.
+	Action JobAction `protobuf:"varint,3,opt,name=action,proto3,enum=synod.coordination.v1.JobAction" json:"action,omitempty"`
+	// The person who asks, of which 60 characters are kept. The member adds the name that the connection proves.
+	By            string `protobuf:"bytes,4,opt,name=by,proto3" json:"by,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ControlJobRequest) Reset() {
+	*x = ControlJobRequest{}
+	mi := &file_synod_coordination_v1_job_service_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ControlJobRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ControlJobRequest) ProtoMessage() {}
+
+func (x *ControlJobRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_synod_coordination_v1_job_service_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ControlJobRequest.ProtoReflect.Descriptor instead.
+func (*ControlJobRequest) Descriptor() ([]byte, []int) {
+	return file_synod_coordination_v1_job_service_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *ControlJobRequest) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *ControlJobRequest) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *ControlJobRequest) GetAction() JobAction {
+	if x != nil {
+		return x.Action
+	}
+	return JobAction_JOB_ACTION_UNSPECIFIED
+}
+
+func (x *ControlJobRequest) GetBy() string {
+	if x != nil {
+		return x.By
+	}
+	return ""
+}
+
+// The result of ControlJob.
+type ControlJobResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// False if there was nothing to do.
+	Changed bool `protobuf:"varint,1,opt,name=changed,proto3" json:"changed,omitempty"`
+	// The id of the trigger that waits after the call; 0 if there is none.
+	TriggerId int64 `protobuf:"varint,2,opt,name=trigger_id,json=triggerId,proto3" json:"trigger_id,omitempty"`
+	// The revision of the state after the call.
+	Revision      int64 `protobuf:"varint,3,opt,name=revision,proto3" json:"revision,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ControlJobResponse) Reset() {
+	*x = ControlJobResponse{}
+	mi := &file_synod_coordination_v1_job_service_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ControlJobResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ControlJobResponse) ProtoMessage() {}
+
+func (x *ControlJobResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_synod_coordination_v1_job_service_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ControlJobResponse.ProtoReflect.Descriptor instead.
+func (*ControlJobResponse) Descriptor() ([]byte, []int) {
+	return file_synod_coordination_v1_job_service_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *ControlJobResponse) GetChanged() bool {
+	if x != nil {
+		return x.Changed
+	}
+	return false
+}
+
+func (x *ControlJobResponse) GetTriggerId() int64 {
+	if x != nil {
+		return x.TriggerId
+	}
+	return 0
+}
+
+func (x *ControlJobResponse) GetRevision() int64 {
+	if x != nil {
+		return x.Revision
+	}
+	return 0
+}
+
 var File_synod_coordination_v1_job_service_proto protoreflect.FileDescriptor
 
 const file_synod_coordination_v1_job_service_proto_rawDesc = "" +
@@ -288,11 +486,29 @@ const file_synod_coordination_v1_job_service_proto_rawDesc = "" +
 	"\x04name\x18\x02 \x01(\tR\x04name\"I\n" +
 	"\x11DeleteJobResponse\x12\x18\n" +
 	"\adeleted\x18\x01 \x01(\bR\adeleted\x12\x1a\n" +
-	"\brevision\x18\x02 \x01(\x03R\brevision2\xc9\x01\n" +
+	"\brevision\x18\x02 \x01(\x03R\brevision\"\x8f\x01\n" +
+	"\x11ControlJobRequest\x12\x1c\n" +
+	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x12\n" +
+	"\x04name\x18\x02 \x01(\tR\x04name\x128\n" +
+	"\x06action\x18\x03 \x01(\x0e2 .synod.coordination.v1.JobActionR\x06action\x12\x0e\n" +
+	"\x02by\x18\x04 \x01(\tR\x02by\"i\n" +
+	"\x12ControlJobResponse\x12\x18\n" +
+	"\achanged\x18\x01 \x01(\bR\achanged\x12\x1d\n" +
+	"\n" +
+	"trigger_id\x18\x02 \x01(\x03R\ttriggerId\x12\x1a\n" +
+	"\brevision\x18\x03 \x01(\x03R\brevision*\x81\x01\n" +
+	"\tJobAction\x12\x1a\n" +
+	"\x16JOB_ACTION_UNSPECIFIED\x10\x00\x12\x16\n" +
+	"\x12JOB_ACTION_TRIGGER\x10\x01\x12\x14\n" +
+	"\x10JOB_ACTION_PAUSE\x10\x02\x12\x15\n" +
+	"\x11JOB_ACTION_RESUME\x10\x03\x12\x13\n" +
+	"\x0fJOB_ACTION_STOP\x10\x042\xac\x02\n" +
 	"\n" +
 	"JobService\x12[\n" +
 	"\bListJobs\x12&.synod.coordination.v1.ListJobsRequest\x1a'.synod.coordination.v1.ListJobsResponse\x12^\n" +
-	"\tDeleteJob\x12'.synod.coordination.v1.DeleteJobRequest\x1a(.synod.coordination.v1.DeleteJobResponseB.\n" +
+	"\tDeleteJob\x12'.synod.coordination.v1.DeleteJobRequest\x1a(.synod.coordination.v1.DeleteJobResponse\x12a\n" +
+	"\n" +
+	"ControlJob\x12(.synod.coordination.v1.ControlJobRequest\x1a).synod.coordination.v1.ControlJobResponseB.\n" +
 	"\x19dev.synod.coordination.v1B\x0fJobServiceProtoP\x01b\x06proto3"
 
 var (
@@ -307,25 +523,32 @@ func file_synod_coordination_v1_job_service_proto_rawDescGZIP() []byte {
 	return file_synod_coordination_v1_job_service_proto_rawDescData
 }
 
-var file_synod_coordination_v1_job_service_proto_msgTypes = make([]protoimpl.MessageInfo, 4)
+var file_synod_coordination_v1_job_service_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
+var file_synod_coordination_v1_job_service_proto_msgTypes = make([]protoimpl.MessageInfo, 6)
 var file_synod_coordination_v1_job_service_proto_goTypes = []any{
-	(*ListJobsRequest)(nil),   // 0: synod.coordination.v1.ListJobsRequest
-	(*ListJobsResponse)(nil),  // 1: synod.coordination.v1.ListJobsResponse
-	(*DeleteJobRequest)(nil),  // 2: synod.coordination.v1.DeleteJobRequest
-	(*DeleteJobResponse)(nil), // 3: synod.coordination.v1.DeleteJobResponse
-	(*Job)(nil),               // 4: synod.coordination.v1.Job
+	(JobAction)(0),             // 0: synod.coordination.v1.JobAction
+	(*ListJobsRequest)(nil),    // 1: synod.coordination.v1.ListJobsRequest
+	(*ListJobsResponse)(nil),   // 2: synod.coordination.v1.ListJobsResponse
+	(*DeleteJobRequest)(nil),   // 3: synod.coordination.v1.DeleteJobRequest
+	(*DeleteJobResponse)(nil),  // 4: synod.coordination.v1.DeleteJobResponse
+	(*ControlJobRequest)(nil),  // 5: synod.coordination.v1.ControlJobRequest
+	(*ControlJobResponse)(nil), // 6: synod.coordination.v1.ControlJobResponse
+	(*Job)(nil),                // 7: synod.coordination.v1.Job
 }
 var file_synod_coordination_v1_job_service_proto_depIdxs = []int32{
-	4, // 0: synod.coordination.v1.ListJobsResponse.jobs:type_name -> synod.coordination.v1.Job
-	0, // 1: synod.coordination.v1.JobService.ListJobs:input_type -> synod.coordination.v1.ListJobsRequest
-	2, // 2: synod.coordination.v1.JobService.DeleteJob:input_type -> synod.coordination.v1.DeleteJobRequest
-	1, // 3: synod.coordination.v1.JobService.ListJobs:output_type -> synod.coordination.v1.ListJobsResponse
-	3, // 4: synod.coordination.v1.JobService.DeleteJob:output_type -> synod.coordination.v1.DeleteJobResponse
-	3, // [3:5] is the sub-list for method output_type
-	1, // [1:3] is the sub-list for method input_type
-	1, // [1:1] is the sub-list for extension type_name
-	1, // [1:1] is the sub-list for extension extendee
-	0, // [0:1] is the sub-list for field type_name
+	7, // 0: synod.coordination.v1.ListJobsResponse.jobs:type_name -> synod.coordination.v1.Job
+	0, // 1: synod.coordination.v1.ControlJobRequest.action:type_name -> synod.coordination.v1.JobAction
+	1, // 2: synod.coordination.v1.JobService.ListJobs:input_type -> synod.coordination.v1.ListJobsRequest
+	3, // 3: synod.coordination.v1.JobService.DeleteJob:input_type -> synod.coordination.v1.DeleteJobRequest
+	5, // 4: synod.coordination.v1.JobService.ControlJob:input_type -> synod.coordination.v1.ControlJobRequest
+	2, // 5: synod.coordination.v1.JobService.ListJobs:output_type -> synod.coordination.v1.ListJobsResponse
+	4, // 6: synod.coordination.v1.JobService.DeleteJob:output_type -> synod.coordination.v1.DeleteJobResponse
+	6, // 7: synod.coordination.v1.JobService.ControlJob:output_type -> synod.coordination.v1.ControlJobResponse
+	5, // [5:8] is the sub-list for method output_type
+	2, // [2:5] is the sub-list for method input_type
+	2, // [2:2] is the sub-list for extension type_name
+	2, // [2:2] is the sub-list for extension extendee
+	0, // [0:2] is the sub-list for field type_name
 }
 
 func init() { file_synod_coordination_v1_job_service_proto_init() }
@@ -339,13 +562,14 @@ func file_synod_coordination_v1_job_service_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_synod_coordination_v1_job_service_proto_rawDesc), len(file_synod_coordination_v1_job_service_proto_rawDesc)),
-			NumEnums:      0,
-			NumMessages:   4,
+			NumEnums:      1,
+			NumMessages:   6,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
 		GoTypes:           file_synod_coordination_v1_job_service_proto_goTypes,
 		DependencyIndexes: file_synod_coordination_v1_job_service_proto_depIdxs,
+		EnumInfos:         file_synod_coordination_v1_job_service_proto_enumTypes,
 		MessageInfos:      file_synod_coordination_v1_job_service_proto_msgTypes,
 	}.Build()
 	File_synod_coordination_v1_job_service_proto = out.File

@@ -19,15 +19,16 @@ import (
 const _ = grpc.SupportPackageIsVersion9
 
 const (
-	JobService_ListJobs_FullMethodName  = "/synod.coordination.v1.JobService/ListJobs"
-	JobService_DeleteJob_FullMethodName = "/synod.coordination.v1.JobService/DeleteJob"
+	JobService_ListJobs_FullMethodName   = "/synod.coordination.v1.JobService/ListJobs"
+	JobService_DeleteJob_FullMethodName  = "/synod.coordination.v1.JobService/DeleteJob"
+	JobService_ControlJob_FullMethodName = "/synod.coordination.v1.JobService/ControlJob"
 )
 
 // JobServiceClient is the client API for JobService service.
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// Shows and deletes jobs. Clients create and run them with HoldService. A sidecar before release 0.4.0 answers
+// Shows, controls and deletes jobs. Clients create and run them with HoldService. A sidecar before release 0.4.0 answers
 // UNIMPLEMENTED.
 type JobServiceClient interface {
 	// Lists jobs, sorted by name. To read one job, use its name as the prefix and 1 as the page size, and compare the
@@ -37,6 +38,9 @@ type JobServiceClient interface {
 	// it again. Planned times that have started do not start again, unless the state was AHEAD or INVALID, or the latest
 	// time was more than five minutes older than catch_up. Then a longer catch_up or a slow clock can repeat that time.
 	DeleteJob(ctx context.Context, in *DeleteJobRequest, opts ...grpc.CallOption) (*DeleteJobResponse, error)
+	// Triggers, pauses, resumes or stops a job. It returns when the request is stored, and the clients of the job notice
+	// it about a second later. A sidecar before release 0.5.0 answers UNIMPLEMENTED.
+	ControlJob(ctx context.Context, in *ControlJobRequest, opts ...grpc.CallOption) (*ControlJobResponse, error)
 }
 
 type jobServiceClient struct {
@@ -67,11 +71,21 @@ func (c *jobServiceClient) DeleteJob(ctx context.Context, in *DeleteJobRequest, 
 	return out, nil
 }
 
+func (c *jobServiceClient) ControlJob(ctx context.Context, in *ControlJobRequest, opts ...grpc.CallOption) (*ControlJobResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ControlJobResponse)
+	err := c.cc.Invoke(ctx, JobService_ControlJob_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // JobServiceServer is the server API for JobService service.
 // All implementations must embed UnimplementedJobServiceServer
 // for forward compatibility.
 //
-// Shows and deletes jobs. Clients create and run them with HoldService. A sidecar before release 0.4.0 answers
+// Shows, controls and deletes jobs. Clients create and run them with HoldService. A sidecar before release 0.4.0 answers
 // UNIMPLEMENTED.
 type JobServiceServer interface {
 	// Lists jobs, sorted by name. To read one job, use its name as the prefix and 1 as the page size, and compare the
@@ -81,6 +95,9 @@ type JobServiceServer interface {
 	// it again. Planned times that have started do not start again, unless the state was AHEAD or INVALID, or the latest
 	// time was more than five minutes older than catch_up. Then a longer catch_up or a slow clock can repeat that time.
 	DeleteJob(context.Context, *DeleteJobRequest) (*DeleteJobResponse, error)
+	// Triggers, pauses, resumes or stops a job. It returns when the request is stored, and the clients of the job notice
+	// it about a second later. A sidecar before release 0.5.0 answers UNIMPLEMENTED.
+	ControlJob(context.Context, *ControlJobRequest) (*ControlJobResponse, error)
 	mustEmbedUnimplementedJobServiceServer()
 }
 
@@ -96,6 +113,9 @@ func (UnimplementedJobServiceServer) ListJobs(context.Context, *ListJobsRequest)
 }
 func (UnimplementedJobServiceServer) DeleteJob(context.Context, *DeleteJobRequest) (*DeleteJobResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method DeleteJob not implemented")
+}
+func (UnimplementedJobServiceServer) ControlJob(context.Context, *ControlJobRequest) (*ControlJobResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method ControlJob not implemented")
 }
 func (UnimplementedJobServiceServer) mustEmbedUnimplementedJobServiceServer() {}
 func (UnimplementedJobServiceServer) testEmbeddedByValue()                    {}
@@ -154,6 +174,24 @@ func _JobService_DeleteJob_Handler(srv interface{}, ctx context.Context, dec fun
 	return interceptor(ctx, in, info, handler)
 }
 
+func _JobService_ControlJob_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ControlJobRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(JobServiceServer).ControlJob(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: JobService_ControlJob_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(JobServiceServer).ControlJob(ctx, req.(*ControlJobRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // JobService_ServiceDesc is the grpc.ServiceDesc for JobService service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -168,6 +206,10 @@ var JobService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "DeleteJob",
 			Handler:    _JobService_DeleteJob_Handler,
+		},
+		{
+			MethodName: "ControlJob",
+			Handler:    _JobService_ControlJob_Handler,
 		},
 	},
 	Streams:  []grpc.StreamDesc{},

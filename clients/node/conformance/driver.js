@@ -97,14 +97,14 @@ const commands = {
     emit(id, "done", { ran });
   },
   job: (id, client, name) =>
-    clients.get(client).runJob(name, "@every 2s", {}, async (run) => {
+    clients.get(client).runJob(name, "@every 2s", { timeLimitMs: 3000, retries: 1 }, async (run) => {
       const [token, planned] = [Number(run.token), run.planned / 1000];
-      emit(id, "granted", { token, planned });
-      await sleep(300, undefined, { signal: run.signal });
+      emit(id, "granted", { token, planned, attempt: run.attempt, triggered: run.triggered });
+      await sleep(run.triggered && run.attempt === 1 ? 600_000 : 300, undefined, { signal: run.signal });
       const before = micros();
       run.ensureHeld();
       emit(id, "held", { token, micros: before });
-      if (planned % 10 === 0) throw new Error("the work has failed");
+      if (planned % 10 === 0 && run.attempt === 1) throw new Error("the work has failed");
     }),
   async crowd(id, client, name, count) {
     let served = 0;

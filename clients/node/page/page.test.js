@@ -54,7 +54,7 @@ test("a job shows its next time and its runs, and comes first if it has failed",
   await cron.runDue("backup", RARELY, {}, () => shows("#jobs tr", /^shop\/backup@every.*in \d+ .*runningcron-1–$/));
   await assert.rejects(cron.runDue("report", RARELY, {}, () => Promise.reject(new Error("no paper"))), /no paper/);
 
-  await shows("#jobs tr:first-child", /^shop\/report failed.*failedcron-1\d+ (ms|s)$/);
+  await shows("#jobs tr:first-child", /^shop\/report failed.*Error: no paper.*failedcron-1\d+ (ms|s)$/);
   await shows("#jobs tr:last-child", /^shop\/backup@every.*succeededcron-1\d+ (ms|s|min)$/);
   await shows("#handovers li:first-child", "orders/42");
 });
@@ -62,7 +62,10 @@ test("a job shows its next time and its runs, and comes first if it has failed",
 test("markup in the name of a client stays text", async () => {
   const hostile = client(`${MARKUP}\u202e`);
   await hostile.lock("markup");
-  await hostile.runDue("markup-job", RARELY, {}, () => {});
+  await assert.rejects(hostile.runDue("markup-job", RARELY, {}, () => Promise.reject(MARKUP)));
+  const body = JSON.stringify({ namespace: "shop", name: "markup-job", action: "JOB_ACTION_PAUSE", by: "<b>ann</b>" });
+  assert.ok((await fetch(`http://${sidecar.httpEndpoint}/v1/JobService/ControlJob`, { method: "POST", body })).ok);
+  await shows("#jobs tr", `paused by <b>ann</b>${MARKUP}`);
 
   for (const id of ["jobs", "locks", "sessions", "handovers"]) await shows(`#${id}`, `${MARKUP}\ufffd`);
   assert.equal(await page.locator("main img, main b").count(), 0);

@@ -64,6 +64,11 @@ try {
   const shop = [0, 1, 2].map((index) => client(`checkout-${index}`));
   const billing = [0, 1].map((index) => client(`invoicer-${index}`));
   await billing[1].runDue("report", "0 3 * * *", { zone: "Europe/Berlin", catchUpMs: 86_400_000 }, () => sleep(1400));
+  const exported = billing[0].runDue("export-ledger", "@monthly", { catchUpMs: 31 * 86_400_000 }, () =>
+    Promise.reject(new Error("the archive is read-only")));
+  await exported.catch(() => {});
+  await fetch(`http://${process.env.SYNOD_HTTP_ENDPOINT ?? "127.0.0.1:7404"}/v1/JobService/ControlJob`, {
+    method: "POST", body: JSON.stringify({ name: "export-ledger", action: "JOB_ACTION_PAUSE", by: "ann" }) });
   for (const each of shop) each.runJob("sync-stock", "@every 2s", {}, () => sleep(200 + Math.random() * 300));
   const order = await shop[2].lock("orders/1042");
   const leader = await billing[1].lead("scheduler");

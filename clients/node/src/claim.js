@@ -14,7 +14,11 @@ export class Claim {
   id = 0;
   token = 0n;
   /** What the grant of a job says. */
-  grant = { planned: "", attempt: 0 };
+  grant = { planned: "", attempt: 0, triggered: false };
+  /** The error of the work of a job. */
+  failure = "";
+  /** How long the run of a job may continue when its client is closed. */
+  finishWithinMs = 0;
   /**
    * What the drop of a job says.
    * @type {"NOT_STARTED" | "LOST" | "SUCCEEDED" | "FAILED"}

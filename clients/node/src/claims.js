@@ -52,6 +52,8 @@ export class Claims {
   /** @type {Promise<void> | undefined} */
   #closing;
   closed = false;
+  /** It takes no further run of a job. */
+  stopping = false;
   /** @type {Set<() => void>} */
   onClose = new Set();
 
@@ -76,7 +78,7 @@ export class Claims {
 
   /** @param {Claim} claim */
   add(claim) {
-    if (this.closed) throw closed();
+    if (this.closed || (this.stopping && claim.isJob)) throw closed();
     if (this.#waits.size >= CALLS_MAX) return this.#end(claim, tooManyCalls());
     this.#waits.set(claim, undefined);
     const queue = this.#queues.get(queueOf(claim)) ?? new Turns(WAITS_PER_NAME, (next) => this.#unsent.add(next));
@@ -122,15 +124,25 @@ export class Claims {
 
   async close() {
     const inside = enclosingBlocks().some(({ claim }) => claim.session && this.#sessions.has(claim.session));
-    if (!this.closed) {
-      this.closed = true;
-      this.#closing = this.#close();
+    if (!this.stopping) {
+      this.stopping = true;
+      const mayFinish = this.#granted().some((claim) => claim.finishWithinMs);
+      this.#closing = mayFinish ? this.#finishRuns().then(() => this.#close()) : this.#close();
     }
     await undefined; // a listener of a signal may call this before #closing is set
     if (!inside) await this.#closing;
   }
 
+  /** Ends the waits for runs, and signals each current run when its time to finish has passed. */
+  async #finishRuns() {
+    for (const claim of [...this.#waits.keys()]) if (claim.isJob) this.#end(claim, closed());
+    const finish = (/** @type {Claim} */ run) =>
+      atMost(run.finishWithinMs, run.freed.fired).then(() => run.end(closed()));
+    await Promise.all(this.#granted().filter((claim) => claim.isJob).map(finish));
+  }
+
   async #close() {
+    this.closed = true;
     this.#reconnection?.clear();
     const runs = this.#sent().filter((claim) => claim.isJob);
     for (const claim of [...this.#waits.keys()]) this.#end(claim, closed());
@@ -238,6 +250,9 @@ export class Claims {
     if (error.reason === "LOCK_WAIT_TIMEOUT") return this.cancel(claim, notGranted(claim.name, claim.waitMs));
     const late = error.unavailable && performance.now() >= claim.waitsUntil;
     if (late || !isPassing(error)) return this.cancel(claim, error);
+    if (claim.isJob && !error.unavailable && isTemporary(error) && this.#waits.get(claim)?.reason !== error.reason) {
+      this.settings.log(`The job "${claim.name}" does not run, and keeps trying. ${error.message}`);
+    }
     this.#waits.set(claim, error);
     this.#postponed.add(claim);
   }

@@ -6,7 +6,7 @@ import { Claim } from "./claim.js";
 import { Claims } from "./claims.js";
 import { check, closed, isTemporary } from "./errors.js";
 import { Hold } from "./hold.js";
-import { perform, runAll } from "./job.js";
+import { finishAtTermination, perform, runAll } from "./job.js";
 import { duration } from "./session.js";
 import { RETRY_MS, Sidecar } from "./sidecar.js";
 import { checkWait } from "./waiting.js";
@@ -41,6 +41,9 @@ const DUE_WAIT_MS = 2000;
  * @property {string} [zone] the time zone of the schedule, such as Europe/Berlin; default UTC
  * @property {number} [catchUpMs] how late a run may start; default one hour, or the length of an interval
  * @property {number} [attempts] how often a planned time may start if its runs are lost; default 1
+ * @property {number} [retries] how often a failed run is repeated, after growing delays; default 0
+ * @property {number} [timeLimitMs] after this time, the signal of a run aborts, and the run has failed
+ * @property {number} [finishWithinMs] how long a run may continue after `close()` or an unhandled SIGTERM; default 0
  * @property {AbortSignal} [signal] ends the wait for a run; a run that has started continues
  */
 /**
@@ -76,6 +79,7 @@ export class Client {
       // Later, so that a logger that throws cannot keep a signal from other holds.
       log: (message) => void Promise.resolve(message).then(log).catch(console.error),
     });
+    this.#claims.onClose.add(() => this.#watches.forEach((watch) => watch.abort()));
   }
 
   /**
@@ -139,6 +143,7 @@ export class Client {
    */
   async runJob(name, schedule, options, work) {
     checkWork(work);
+    if (options?.finishWithinMs) finishAtTermination(this.#claims);
     const runOnce = (/** @type {Claim} */ claim) => this.#acquire(claim, options?.signal).then(() => perform(claim, work));
     await runAll(this.#claims, () => newRun(name, schedule, options), runOnce, options?.signal);
   }
@@ -154,6 +159,7 @@ export class Client {
   async runDue(name, schedule, options, work) {
     checkWork(work);
     const claim = newRun(name, schedule, options, DUE_WAIT_MS);
+    if (claim.finishWithinMs) finishAtTermination(this.#claims);
     try {
       await this.#acquire(claim, options?.signal);
     } catch (error) {
@@ -245,10 +251,10 @@ export class Client {
 
   /**
    * Aborts the signals of all holds, and ends waits, candidates and watches. A hold with a running callback is released
-   * when that ends, or after one TTL; the others at once. Inside such a callback, this resolves without waiting.
+   * when that ends, or after one TTL; the others at once. Inside such a callback, this resolves without waiting. Before
+   * all that, runs get their `finishWithinMs`, during which the client still works.
    */
   close() {
-    for (const watch of this.#watches) watch.abort();
     return this.#claims.close();
   }
 
@@ -369,16 +375,23 @@ function newCampaign(name, value, waitMs) {
  * @param {JobOptions} [options]
  * @param {number} [waitMs]
  */
-function newRun(name, schedule, { zone = "", catchUpMs, attempts = 1 } = {}, waitMs) {
+function newRun(name, schedule, options = {}, waitMs) {
+  const { zone = "", catchUpMs, attempts = 1, timeLimitMs, retries = 0, finishWithinMs = 0 } = options;
   for (const [field, text] of Object.entries({ schedule, zone })) {
     const short = typeof text === "string" && Buffer.byteLength(text) <= SCHEDULE_BYTES_MAX;
     check(short, `${field} is "${String(text).slice(0, 80)}"; use a string of at most 1024 characters`);
   }
   check(Number.isInteger(attempts) && attempts >= 1 && attempts <= 100, `attempts is ${attempts}; allowed: 1 to 100`);
-  const allowed = catchUpMs === undefined || (typeof catchUpMs === "number" && catchUpMs >= 0 && catchUpMs <= 1e12);
-  check(allowed, `catchUpMs is ${catchUpMs}; use a number of milliseconds, or leave it out for the default`);
-  const catchUp = catchUpMs === undefined ? undefined : duration(catchUpMs);
-  return newClaim(name, { job: { name, schedule, zone, catchUp, attempts } }, waitMs);
+  check(Number.isInteger(retries) && retries >= 0 && retries <= 20, `retries is ${retries}; allowed: 0 to 20`);
+  const canFinish = typeof finishWithinMs === "number" && finishWithinMs >= 0 && finishWithinMs <= 86_400_000;
+  check(canFinish, `finishWithinMs is ${finishWithinMs}; allowed: 0 to 86400000`);
+  const [catchUp, timeLimit] = Object.entries({ catchUpMs, timeLimitMs }).map(([field, ms]) => {
+    const allowed = ms === undefined || (typeof ms === "number" && ms >= 0 && ms <= 1e12);
+    check(allowed, `${field} is ${ms}; use a number of milliseconds, or leave it out for the default`);
+    return ms === undefined ? undefined : duration(ms);
+  });
+  const job = { name, schedule, zone, catchUp, attempts, timeLimit, retries: retries || undefined };
+  return Object.assign(newClaim(name, { job }, waitMs), { finishWithinMs });
 }
 
 /** @param {Conditions} conditions */

@@ -40,6 +40,7 @@ export class Session {
   /** Counted in pings, so that a blocked event loop is not mistaken for a silent sidecar. */
   #silentMs = 0;
   #hasJobs = false;
+  #hasJobControl = false;
   #closing = false;
   #guaranteed = false;
   /** @type {SynodError | undefined} */
@@ -88,20 +89,26 @@ export class Session {
   /** @param {Claim} claim */
   ask(claim) {
     check(this.#hasJobs || !claim.isJob, "The sidecar is too old for jobs. Upgrade it to 0.4.0 or later.", "UNIMPLEMENTED");
+    const { timeLimit, retries } = Reflect.get(claim.request, "job") ?? {};
+    const tooOld = "The sidecar is too old for timeLimitMs and retries. Upgrade it to 0.5.0 or later.";
+    check(this.#hasJobControl || !(timeLimit || retries), tooOld, "UNIMPLEMENTED");
+    const jobControl = (claim.isJob && this.#hasJobControl) || undefined;
     const bearerToken = this.#sidecar.token();
     const leftMs = Math.max(0, claim.waitsUntil - performance.now());
     const wait = leftMs === Infinity ? undefined : duration(leftMs);
     claim.session = this;
     claim.id = ++this.#lastId;
     this.claims.set(claim.id, claim);
-    this.#send({ hold: { id: claim.id, ...claim.request, wait, bearerToken } });
+    this.#send({ hold: { id: claim.id, ...claim.request, wait, bearerToken, jobControl } });
     if (!--this.#credit) this.#ping();
   }
 
   /** @param {Claim} claim */
   drop(claim) {
     const outcome = claim.isJob ? `JOB_OUTCOME_${claim.outcome}` : undefined;
-    if (!claim.revoked) this.#send({ drop: { id: claim.id, outcome } });
+    const graceful = claim.outcome === "LOST" && claim.error?.reason === "CLIENT_CLOSED";
+    const report = claim.isJob && this.#hasJobControl ? { error: claim.failure, graceful } : {};
+    if (!claim.revoked) this.#send({ drop: { id: claim.id, outcome, ...report } });
     // The grant of a job may be on its way, so its drop is always awaited.
     const awaited = claim.isJob ? !this.#failure : claim.granted && this.#guaranteed;
     if (!awaited || claim.revoked) return this.#forget(claim);
@@ -170,15 +177,16 @@ export class Session {
   }
 
   /** @param {any} message */
-  #receive({ opened, pong, granted, ended }) {
+  #receive({ opened, pong, granted, ended, stop, warning }) {
     if (this.#failure) return;
     this.#silentMs = 0;
     this.leftMs(); // first, so that a late pong cannot revive a hold
-    const known = this.claims.get(Number((granted ?? ended)?.id));
+    const known = this.claims.get(Number((granted ?? ended ?? stop)?.id));
     if (opened) {
       this.opened = true;
       this.number = opened.sessionNumber;
       this.#hasJobs = opened.jobs ?? false;
+      this.#hasJobControl = opened.jobControl ?? false;
       this.#key = opened.sessionId ?? "0";
       this.#listener.ready();
     } else if (pong) {
@@ -192,6 +200,12 @@ export class Session {
       known.token = BigInt(granted.fencingToken);
       known.grant = granted;
       this.#handOut(known);
+    } else if (stop && known && !known.ended) {
+      const error = new SynodError(`The run must end: ${stop.message}.`, stop.reason);
+      if (known.granted) this.#lose(known, error);
+      else this.#listener.refused(known, error);
+    } else if (warning) {
+      this.#log(warning.message);
     } else if (ended && known?.dropped) {
       if (known.isJob && known.granted && ended.reason !== "DROPPED") {
         this.#log(`The outcome of a run of the job "${known.name}" was not recorded. ${ended.message}`);

@@ -5,7 +5,7 @@ import { createInterface } from "node:readline";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Client, LockLost } from "@synod/client";
-import { call, listen, logged, PATIENCE_MS, synod, until } from "./fixture.js";
+import { call, listen, logged, PATIENCE_MS, run as runProgram, synod, until } from "./fixture.js";
 
 /** Its last time is due for a new job, and the next one is almost never during a test. */
 const YEARLY = "@every 8760h";
@@ -113,3 +113,47 @@ for (const [outcome, stop] of [
     await Promise.all([closing, ran]);
   });
 }
+
+const lastRun = async () => (await call("JobService/ListJobs", {})).jobs[0].runs[0];
+
+test("a sidecar without job control gets no retries", async (t) => {
+  const { client, requests } = await startScript(t);
+  await assert.rejects(client.runJob("report", "@daily", { retries: 1 }, assert.fail), /0\.5\.0/);
+  await client.close();
+  assert.deepEqual(requests, []);
+});
+
+test("a job outlasts the limit of the sidecar and any thrown value, and logs both", async (t) => {
+  const { client, hold, grant, end, confirm } = await startScript(t);
+  const job = client.runJob("report", "@daily", {}, () => Promise.reject(Object.create(null)));
+  for (let i = 0; i < 2; i++) end(await hold(), "OVERLOADED", "RESOURCE_EXHAUSTED");
+  await confirm(grant(await hold()), "FAILED");
+  const waiting = await hold();
+  await Promise.all([client.close(), confirm(waiting, "NOT_STARTED"), job]);
+  assert.match(logged.join("\n"), /^The job "report" does not run.*\nA run of the job "report" has failed.*$/);
+});
+
+test("the first line of an error is recorded", async () => {
+  await assert.rejects(synod.runDue("report", YEARLY, {}, () => Promise.reject(new Error("no \ud800 paper\nline 2"))));
+  assert.equal((await lastRun()).error, "Error: no \ufffd paper");
+});
+
+test("a run that does not finish in time is a graceful stop", async () => {
+  await assert.rejects(synod.runDue("report", YEARLY, { finishWithinMs: 50 }, async (run) => {
+    await synod.close();
+    await sleep(PATIENCE_MS, undefined, { signal: run.signal });
+  }), LockLost);
+  assert.equal((await lastRun()).error, "its process was asked to stop");
+});
+
+test("a run finishes after SIGTERM, with a client that still works", async () => {
+  await assert.rejects(runProgram("module", `
+    import { Client } from "@synod/client";
+    const synod = new Client();
+    await synod.runDue("report", "${YEARLY}", { finishWithinMs: 600_000 }, async (run) => {
+      process.kill(process.pid, "SIGTERM");
+      while (await synod.runDue("other", "${YEARLY}", {}, () => {}).then(() => true, () => false));
+      await synod.put("done", "yes", { whileHeld: run });
+    });`), { code: 143 });
+  assert.equal((await call("JobService/ListJobs", { prefix: "report" })).jobs[0].runs[0].outcome, "JOB_OUTCOME_SUCCEEDED");
+});

@@ -128,12 +128,12 @@ class Block:
 
 def tick(id: str, run: Run) -> None:
     planned = int(run.planned.timestamp())
-    emit(id, "granted", token=run.token, planned=planned)
-    run.lost.wait(0.3)
+    emit(id, "granted", token=run.token, planned=planned, attempt=run.attempt, triggered=run.triggered)
+    run.lost.wait(600 if run.triggered and run.attempt == 1 else 0.3)
     before = micros()
     run.ensure_held()
     emit(id, "held", token=run.token, micros=before)
-    if planned % 10 == 0:
+    if planned % 10 == 0 and run.attempt == 1:
         raise ValueError("the work has failed")
 
 
@@ -265,7 +265,8 @@ def obey(verb, id, *words):
         case "first", (client, name):
             in_thread(id, lambda: first(clients[client], name))
         case "job", (client, name):
-            in_thread(id, lambda: clients[client].run_job(name, "@every 2s", lambda run: tick(id, run)))
+            run_job = clients[client].run_job
+            in_thread(id, lambda: run_job(name, "@every 2s", lambda run: tick(id, run), time_limit=3, retries=1))
         case "crowd", (client, name, count):
             tasks[id] = asyncio.create_task(crowd(id, clients[client], name, int(count)))
         case "puts", (client, key, count):

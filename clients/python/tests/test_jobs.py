@@ -4,6 +4,7 @@ import asyncio
 import json
 import queue
 import socket
+import subprocess
 import threading
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
@@ -219,3 +220,66 @@ def test_a_loss_cancels_the_work_and_the_job_continues(script, threads):
     script.end(id, "BROKEN", "FAILED_PRECONDITION")
     script.confirm(script.grant(script.hold(), 2), "SUCCEEDED")
     job.result(PATIENCE)
+
+
+def last_run(synod):
+    return synod._call("JobService/ListJobs", {})["jobs"][0]["runs"][0]
+
+
+def test_a_sidecar_without_job_control_gets_no_retries(script, threads):
+    with pytest.raises(SynodError, match=r"0\.5\.0"):
+        script.client.run_job("report", "@daily", print, retries=1)
+    assert script.requests.empty()
+
+
+def test_a_job_over_the_limit_of_the_sidecar_is_logged_once(script, threads, caplog):
+    threads.submit(script.client.run_job, "report", "@daily", print)
+    for _ in range(2):
+        script.end(script.hold(), "OVERLOADED", "RESOURCE_EXHAUSTED")
+    waiting = script.hold()
+    threads.submit(script.client.close)
+    script.confirm(waiting, "NOT_STARTED")
+    assert caplog.text.count("'report' does not run") == 1
+
+
+def test_any_error_of_the_work_is_recorded(synod):
+    def work(run):
+        raise ValueError("no \udc80 paper\nat line 2")
+
+    with pytest.raises(ValueError, match="paper"):
+        synod.run_due("report", YEARLY, work)
+    assert last_run(synod)["error"] == "ValueError: no ? paper"
+
+
+@pytest.mark.parametrize("ending", ["", "synod.close()", "os.kill(os.getpid(), signal.SIGTERM); time.sleep(600)"])
+def test_a_run_finishes_however_its_process_is_asked_to_stop(synod, ending):
+    with suppress(subprocess.CalledProcessError):  # the status after SIGTERM
+        run(f"""
+import os, signal, threading, time
+from synod_client import Client
+synod, begun = Client(), threading.Event()
+@synod.job("report", "@every 2s", finish_within=600)
+def report(run):
+    begun.set()
+    while not synod._session().stopping:
+        time.sleep(0.01)
+    synod.put("done", "yes", while_held=run)
+begun.wait()
+{ending}
+""")
+    assert last_run(synod)["outcome"] == "JOB_OUTCOME_SUCCEEDED"
+
+
+def test_a_normal_exit_signals_a_run_as_a_graceful_stop(synod):
+    run("""
+import threading
+from synod_client import Client
+synod, begun = Client(), threading.Event()
+@synod.job("report", "@every 2s")
+def report(run):
+    begun.set()
+    run.lost.wait()
+    run.ensure_held()
+begun.wait()
+""")
+    assert last_run(synod)["error"] == "its process was asked to stop"

@@ -19,6 +19,7 @@ spec:
         app: report
         synod.dev/inject: shared
     spec:
+      terminationGracePeriodSeconds: 90 # longer than --finish-within, so that a rollout lets a run end
       securityContext:
         runAsNonRoot: true
         seccompProfile:
@@ -26,7 +27,7 @@ spec:
       containers:
         - name: app
           image: synod/sidecar:0.5.0-SNAPSHOT # replace this by the image of your application, with synodctl
-          command: [synodctl, job, run, billing/report, --schedule, "@every 5s", --]
+          command: [synodctl, job, run, billing/report, --schedule, "@every 5s", --finish-within, 1m, --]
           args: [synodctl, kv, put, billing/reported, "yes"]
           resources:
             requests:

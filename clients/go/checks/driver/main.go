@@ -158,21 +158,26 @@ func first(c *synod.Client, id, name string) {
 
 func job(c *synod.Client, id, name string) {
 	report(id, c.RunJob(context.Background(), name, "@every 2s", func(ctx context.Context, r *synod.Run) error {
-		emit("granted", id, fields{"token": r.Token(), "planned": r.Planned().Unix()})
+		emit("granted", id, fields{"token": r.Token(), "planned": r.Planned().Unix(),
+			"attempt": r.Attempt(), "triggered": r.Triggered()})
+		lasting := 300 * time.Millisecond
+		if r.Triggered() && r.Attempt() == 1 {
+			lasting = 10 * time.Minute
+		}
 		select {
 		case <-ctx.Done():
-		case <-time.After(300 * time.Millisecond):
+		case <-time.After(lasting):
 		}
 		before := micros()
 		if err := r.EnsureHeld(); err != nil {
 			return err
 		}
 		emit("held", id, fields{"token": r.Token(), "micros": before})
-		if r.Planned().Unix()%10 == 0 {
+		if r.Planned().Unix()%10 == 0 && r.Attempt() == 1 {
 			return errors.New("the work has failed")
 		}
 		return nil
-	}), nil)
+	}, synod.TimeLimit(3*time.Second), synod.Retries(1)), nil)
 }
 
 // atOnce makes simultaneous calls, and reports the first error.

@@ -3,6 +3,7 @@
 import hashlib
 import math
 import re
+from typing import NamedTuple
 
 from ._errors import InvalidArgument
 from ._sidecar import Message, encode
@@ -12,6 +13,13 @@ _CANDIDATE_BYTES_MAX = 4096
 _SCHEDULE_BYTES_MAX = 1024
 _WAIT_SECONDS_MAX = 1e9
 _NOT_ALLOWED = re.compile(r"[^A-Za-z0-9._/-]")
+
+
+class JobRequest(NamedTuple):
+    """The message for the sidecar, and the setting that only the client uses."""
+
+    message: Message
+    finish_within: float
 
 
 def escape(text: str) -> str:
@@ -56,14 +64,29 @@ def election_request(name: str, value: bytes | str) -> Message:
     return {"election": checked_name(name), "value": encode(data)}
 
 
-def job_request(name: str, schedule: str, zone: str, catch_up: float | None, attempts: int) -> Message:
+def job_request(
+    name: str,
+    schedule: str,
+    zone: str,
+    catch_up: float | None,
+    attempts: int,
+    time_limit: float | None,
+    retries: int,
+    finish_within: float,
+) -> JobRequest:
     for field, text in (("schedule", schedule), ("zone", zone)):
         short = isinstance(text, str) and len(text.encode()) <= _SCHEDULE_BYTES_MAX
         require(short, f"{field} is {text!r:.80}; use a string of at most 1024 characters")
     require(type(attempts) is int and 1 <= attempts <= 100, f"attempts is {attempts!r}; allowed: 1 to 100")
+    require(type(retries) is int and 0 <= retries <= 20, f"retries is {retries!r}; allowed: 0 to 20")
+    allowed = isinstance(finish_within, int | float) and 0 <= finish_within <= 86400
+    require(allowed, f"finish_within is {finish_within!r}; allowed: 0 to 86400 seconds")
     job: Message = {"name": checked_name(name), "schedule": schedule, "zone": zone, "attempts": attempts}
-    if catch_up is not None:
-        allowed = isinstance(catch_up, int | float) and 0 <= catch_up <= _WAIT_SECONDS_MAX
-        require(allowed, f"catch_up is {catch_up!r}; use seconds, or None for the default")
-        job["catchUp"] = f"{catch_up:.3f}s"
-    return {"job": job}
+    for field, key, seconds in (("catch_up", "catchUp", catch_up), ("time_limit", "timeLimit", time_limit)):
+        if seconds is not None:
+            allowed = isinstance(seconds, int | float) and 0 <= seconds <= _WAIT_SECONDS_MAX
+            require(allowed, f"{field} is {seconds!r}; use seconds, or None for the default")
+            job[key] = f"{seconds:.3f}s"
+    if retries:
+        job["retries"] = retries
+    return JobRequest({"job": job}, finish_within)

@@ -40,7 +40,10 @@ class Claim:
         self.block: Block | None = None
         self.hold: Callable[[], object] = lambda: None  # a weak reference
         self.released = False
-        self.outcome = NOT_STARTED  # of a job
+        self.outcome = NOT_STARTED  # of a job, like the next three
+        self.failure = ""
+        self.cancelled = False
+        self.finish_within = 0.0
         # A block of a candidate has a claim that is a part of the leadership, and that the sidecar does not know.
         self.whole: Claim | None = None
         self.parts: set[Claim] = set()
@@ -49,7 +52,7 @@ class Claim:
         self.grant: Message = {}
         self.guarantee: Guarantee | None = None
         self.refusal: SynodError | None = None
-        self.reported = self.dropped = False
+        self.reported = self.reported_busy = self.dropped = False
         self.freed = False  # the sidecar confirmed the end, or is not expected to
 
     @property
@@ -72,6 +75,11 @@ class Claim:
     def running(self) -> bool:
         """Whether its block has the grant, and has not ended."""
         return bool(self.block and self.granted and not self.released and self.block.statement())
+
+    def report(self) -> Message:
+        """The fields of a drop that need a sidecar with job control."""
+        closed = getattr(self.error, "reason", "") == "CLIENT_CLOSED"
+        return {"error": self.failure, "graceful": self.outcome == LOST and (self.cancelled or closed)}
 
     def end(self, error: SynodError | None) -> None:
         """Ends the wait, or signals the work. It gives nothing away."""

@@ -91,13 +91,22 @@ class Client(ProcessBound):
         return Campaign(self._session, name, election_request(name, value)).start()
 
     def job(
-        self, name: str, schedule: str, *, zone: str = "", catch_up: float | None = None, attempts: int = 1
+        self,
+        name: str,
+        schedule: str,
+        *,
+        zone: str = "",
+        catch_up: float | None = None,
+        attempts: int = 1,
+        time_limit: float | None = None,
+        retries: int = 0,
+        finish_within: float = 0,
     ) -> Callable[[Function], Function]:
         """Returns a decorator that starts `run_job()` for a `def` on a background thread, until the client is closed.
 
         It raises if the sidecar refuses the job. Without a sidecar it returns, and later refusals are logged.
         """
-        request = job_request(name, schedule, zone, catch_up, attempts)
+        request = job_request(name, schedule, zone, catch_up, attempts, time_limit, retries, finish_within)
 
         def start(work: Function) -> Function:
             Job(self._session, request, work).start()
@@ -114,16 +123,22 @@ class Client(ProcessBound):
         zone: str = "",
         catch_up: float | None = None,
         attempts: int = 1,
+        time_limit: float | None = None,
+        retries: int = 0,
+        finish_within: float = 0,
     ) -> None:
         """Calls `work` for each run that this client gets, until it is closed. Each planned time starts at most once.
 
         `schedule` has the five fields of a CronJob in the time `zone` (UTC), or is a word such as "@daily" or
-        "@every 5m". A run starts at most `catch_up` seconds late. A lost run may start `attempts` times.
+        "@every 5m". A run starts at most `catch_up` seconds late. A lost run may start `attempts` times, and a
+        failed one is repeated `retries` times. After `time_limit` seconds, a run gets its signal and has failed. At
+        `close()`, at exit and at an unhandled SIGTERM, a run may continue for `finish_within` seconds.
 
         A run has succeeded if `work` returns, and failed if it raises, which is logged. If it raises after `run.lost`,
         the run is lost. This call raises if the job is invalid or not allowed, or if the sidecar is too old.
         """
-        Job(self._session, job_request(name, schedule, zone, catch_up, attempts), work).run_all()
+        request = job_request(name, schedule, zone, catch_up, attempts, time_limit, retries, finish_within)
+        Job(self._session, request, work).run_all()
 
     def run_due(
         self,
@@ -134,12 +149,15 @@ class Client(ProcessBound):
         zone: str = "",
         catch_up: float | None = None,
         attempts: int = 1,
+        time_limit: float | None = None,
+        finish_within: float = 0,
     ) -> bool:
         """Calls `work` if this client gets a run within 2 s, and returns whether it did. It raises as a block does.
 
         It is for applications that have their own scheduler. The arguments are those of `run_job()`.
         """
-        return Job(self._session, job_request(name, schedule, zone, catch_up, attempts), work).run_due()
+        request = job_request(name, schedule, zone, catch_up, attempts, time_limit, 0, finish_within)
+        return Job(self._session, request, work).run_due()
 
     def leader(self, name: str) -> Leader | None:
         """Returns the leader of an election, or None if it has no candidate."""
@@ -200,7 +218,8 @@ class Client(ProcessBound):
         """Signals all work, waits at most one TTL for running blocks, and frees all holds. Ends candidates and watches.
 
         It does not wait for blocks in a block, on the event loop of a block, or in a signal handler. Each of their
-        locks is then freed when its block ends.
+        locks is then freed when its block ends. Before all that, runs get their `finish_within`, during which the
+        client still works.
         """
         for changes, seconds_left in self._session().close(blocking=True):
             changes.wait(seconds_left)
@@ -219,9 +238,13 @@ class Client(ProcessBound):
         zone: str = "",
         catch_up: float | None = None,
         attempts: int = 1,
+        time_limit: float | None = None,
+        retries: int = 0,
+        finish_within: float = 0,
     ) -> None:
         """Like `run_job()`. A loss cancels the work. Cancelling the task ends the job, and a current run is lost."""
-        await Job(self._session, job_request(name, schedule, zone, catch_up, attempts), work).run_all_async()
+        request = job_request(name, schedule, zone, catch_up, attempts, time_limit, retries, finish_within)
+        await Job(self._session, request, work).run_all_async()
 
     async def run_due_async(
         self,
@@ -232,9 +255,12 @@ class Client(ProcessBound):
         zone: str = "",
         catch_up: float | None = None,
         attempts: int = 1,
+        time_limit: float | None = None,
+        finish_within: float = 0,
     ) -> bool:
         """Like `run_due()`."""
-        job = Job(self._session, job_request(name, schedule, zone, catch_up, attempts), work)
+        request = job_request(name, schedule, zone, catch_up, attempts, time_limit, 0, finish_within)
+        job = Job(self._session, request, work)
         return await job.run_due_async()
 
     async def leader_async(self, name: str) -> Leader | None:
@@ -277,7 +303,7 @@ class Client(ProcessBound):
         """Returns the session of this process. If the threads of a forked child race, all get the same one."""
         while (session := self._latest).inherited():
             successor = self._new_session()
-            successor.closed = session.closed
+            successor.closed = successor.stopping = session.closed
             session.successors.append(successor)
             self._latest = session.successors[0]
         return session

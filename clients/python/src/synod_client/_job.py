@@ -2,25 +2,31 @@
 
 from __future__ import annotations
 
+import asyncio
 import copy
 import inspect
+import os
+import signal
+import threading
+import traceback
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager
 from datetime import datetime
 from functools import partial
 
+from ._arguments import JobRequest
 from ._claim import LOST, NOT_STARTED, Claim
 from ._decorator import finished, refuse_generator
 from ._errors import InvalidArgument, LockLost, SynodError, is_temporary, log
 from ._hold import Hold
-from ._session import Session
-from ._sidecar import Message
+from ._session import Session, end_all_jobs
 from ._waiting import now, start_thread
 
 # Covers a scheduler of the application whose clock is a little ahead of the sidecar's.
 _DUE_WAIT_SECONDS = 2
 _PAUSE_SECONDS = 1
 _POLL_SECONDS = 0.01
+_ERROR_LENGTH_MAX = 200
 
 
 class Run(Hold):
@@ -28,32 +34,39 @@ class Run(Hold):
 
     @property
     def planned(self) -> datetime:
-        """The time of the schedule for which this run was started, in UTC."""
+        """The time of the schedule for which this run was started, or of its trigger, in UTC."""
         return datetime.fromisoformat(self._claim.grant["planned"].replace("Z", "+00:00"))
 
     @property
     def attempt(self) -> int:
-        """1 for the first run of the planned time, and more if a lost run is repeated."""
+        """1 for the first run of the planned time, and more if a run is repeated."""
         return int(self._claim.grant["attempt"])
+
+    @property
+    def triggered(self) -> bool:
+        """Whether somebody has triggered this run, so that it is not one of the schedule."""
+        return bool(self._claim.grant.get("triggered"))
 
 
 class Job:
     """Asks for one run after the other in the session of one process, and records how the work ended."""
 
-    def __init__(self, session: Callable[[], Session], request: Message, work: Callable[[Run], object]) -> None:
+    def __init__(self, session: Callable[[], Session], request: JobRequest, work: Callable[[Run], object]) -> None:
         refuse_generator(work)
         self._current_session = session  # keeps the client alive
         self._session = session()
-        self._request, self._work, self._name = request, work, request["job"]["name"]
+        self._request, self._work, self._name = request, work, request.message["job"]["name"]
         self._in_background = False
         self._failures: tuple[type[BaseException], ...] = (Exception,)
         self._logged = ""
+        if request.finish_within:
+            _handle_termination()
 
     def start(self) -> None:
         self._require_def()
         self._check()
-        # SystemExit would end the thread without a word.
-        self._in_background, self._failures = True, (Exception, SystemExit)
+        # SystemExit and others would end the thread without a word.
+        self._in_background, self._failures = True, (BaseException,)
         start_thread("synod-job", self.run_all)
 
     def run_all(self) -> None:
@@ -87,10 +100,12 @@ class Job:
             raise TypeError(f"{self._work!r} needs an event loop. Pass it to run_job_async() or run_due_async().")
 
     def _new_run(self, wait: float | None) -> Run:
-        return Run(lambda: self._session, Claim(self._name, self._request, wait))
+        claim = Claim(self._name, self._request.message, wait)
+        claim.finish_within = self._request.finish_within
+        return Run(lambda: self._session, claim)
 
     def _is_over(self) -> bool:
-        return self._session.closed or self._session.inherited()
+        return self._session.stopping or self._session.inherited()
 
     def _runs(self) -> Iterator[Run]:
         while not self._is_over():
@@ -120,8 +135,14 @@ class Job:
     async def _perform_async(self, run: Run) -> None:
         async with run:
             with self._recorded(run):
-                result = self._work(run)
-                finished(self._work, await result if isinstance(result, Awaitable) else result)
+                try:
+                    result = self._work(run)
+                    finished(self._work, await result if isinstance(result, Awaitable) else result)
+                except asyncio.CancelledError as error:
+                    # Python 3.10 cannot tell whether this task was cancelled, or one that the work awaited.
+                    if run.held and not getattr(asyncio.current_task(), "cancelling", lambda: 1)():
+                        raise RuntimeError("The work has awaited a task that was cancelled.") from error
+                    raise
 
     @contextmanager
     def _recorded(self, run: Run) -> Iterator[None]:
@@ -133,9 +154,12 @@ class Job:
         self._logged = ""
         try:
             yield
-        except self._failures:
+        except BaseException as error:
             if run.held:
-                claim.outcome = "JOB_OUTCOME_FAILED"
+                claim.failure = _first_line(error)
+                if isinstance(error, self._failures):
+                    claim.outcome = "JOB_OUTCOME_FAILED"
+                claim.cancelled = isinstance(error, asyncio.CancelledError | KeyboardInterrupt)
             raise
         claim.outcome = "JOB_OUTCOME_SUCCEEDED"
 
@@ -166,3 +190,22 @@ class Job:
 
     def _pause(self, deadline: float) -> float:
         return 0 if self._is_over() else deadline - now()
+
+
+def _first_line(error: BaseException) -> str:
+    """The traceback module also copes with an error whose __str__ fails."""
+    lines = traceback.format_exception_only(error)
+    line = next((each for each in lines if not each.startswith(" ")), "")  # a SyntaxError begins with its place
+    return line[:_ERROR_LENGTH_MAX].encode(errors="replace").decode().partition("\n")[0]
+
+
+def _handle_termination() -> None:
+    """By default, SIGTERM ends the process at once. An application with its own handler calls close() or exits."""
+    if threading.current_thread() is not threading.main_thread() or signal.getsignal(signal.SIGTERM) != signal.SIG_DFL:
+        return
+
+    def finish() -> None:
+        end_all_jobs()
+        os._exit(128 + signal.SIGTERM)
+
+    signal.signal(signal.SIGTERM, lambda *_: start_thread("synod-exit", finish))

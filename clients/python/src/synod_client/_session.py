@@ -6,6 +6,7 @@ threads, the application sends its own `hold` or `drop` if the mutex is free, bu
 """
 
 import _thread
+import atexit
 import itertools
 import math
 import os
@@ -32,12 +33,15 @@ _ANSWER_SECONDS = 1.5
 _SILENCE_SECONDS = 8
 _OWN_REASONS = ("BLOCK_FAILED", "CLIENT_CLOSED", "CANDIDATE_CLOSED")
 
+Waits = Iterator[tuple[Changes, Callable[[], float]]]
+
 
 class Session:
     def __init__(self, sidecar: Sidecar, ttl: float, identity: str, namespace: str) -> None:
         self.sidecar, self.ttl = sidecar, ttl
         self.ping_seconds = min(ttl / 10, 1.0)
         self.closed = False
+        self.stopping = False  # it takes no further run of a job
         self.orphaned = False  # its client is gone, so it ends when it has no claims
         self.changes = Changes()
         self.successors: list[Session] = []  # the first one replaces this session in a forked child
@@ -78,7 +82,7 @@ class Session:
         return self._executor
 
     def add(self, claim: Claim) -> None:
-        if self.closed:
+        if self.closed or (self.stopping and claim.is_job):
             raise closed()
         if self._sending and self._mutex._is_owned():
             raise RuntimeError("A signal handler that interrupts the client cannot acquire a hold. Use a thread.")
@@ -141,8 +145,44 @@ class Session:
             return self.sidecar.unavailable("the connection is silent")
         return self._outage
 
-    def close(self, blocking: bool) -> Iterator[tuple[Changes, Callable[[], float]]]:
+    def end_jobs(self) -> None:
+        """Ends the jobs as close() does, and waits for that. Other holds remain."""
+        runs = [claim for claim in self._claims.copy() if claim.is_job]
+        for changes, seconds_left in itertools.chain(self._finish_runs(), self._await_work(runs)):
+            changes.wait(seconds_left)
+
+    def _finish_runs(self) -> Waits:
+        """Takes no further run, and signals each current one when its time to finish has passed."""
+        self.stopping, began = True, now()
+        jobs = [claim for claim in self._claims.copy() if claim.is_job]
+        for claim in sorted(jobs, key=lambda claim: claim.finish_within if claim.granted else 0):
+            if claim.granted and claim.finish_within:
+                yield claim.changes, partial(_until_stored, claim, began + claim.finish_within)
+            if claim.running and not claim.ended:
+                log.warning("A run of the job %r is interrupted, because its client stops.", claim.name)
+            claim.end(closed())
+            self.update(claim)
+
+    def _await_work(self, claims: list[Claim]) -> Waits:
+        for claim in claims:
+            yield claim.changes, partial(self.until_idle, claim)
+        deadline = now() + _SILENCE_SECONDS
+        for claim in claims:
+            if claim.is_job:
+                yield claim.changes, partial(_until_stored, claim, deadline)
+
+    def _close_and_wait(self) -> None:
+        for changes, seconds_left in self.close(blocking=True):
+            changes.wait(seconds_left)
+
+    def close(self, blocking: bool) -> Waits:
         """Signals all work, and then yields the waits of the caller. The thread does the rest."""
+        self.stopping = True
+        if runs := [claim for claim in self._claims.copy() if claim.finish_within and claim.granted]:
+            if not (self._can_answer() and may_wait_for(runs, blocking)):
+                start_thread("synod-close", self._close_and_wait)
+                return
+            yield from self._finish_runs()
         self.closed = True
         claims = [*self._claims.copy(), *(each for old in self._streams.copy() for each in old.claims.copy().values())]
         for claim in claims:
@@ -152,12 +192,7 @@ class Session:
             claim.changes.notify()
         self._wake()
         if self._can_answer() and may_wait_for(claims, blocking):
-            for claim in claims:
-                yield claim.changes, partial(self.until_idle, claim)
-            deadline = now() + _SILENCE_SECONDS
-            for claim in claims:
-                if claim.is_job:
-                    yield claim.changes, partial(_until_stored, claim, deadline)
+            yield from self._await_work(claims)
             deadline = now() + _ANSWER_SECONDS
             yield self.changes, lambda: deadline - now() if self._streams else 0
 
@@ -183,7 +218,10 @@ class Session:
             if not stream or claim.id not in stream.claims or claim.dropped or self.until_idle(claim):
                 return False
             claim.changes.notify()  # the signal comes first, also if end() was interrupted
-            stream.send({"drop": {"id": claim.id, "outcome": claim.outcome} if claim.is_job else {"id": claim.id}})
+            drop: Message = {"id": claim.id}
+            if claim.is_job:
+                drop |= {"outcome": claim.outcome, **(claim.report() if stream.has_job_control else {})}
+            stream.send({"drop": drop})
             claim.dropped = True
             return not stream.unsent
         if claim.id or claim not in self._claims:
@@ -199,11 +237,17 @@ class Session:
         if claim.is_job and not stream.has_jobs:
             claim.end(SynodError("The sidecar is too old for jobs. Upgrade it to 0.4.0 or later.", "UNIMPLEMENTED"))
             return False
+        if claim.is_job and not stream.has_job_control and {"timeLimit", "retries"} & claim.request["job"].keys():
+            text = "The sidecar is too old for time_limit and retries. Upgrade it to 0.5.0 or later."
+            claim.end(SynodError(text, "UNIMPLEMENTED"))
+            return False
         try:
-            request = {**claim.request, "bearerToken": self.sidecar.token()}
+            request: Message = {**claim.request, "bearerToken": self.sidecar.token()}
         except SynodError as error:
             claim.end(error)
             return False
+        if claim.is_job and stream.has_job_control:
+            request["jobControl"] = True
         if claim.wait is not None:
             request["wait"] = f"{max(0.0, claim.began + claim.wait - now()):.3f}s"
         claim.id = request["id"] = next(self._ids)
@@ -274,6 +318,7 @@ class Session:
             raise from_sidecar(message["error"])
         if "opened" in message:
             stream.has_jobs = message["opened"].get("jobs", False)
+            stream.has_job_control = message["opened"].get("jobControl", False)
             stream.opened, stream.key = True, int(message["opened"].get("sessionId", 0))
             self._sweep()
         elif pong := message.get("pong"):
@@ -288,6 +333,11 @@ class Session:
         elif (granted := message.get("granted")) and (claim := stream.claims.get(int(granted["id"]))):
             claim.grant, claim.token = granted, int(granted["fencingToken"])
             self._changed.append(claim)
+        elif (stop := message.get("stop")) and (claim := stream.claims.get(int(stop["id"]))):
+            claim.end(SynodError(f"The run must end: {stop['message']}.", stop["reason"]))
+            self._changed.append(claim)
+        elif warning := message.get("warning"):
+            log.warning("%s", warning["message"])
         elif (ended := message.get("ended")) and (claim := stream.claims.get(int(ended["id"]))):
             if not claim.ended:
                 self._refuse(claim, from_sidecar(ended))
@@ -335,8 +385,13 @@ class Session:
 
     def _reconcile(self, claim: Claim) -> None:
         stream = self._stream
+        if self.stopping and claim.is_job and not claim.granted:
+            claim.end(closed())
         self._send(claim)
         if not claim.ended:
+            if claim.is_job and claim.refusal and claim.refusal.reason in BUSY and not claim.reported_busy:
+                claim.reported_busy = True
+                log.error("The job %r does not run, and keeps trying. %s", claim.name, claim.refusal)
             if claim.token and not claim.granted and stream and stream.guarantee.left() and not self.closed:
                 claim.guarantee = stream.guarantee
                 self._leave_queue(claim)
@@ -426,12 +481,21 @@ class Session:
 
 
 def _until_stored(claim: Claim, deadline: float) -> float:
-    return 0 if claim.freed or not claim.id else deadline - now()
+    return 0 if claim.freed or not claim.id or claim.inherited() else deadline - now()
 
 
 def _queue_of(claim: Claim) -> object:
     """A claim that tries only once must not stand behind claims that wait."""
     return claim.name, "lock" in claim.request, claim.is_job, claim.wait == 0
+
+
+def end_all_jobs() -> None:
+    """Without this, the threads of jobs would stop with the process, in the middle of their work."""
+    sessions = [session for session in list(_sessions) if not session.inherited()]
+    for session in sessions:
+        session.stopping = True
+    for session in sessions:
+        session.end_jobs()
 
 
 def _after_fork() -> None:
@@ -441,3 +505,4 @@ def _after_fork() -> None:
 
 _sessions: weakref.WeakSet[Session] = weakref.WeakSet()
 os.register_at_fork(after_in_child=_after_fork)
+atexit.register(end_all_jobs)  # at the import, so that it runs after the functions of the application

@@ -21,7 +21,7 @@ class Stream:
         self._sidecar = sidecar
         self.guarantee = Guarantee(ttl)
         self.claims: dict[int, Claim] = {}
-        self.opened = self.has_jobs = False
+        self.opened = self.has_jobs = self.has_job_control = False
         self.key = 0  # secret; a sidecar of 0.3.0 sends none
         self.unanswered_pings = 0
         self.unsent = bytearray()

@@ -83,7 +83,8 @@ public final class Driver {
                 case "cancel" -> BLOCKS.get(id).cancel();
                 case "fail" -> BLOCKS.get(id).fail();
                 case "first" -> first();
-                case "job" -> CLIENTS.get(words[2]).get().job(words[3], "@every 2s").start(this::tick);
+                case "job" -> CLIENTS.get(words[2]).get().job(words[3], "@every 2s")
+                        .timeLimit(Duration.ofSeconds(3)).retries(1).start(this::tick);
                 case "crowd" -> crowd(client().lock(words[3]));
                 case "puts" -> {
                     Coordination client = client();
@@ -189,12 +190,13 @@ public final class Driver {
 
     private void tick(Run run) throws InterruptedException {
         long planned = run.planned().getEpochSecond();
-        print("granted", ",\"token\":" + run.fencingToken() + ",\"planned\":" + planned);
-        Thread.sleep(300);
+        print("granted", ",\"token\":" + run.fencingToken() + ",\"planned\":" + planned + ",\"attempt\":"
+                + run.attempt() + ",\"triggered\":" + run.isTriggered());
+        Thread.sleep(run.isTriggered() && run.attempt() == 1 ? 600_000 : 300);
         long before = micros();
         run.ensureHeld();
         print("held", before, ",\"token\":" + run.fencingToken());
-        if (planned % 10 == 0) {
+        if (planned % 10 == 0 && run.attempt() == 1) {
             throw new IllegalStateException("the work has failed");
         }
     }

@@ -156,10 +156,24 @@ public final class Coordination implements AutoCloseable {
     /**
      * Ends the session, which releases everything that it owns, and closes the connection. The client
      * notifies its listeners first, as described for this class, and waits at most one TTL for its tasks. If
-     * such a task calls this method, the session ends when the task does. Never throws.
+     * such a task calls this method, the session ends when the task does. Before all that, runs of jobs get
+     * their {@link Job#finishWithin}, during which the client still works. Never throws.
      */
     @Override
     public void close() {
+        CompletableFuture<Void> finished = jobs.finish();
+        if (finished.isDone()) {
+            closeNow();
+        } else if (jobs.isInsideRun() || client.callbacks().isInside()) {
+            Futures.whenDone(finished,
+                    (nothing, never) -> VirtualThreads.start(this::closeNow, "synod-close"));
+        } else {
+            await(finished); // an interrupt ends the runs at once
+            closeNow();
+        }
+    }
+
+    private void closeNow() {
         renewing.lock();
         try {
             if (closed) {

@@ -32,6 +32,30 @@ public final class Job {
         return new Job(jobs, spec.toBuilder().setAttempts(atMost).build());
     }
 
+    /** Returns this job with a limit of at least 1 s for a run. A longer one is signalled, and has failed. */
+    public Job timeLimit(Duration atMost) {
+        return new Job(jobs, spec.toBuilder().setTimeLimit(Times.proto(Times.nanos(atMost))).build());
+    }
+
+    /** Returns this job with up to 20 repetitions of a failed run, after growing delays; 0 by default. */
+    public Job retries(int atMost) {
+        return new Job(jobs, spec.toBuilder().setRetries(atMost).build());
+    }
+
+    /**
+     * Returns this job with a time for which a run may continue when the job or its client is closed, or the
+     * JVM shuts down. Only then is the task interrupted. The default is zero.
+     *
+     * @throws IllegalArgumentException unless it is between zero and 24 hours
+     */
+    public Job finishWithin(Duration atMost) {
+        if (atMost.isNegative() || atMost.compareTo(Duration.ofDays(1)) > 0) {
+            throw new IllegalArgumentException(
+                    "the time to finish is %s s; allowed: 0 to 24 hours".formatted(atMost.toSeconds()));
+        }
+        return new Job(jobs, spec.toBuilder().setFinishWithin(Times.proto(atMost.toNanos())).build());
+    }
+
     /**
      * Runs {@code task} in the background for each run that this client gets, until the result or the client
      * is closed. Exceptions of the task and later refusals are logged, and the job continues. It also waits
@@ -46,7 +70,7 @@ public final class Job {
 
     /**
      * Runs {@code task} on a separate thread if this client gets a run within 2 s, for applications that have
-     * their own scheduler. An interrupt is passed on to the task.
+     * their own scheduler. An interrupt is passed on to the task, after {@link #finishWithin}.
      *
      * @return false if no run is due, or another client has it
      * @throws LockLostException if the run was lost before the task returned

@@ -1,8 +1,10 @@
 package dev.synod.client;
 
+import dev.synod.coordination.v1.ErrorReason;
 import dev.synod.coordination.v1.HoldRequest;
 import dev.synod.coordination.v1.HoldResponse;
 import dev.synod.coordination.v1.JobOutcome;
+import dev.synod.coordination.v1.JobSpec;
 import io.grpc.Status;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -14,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /** One request for a run. It is asked for, granted, dropped and ended, in this order. */
 final class JobHold {
+    private static final int ERROR_LENGTH_MAX = 200;
+
     final HoldRequest.Hold request;
     /** Completed when the sidecar was asked, or never will be. */
     final CompletableFuture<Void> asked = new CompletableFuture<>();
@@ -36,6 +40,11 @@ final class JobHold {
     private final AtomicReference<JobOutcome> outcome =
             new AtomicReference<>(JobOutcome.JOB_OUTCOME_RUNNING);
     private volatile @Nullable JobStream stream;
+    private volatile String error = "";
+    private volatile boolean graceful;
+    /** Whether the signal came from a stop, which leaves the lock with the run. */
+    private volatile boolean stopped;
+    private volatile long signalledNanos;
 
     JobHold(Client client, HoldRequest.Hold request) {
         this.client = client;
@@ -68,10 +77,77 @@ final class JobHold {
     }
 
     /** Returns what a drop reports. Work that has outlasted its signal by one TTL is lost. */
-    JobOutcome outcome() {
-        return !isGranted()
+    HoldRequest.Drop report() {
+        JobOutcome how = !isGranted()
                 ? JobOutcome.JOB_OUTCOME_NOT_STARTED
                 : isRunning() ? JobOutcome.JOB_OUTCOME_LOST : outcome.get();
+        return HoldRequest.Drop.newBuilder().setId(id).setOutcome(how).setError(error)
+                .setGraceful(graceful && how == JobOutcome.JOB_OUTCOME_LOST).build();
+    }
+
+    static long finishNanos(JobSpec spec) {
+        return TimeUnit.SECONDS.toNanos(spec.getFinishWithin().getSeconds())
+                + spec.getFinishWithin().getNanos();
+    }
+
+    /**
+     * Signals the work when its time to finish has passed, because its job or client is closed.
+     *
+     * @return completed when the outcome is stored, or the work has got that signal
+     */
+    CompletableFuture<Void> finish(Loss loss) {
+        var over = new CompletableFuture<Void>();
+        Runnable interrupt = () -> {
+            interrupt(loss);
+            over.complete(null);
+        };
+        long nanos = finishNanos(request.getJob());
+        if (nanos == 0 || removed.isDone()) {
+            interrupt.run();
+        } else {
+            Future<?> late = client.loop().schedule(interrupt, nanos);
+            Futures.whenDone(removed, (nothing, never) -> {
+                late.cancel(false);
+                over.complete(null);
+            });
+        }
+        return over;
+    }
+
+    /** Signals the work at once, because its job or client is closed. */
+    synchronized void interrupt(Loss loss) {
+        graceful |= isRunning() && !lost.isDone();
+        signal(loss);
+    }
+
+    /** Handles a stop from the sidecar. Call on the loop. */
+    void stop(String why) {
+        if (granted.completeExceptionally(new CoordinationException(Status.Code.ABORTED,
+                ErrorReason.ERROR_REASON_CLAIM_LOST, why))) {
+            end(JobOutcome.JOB_OUTCOME_NOT_STARTED);
+        } else if (!lost.isDone()) {
+            signalledNanos = client.time().nanos();
+            stopped = true;
+            signal(new Loss(Loss.Kind.RELEASED, why));
+        }
+    }
+
+    /** See {@link Run#stoppingFor}. */
+    long stoppingNanos() {
+        JobStream own = stream;
+        return own == null || !stopped || !isRunning() || ended.isDone()
+                ? 0
+                : Math.max(0,
+                        Math.min(own.leftNanos(), signalledNanos + own.ttlNanos - client.time().nanos()));
+    }
+
+    /** As {@link #end(JobOutcome)}, with the details of {@link HoldRequest.Drop}. */
+    synchronized void end(JobOutcome reported, String why, boolean isGraceful) {
+        if (outcome.get() == JobOutcome.JOB_OUTCOME_RUNNING) {
+            error = why.substring(0, Math.min(why.length(), ERROR_LENGTH_MAX));
+            graceful |= isGraceful;
+            end(reported);
+        }
     }
 
     /** Returns the remaining guarantee of the run, and notices if it has ended. */

@@ -7,6 +7,7 @@ import dev.synod.coordination.v1.ErrorReason;
 import dev.synod.coordination.v1.HoldRequest;
 import dev.synod.coordination.v1.HoldResponse;
 import dev.synod.coordination.v1.HoldServiceGrpc;
+import dev.synod.coordination.v1.JobSpec;
 import dev.synod.coordination.v1.SessionServiceGrpc;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -15,6 +16,7 @@ import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -100,11 +102,18 @@ final class JobStream extends ClientCall.Listener<HoldResponse> {
         if (session == null) {
             return;
         }
-        if (session.getJobs()) {
-            send(HoldRequest.newBuilder().setHold(hold.request.toBuilder().setId(hold.id)));
-            hold.asked.complete(null);
-        } else {
+        JobSpec job = hold.request.getJob();
+        if (!session.getJobs()) {
             fail(hold, tooOld(), CLOSED);
+        } else if (!session.getJobControl() && (job.hasTimeLimit() || job.getRetries() != 0)) {
+            fail(hold, new CoordinationException(Status.Code.UNIMPLEMENTED,
+                    ErrorReason.ERROR_REASON_UNSPECIFIED,
+                    "the sidecar is too old for a time limit or retries; upgrade it to 0.5.0 or later"),
+                    CLOSED);
+        } else {
+            send(HoldRequest.newBuilder()
+                    .setHold(hold.request.toBuilder().setId(hold.id).setJobControl(session.getJobControl())));
+            hold.asked.complete(null);
         }
     }
 
@@ -117,11 +126,30 @@ final class JobStream extends ClientCall.Listener<HoldResponse> {
             fail(hold, Jobs.clientClosed(), CLOSED); // nobody waits for this error
             return;
         }
-        send(HoldRequest.newBuilder()
-                .setDrop(HoldRequest.Drop.newBuilder().setId(hold.id).setOutcome(hold.outcome())));
+        send(HoldRequest.newBuilder().setDrop(hold.report()));
         if (closing) {
             client.loop().later(() -> remove(hold), client.callNanos());
         }
+    }
+
+    /** Ends the waits, and returns what {@link JobHold#finish} does for each run. */
+    List<CompletableFuture<Void>> finish() {
+        List<CompletableFuture<Void>> runs = new ArrayList<>();
+        for (JobHold hold : List.copyOf(holds.values())) {
+            hold.granted.completeExceptionally(Jobs.clientClosed());
+            if (hold.isGranted()) {
+                runs.add(hold.finish(CLOSED));
+            } else {
+                drop(hold);
+            }
+        }
+        return runs;
+    }
+
+    /** Whether a run may continue after a close. Any thread may call this. */
+    boolean hasRunToFinish() {
+        return holds.values().stream()
+                .anyMatch(hold -> hold.isGranted() && JobHold.finishNanos(hold.request.getJob()) > 0);
     }
 
     /** Ends the waits, and signals the runs. The session lasts until the sidecar has stored all outcomes. */
@@ -129,7 +157,7 @@ final class JobStream extends ClientCall.Listener<HoldResponse> {
         closing = true;
         for (JobHold hold : List.copyOf(holds.values())) {
             hold.granted.completeExceptionally(Jobs.clientClosed());
-            hold.signal(CLOSED);
+            hold.interrupt(CLOSED);
             if (hold.dropped) {
                 client.loop().later(() -> remove(hold), client.callNanos());
             } else if (!hold.isGranted()) {
@@ -194,6 +222,9 @@ final class JobStream extends ClientCall.Listener<HoldResponse> {
                 }
             }
             case ENDED -> ended(message.getEnded());
+            case STOP -> Optional.ofNullable(holds.get(message.getStop().getId()))
+                    .ifPresent(hold -> hold.stop(message.getStop().getMessage()));
+            case WARNING -> client.warn(message.getWarning().getMessage());
             case MESSAGE_NOT_SET -> {} // from a newer sidecar
         }
     }

@@ -8,6 +8,9 @@ package dev.synod.client;
  */
 @FunctionalInterface
 public interface JobTask<X extends Exception> {
-    /** Does the work. The client interrupts the thread if the run is lost, or its job or client is closed. */
+    /**
+     * Does the work. The client interrupts the thread if the run is lost or stopped, or its job or client is
+     * closed.
+     */
     void run(Run run) throws X;
 }

@@ -60,6 +60,7 @@ final class Jobs {
     /** Waits for a run; see {@link Job#awaitRun}, and with {@code once} {@link Job#dueRun}. */
     Optional<Run> next(JobSpec spec, boolean once) throws InterruptedException {
         long beganNanos = client.time().nanos();
+        boolean wasRefused = false;
         for (var backoff = new Backoff();;) {
             long leftNanos = settings.connectNanos - (client.time().nanos() - beganNanos);
             try {
@@ -72,7 +73,13 @@ final class Jobs {
                 if (!isTemporary(failure) || isLate && (once || !reached)) {
                     throw failure;
                 }
-                if (!outageLogged.getAndSet(true)) {
+                if (failure.status() == Status.Code.RESOURCE_EXHAUSTED) {
+                    if (!wasRefused) {
+                        client.warn("the job %s does not run, and keeps trying: %s".formatted(spec.getName(),
+                                failure.getMessage()));
+                    }
+                    wasRefused = true;
+                } else if (!outageLogged.getAndSet(true)) {
                     client.warn("jobs wait for the sidecar: " + failure.getMessage());
                 }
             }
@@ -169,6 +176,21 @@ final class Jobs {
     /** Returns how long a run may take to end after its signal. */
     long stopNanos() {
         return settings.ttlNanos + client.callNanos();
+    }
+
+    /** Takes no further run. The future is completed when no run has time left to finish. */
+    CompletableFuture<Void> finish() {
+        if (streams.stream().noneMatch(JobStream::hasRunToFinish)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        closed = true;
+        var finished = new CompletableFuture<Void>();
+        client.link().track(finished); // a closed loop drops the task
+        client.loop().execute(() -> Futures.whenDone(
+                CompletableFuture.allOf(streams.stream().flatMap(stream -> stream.finish().stream())
+                        .toArray(CompletableFuture<?>[]::new)),
+                (nothing, never) -> finished.complete(null)));
+        return finished.exceptionally(clientClosed -> null);
     }
 
     /** Ends all waits and signals all runs. The future is completed when their sessions are closed. */

@@ -4,6 +4,7 @@ import dev.synod.coordination.v1.HoldResponse;
 import dev.synod.coordination.v1.JobOutcome;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -23,7 +24,7 @@ public final class Run {
     public enum Outcome {
         /** The work ended without an error. */
         SUCCEEDED,
-        /** The work ended with an error. It is not repeated. */
+        /** The work ended with an error. It is repeated if {@link Job#retries} allows that. */
         FAILED,
         /** The work was not started and never will be, so any client may run this planned time. */
         NOT_STARTED,
@@ -41,14 +42,19 @@ public final class Run {
         return hold.name();
     }
 
-    /** Returns the time of the schedule for which this run was started. */
+    /** Returns the time of the schedule for which this run was started, or the time of its trigger. */
     public Instant planned() {
         return Instant.ofEpochSecond(grant.getPlanned().getSeconds());
     }
 
-    /** Returns 1 for the first run of the planned time, and more if a lost run is repeated. */
+    /** Returns 1 for the first run of the planned time, and more if a run is repeated. */
     public int attempt() {
         return grant.getAttempt();
+    }
+
+    /** Returns whether somebody has triggered this run, so that it is not one of the schedule. */
+    public boolean isTriggered() {
+        return grant.getTriggered();
     }
 
     /** Returns the fencing token, which is larger than those of all earlier runs. */
@@ -59,6 +65,14 @@ public final class Run {
     /** Returns how long no other run of the job can start; zero if this run is lost or has ended. */
     public Duration guaranteedFor() {
         return Duration.ofNanos(hold.leftNanos());
+    }
+
+    /**
+     * Returns how long the work may still take to end after a stop or its time limit, while no other run can
+     * start. It is zero in all other cases.
+     */
+    public Duration stoppingFor() {
+        return Duration.ofNanos(hold.stoppingNanos());
     }
 
     /** Returns whether the run is still guaranteed, by the clock of this process. */
@@ -75,8 +89,8 @@ public final class Run {
     }
 
     /**
-     * Calls {@code listener} once, on a separate thread, if the run is lost before it ends, if its task
-     * fails, or if its job or client is closed.
+     * Calls {@code listener} once, on a separate thread, if the run is lost or stopped before it ends, if its
+     * task fails, or if its job or client is closed.
      */
     public Run onLost(Consumer<Loss> listener) {
         hold.onLost(listener);
@@ -90,8 +104,34 @@ public final class Run {
      * @return false if the cluster has not confirmed the outcome, so that the run may be recorded as lost
      */
     public boolean end(Outcome outcome) {
-        hold.end(JobOutcome.valueOf("JOB_OUTCOME_" + outcome.name()));
+        return end(outcome, "");
+    }
+
+    /** As {@link #end(Outcome)}, with an error. The cluster keeps 200 bytes of its first line. */
+    public boolean end(Outcome outcome, String error) {
+        hold.end(JobOutcome.valueOf("JOB_OUTCOME_" + outcome.name()), error, false);
         return hold.awaitEnded().isEmpty();
+    }
+
+    /** As {@link #end(Outcome)} with LOST, for work that a graceful stop has ended. It uses up no attempt. */
+    public boolean endByShutdown() {
+        hold.end(JobOutcome.JOB_OUTCOME_LOST, "", true);
+        return hold.awaitEnded().isEmpty();
+    }
+
+    /**
+     * Waits longer after an end that was not confirmed. While the cluster is full, the sidecar keeps the lock
+     * and tries to store the outcome until the client is closed.
+     *
+     * @return whether the outcome is stored; false after an interrupt, which stays set
+     */
+    public boolean awaitStored() {
+        try {
+            return Client.await(hold.ended.copy()).isEmpty();
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
     }
 
     @Override
@@ -112,9 +152,12 @@ public final class Run {
         try {
             failure = ended.get();
         } catch (InterruptedException interrupted) {
-            hold.signal(new Loss(Loss.Kind.RELEASED, "its task was cancelled"));
-            ended.join();
-            throw interrupted;
+            hold.finish(new Loss(Loss.Kind.RELEASED, "its task was cancelled"));
+            failure = ended.join().filter(thrown -> !(thrown instanceof LockLostException));
+            if (failure.isEmpty()) {
+                throw interrupted;
+            }
+            Thread.currentThread().interrupt();
         } catch (ExecutionException never) {
             throw new IllegalStateException(never);
         }
@@ -128,6 +171,7 @@ public final class Run {
         hold.worker = thread;
         onLost(loss -> thread.interrupt());
         Outcome outcome = Outcome.NOT_STARTED;
+        String error = "";
         try {
             ensureHeld();
             outcome = Outcome.LOST;
@@ -138,6 +182,7 @@ public final class Run {
         } catch (Throwable thrown) { // the waiting thread throws it again
             if (isHeld()) {
                 outcome = Outcome.FAILED;
+                error = textOf(thrown);
                 hold.signal(new Loss(Loss.Kind.RELEASED, "its task has failed")); // for work that it started
                 return Optional.of(thrown);
             }
@@ -145,7 +190,22 @@ public final class Run {
             lost.addSuppressed(thrown);
             return Optional.of(lost);
         } finally {
-            end(outcome);
+            end(outcome, error);
         }
+    }
+
+    private static String textOf(Throwable thrown) {
+        try {
+            return String.valueOf(thrown.toString());
+        } catch (RuntimeException inMessage) {
+            return thrown.getClass().getName();
+        }
+    }
+
+    /** Whether the task has called {@code System.exit}, and so will never return. */
+    boolean isExiting() {
+        Thread worker = hold.worker;
+        return worker != null && Arrays.stream(worker.getStackTrace())
+                .anyMatch(frame -> frame.getClassName().equals("java.lang.Shutdown"));
     }
 }

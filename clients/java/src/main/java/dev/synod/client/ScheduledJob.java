@@ -13,28 +13,53 @@ public final class ScheduledJob implements AutoCloseable {
     private final Jobs jobs;
     private final JobSpec spec;
     private final Thread thread;
+    private final Thread hook;
     private volatile boolean closed;
+    private volatile @Nullable Run current;
 
     ScheduledJob(Jobs jobs, JobSpec spec, JobTask<?> task) {
         this.jobs = jobs;
         this.spec = spec;
         thread = new Thread(() -> runAll(task), "synod-job-" + spec.getName());
         thread.setDaemon(false);
+        hook = new Thread(this::atExit, "synod-exit-" + spec.getName());
+        Runtime.getRuntime().addShutdownHook(hook);
         thread.start();
     }
 
+    /** Without a time to finish, the application decides when the task ends: it may have its own hook. */
+    private void atExit() {
+        Run run = current;
+        if (run != null && run.isExiting()) {
+            run.end(Run.Outcome.FAILED, "the task has called System.exit");
+        } else if (JobHold.finishNanos(spec) > 0) {
+            close();
+        } else if (run != null) {
+            join(TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS));
+            if (run.isHeld()) { // the logging system may have shut down
+                System.err.printf(
+                        "synod: the JVM exits during %s; close the job first, or set finishWithin%n",
+                        run);
+            }
+        }
+    }
+
     /**
-     * Stops the job in this client. It interrupts a running task, and waits for it, at most for one TTL and
-     * the time of a call. In a task, it does not wait.
+     * Stops the job in this client. It interrupts a running task after {@link Job#finishWithin}, and waits
+     * for it, at most for one TTL and the time of a call. In a task, it does not wait.
      */
     @Override
     public void close() {
         closed = true;
         thread.interrupt();
+        if (!jobs.isInsideRun()) {
+            join(JobHold.finishNanos(spec) + jobs.stopNanos());
+        }
+    }
+
+    private void join(long nanos) {
         try {
-            if (!jobs.isInsideRun()) {
-                TimeUnit.NANOSECONDS.timedJoin(thread, jobs.stopNanos());
-            }
+            TimeUnit.NANOSECONDS.timedJoin(thread, nanos);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
@@ -62,10 +87,21 @@ public final class ScheduledJob implements AutoCloseable {
             }
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt(); // from close()
+        } finally {
+            removeHook();
+        }
+    }
+
+    private void removeHook() {
+        try {
+            Runtime.getRuntime().removeShutdownHook(hook);
+        } catch (IllegalStateException shuttingDown) {
+            // the hook runs, and waits for this thread
         }
     }
 
     private void perform(Run run, JobTask<?> task) {
+        current = run;
         try {
             run.perform(task);
         } catch (Throwable failure) { // the next run may succeed
@@ -73,6 +109,8 @@ public final class ScheduledJob implements AutoCloseable {
             if (!isStop || !(closed || jobs.isClosed())) {
                 LOG.log(Level.ERROR, run + " ended with an exception", failure);
             }
+        } finally {
+            current = null;
         }
     }
 }

@@ -53,6 +53,7 @@ final class JobTest {
     private final Server server;
     private final Coordination client;
     private final Job job;
+    private HoldRequest.Drop lastDrop = HoldRequest.Drop.getDefaultInstance();
     private volatile boolean hasJobs = true;
     private @Nullable StreamObserver<HoldResponse> stream;
 
@@ -87,6 +88,7 @@ final class JobTest {
         ScheduledJob started = starting.get(1, MINUTES);
 
         confirm(grant(hold(), 1), JOB_OUTCOME_FAILED);
+        assertThat(lastDrop.getError()).isEqualTo("java.io.IOException: a failure that the test expects");
         confirm(grant(hold(), 2), JOB_OUTCOME_SUCCEEDED);
 
         long waiting = hold();
@@ -112,6 +114,47 @@ final class JobTest {
         assertThatThrownBy(() -> job.start(run -> {})).hasMessageContaining("upgrade it to 0.4.0");
         assertThatThrownBy(job::dueRun).hasMessageContaining("upgrade it to 0.4.0");
         assertThat(requests).isEmpty();
+    }
+
+    @Test
+    void aSidecarWithoutJobControlGetsNoRetries() {
+        assertThatThrownBy(job.retries(1)::awaitRun).hasMessageContaining("upgrade it to 0.5.0");
+        assertThat(requests).isEmpty();
+    }
+
+    @Test
+    void aClosingClientLetsARunFinish() throws Exception {
+        Future<Run> waiting = inThread(job.finishWithin(TTL)::awaitRun);
+        long id = grant(hold(), 1);
+        Run run = waiting.get(1, MINUTES);
+
+        Future<?> closing = threads.submit(client::close);
+
+        assertStillOpen(closing);
+        assertThat(run.isHeld()).isTrue();
+        assertThatThrownBy(job::awaitRun).hasMessageContaining("the client is closed");
+        Future<Boolean> ending = inThread(() -> run.end(Run.Outcome.SUCCEEDED));
+        confirm(id, JOB_OUTCOME_SUCCEEDED);
+        assertThat(ending.get(1, MINUTES)).isTrue();
+        closing.get(1, MINUTES);
+    }
+
+    @Test
+    void aTaskThatDoesNotFinishInTimeIsInterruptedGracefully() throws Exception {
+        var begun = new CountDownLatch(1);
+        Future<ScheduledJob> starting = inThread(() -> job.finishWithin(Duration.ofMillis(50)).start(run -> {
+            begun.countDown();
+            new CountDownLatch(1).await();
+        }));
+        confirm(hold(), JOB_OUTCOME_NOT_STARTED);
+        long id = grant(hold(), 1);
+        assertThat(begun.await(1, MINUTES)).isTrue();
+
+        Future<?> closing = threads.submit(starting.get(1, MINUTES)::close);
+
+        confirm(id, JOB_OUTCOME_LOST);
+        assertThat(lastDrop.getGraceful()).isTrue();
+        closing.get(1, MINUTES);
     }
 
     @Test
@@ -229,8 +272,10 @@ final class JobTest {
     }
 
     private void expectDrop(long id, JobOutcome outcome) throws InterruptedException {
-        assertThat(next().getDrop())
-                .isEqualTo(HoldRequest.Drop.newBuilder().setId(id).setOutcome(outcome).build());
+        HoldRequest.Drop drop = next().getDrop();
+        assertThat(drop.getId()).isEqualTo(id);
+        assertThat(drop.getOutcome()).isEqualTo(outcome);
+        lastDrop = drop;
     }
 
     private void confirm(long id, JobOutcome outcome) throws InterruptedException {

@@ -63,6 +63,11 @@ public record CallError(String code, String reason, String cause, boolean maybeA
         return kind() == Kind.TEMPORARY || kind() == Kind.OVERLOADED || kind() == Kind.CONNECTION_FULL;
     }
 
+    /** Whether the cluster refuses the call until it is repaired, for example while it is full. */
+    public boolean needsRepair() {
+        return kind() == Kind.NEEDS_REPAIR;
+    }
+
     /** Whether the call may have taken effect, or may still do so. */
     boolean hasUnknownOutcome() {
         boolean wasTurnedAway = code.equals("UNAVAILABLE") && !reason.isEmpty(); // by a sidecar, which knows

@@ -6,6 +6,7 @@ import dev.synod.cli.kubectl.ClusterStatusCommand;
 import dev.synod.cli.kubectl.OverviewCommand;
 import dev.synod.cli.kubectl.ReportCommand;
 import dev.synod.cli.kubectl.RequestCommand;
+import dev.synod.cli.kubectl.TeamJobCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
@@ -22,7 +23,8 @@ import picocli.CommandLine.Spec;
                     entry of the kubeconfig.""",
             ""},
         subcommands = {ClusterStatusCommand.class, OverviewCommand.Locks.class,
-            OverviewCommand.Elections.class, OverviewCommand.Jobs.class, OverviewCommand.Ui.class,
+            OverviewCommand.Elections.class, OverviewCommand.Jobs.class, TeamJobCommand.class,
+            OverviewCommand.Ui.class,
             RequestCommand.Backup.class, RequestCommand.Restart.class, RequestCommand.Replace.class,
             ReportCommand.class},
         mixinStandardHelpOptions = true,

@@ -16,7 +16,7 @@ import java.util.Locale;
 /**
  * The schedule of a CronJob, with one bit for each value of a field. It differs from a CronJob only when the
  * clocks of its zone change: unless it runs in every hour, a skipped time runs at the moment of the change,
- * and a repeated time runs only the first time. It reads no clock.
+ * and a repeated time runs only the first time. It also accepts the forms of a crontab. It reads no clock.
  */
 record Cron(long minutes, long hours, long days, long months, long weekdays, ZoneRules zone)
         implements
@@ -26,14 +26,10 @@ record Cron(long minutes, long hours, long days, long months, long weekdays, Zon
     /** Reads five fields with one space between them, or a word such as {@code @daily}. */
     static Cron parse(String text, ZoneRules zone) throws InvalidJobException {
         String[] fields = (text.startsWith("@") ? expanded(text) : text).split(" ", -1);
-        if (fields[0].contains("TZ=")) {
-            throw new InvalidJobException("the schedule begins with a time zone; set the zone separately");
-        }
         if (fields.length != CronField.values().length) {
             throw new InvalidJobException("""
                     the schedule "%s" has %s fields, but needs five: minute, hour, day of month, month and \
-                    day of week; for seconds, use an interval such as "@every 30s\""""
-                    .formatted(text, fields.length));
+                    day of week%s""".formatted(text, fields.length, adviceFor(fields)));
         }
         var cron = new Cron(CronField.MINUTE.parse(fields[0]), CronField.HOUR.parse(fields[1]),
                 CronField.DAY_OF_MONTH.parse(fields[2]), CronField.MONTH.parse(fields[3]),
@@ -44,6 +40,29 @@ record Cron(long minutes, long hours, long days, long months, long weekdays, Zon
                     or the month""".formatted(text));
         }
         return cron;
+    }
+
+    /** Spring and Quartz begin with the second, and Quartz may end with the year. */
+    private static String adviceFor(String[] fields) {
+        if (fields.length != 6 && fields.length != 7) {
+            return "";
+        }
+        if (fields[5].matches(".*[a-z]/.*|[./].*")) {
+            return "; remove the command of the crontab";
+        }
+        return fields[0].matches("[0-9]+")
+                ? "; if it is from Spring or Quartz, leave out the seconds: \"%s\""
+                        .formatted(String.join(" ", Arrays.copyOfRange(fields, 1, 6)))
+                : "; for seconds, use an interval such as \"@every 30s\"";
+    }
+
+    /** See {@link JobSettings#warning}. The text is a valid schedule. */
+    static String warning(String text) {
+        String[] fields = text.split(" ", -1);
+        return text.startsWith("@")
+                ? ""
+                : Arrays.stream(CronField.values()).map(field -> field.warning(fields[field.ordinal()]))
+                        .filter(warning -> !warning.isEmpty()).findFirst().orElse("");
     }
 
     private static String expanded(String word) throws InvalidJobException {
@@ -64,12 +83,14 @@ record Cron(long minutes, long hours, long days, long months, long weekdays, Zon
         if (name.equals(JobSettings.UTC)) {
             return ZoneOffset.UTC.getRules();
         }
-        if (!ZoneRulesProvider.getAvailableZoneIds().contains(name)) {
-            throw new InvalidJobException("""
-                    the time zone "%s" is unknown; use a name from the tz database, such as Europe/Berlin"""
-                    .formatted(name));
+        // The JDK leaves these names of the tz database out of its list.
+        if (!name.matches("[EMH]ST") && !ZoneRulesProvider.getAvailableZoneIds().contains(name)) {
+            throw new InvalidJobException(
+                    "the time zone \"%s\" is unknown; use a name from the tz database, such as %s".formatted(
+                            name, ZoneRulesProvider.getAvailableZoneIds().stream()
+                                    .filter(name::equalsIgnoreCase).findAny().orElse("Europe/Berlin")));
         }
-        return ZoneId.of(name).getRules();
+        return ZoneId.of(name, ZoneId.SHORT_IDS).getRules();
     }
 
     /** Searches each period with one offset in turn. */

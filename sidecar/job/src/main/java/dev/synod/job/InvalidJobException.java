@@ -4,7 +4,12 @@ package dev.synod.job;
 public final class InvalidJobException extends Exception {
     private static final long serialVersionUID = 1;
 
-    InvalidJobException(String message) {
+    /** The message says what is wrong, and what to do. */
+    public InvalidJobException(String message) {
         super(message);
+    }
+
+    InvalidJobException(String message, InvalidJobException cause) {
+        super(message, cause);
     }
 }

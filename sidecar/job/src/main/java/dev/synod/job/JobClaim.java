@@ -7,6 +7,7 @@ import dev.synod.claim.ClaimOwner;
 import dev.synod.claim.ClaimSession;
 import dev.synod.claim.RequestWindow;
 import dev.synod.job.JobOwner.Ending;
+import dev.synod.job.JobOwner.Signal;
 import dev.synod.job.Run.Outcome;
 import java.util.ArrayDeque;
 import java.util.function.LongConsumer;
@@ -16,19 +17,24 @@ import org.jspecify.annotations.Nullable;
  * The claim of one client to one run of a job. All methods run on the event loop of the session.
  *
  * <ol>
- *   <li>It reads the record, and sleeps until the next planned time, but at most for a minute.
+ *   <li>It reads the record, and sleeps until the next planned time. It reads again about every second, also
+ *   during its run, to notice a trigger, a resumption or a stop.
  *   <li>If the record must change, it queues for the lock of the job. It also does so while another client
  *   runs, because the next holder of the lock must record a lost run.
  *   <li>With the lock it reads again, and stores the changes on the condition that the record and the lock
  *   are unchanged. Only then does it start the run. If none is due, it releases the lock and sleeps.
  *   <li>After any failed write it reads again, and recognizes its own run by the token.
  *   <li>When it is dropped, it stores the outcome, and then releases the lock. A run that it has stored but
- *   not started is given back.
+ *   not started is given back. If the cluster is full, it keeps the lock and tries again.
  * </ol>
  */
 public final class JobClaim {
     private static final long MILLISECOND_NANOS = 1_000_000;
     private static final long REFRESH_NANOS = JobRecord.REFRESH_SECONDS * 1_000 * MILLISECOND_NANOS;
+    /** A little less than the time between two pings. */
+    private static final long POLL_NANOS = 900 * MILLISECOND_NANOS;
+    /** The jobs of one session together poll at most 20 times a second. */
+    private static final long POLL_NANOS_PER_JOB = 50 * MILLISECOND_NANOS;
 
     private enum Phase {
         /** Reads the record without the lock. */
@@ -50,6 +56,7 @@ public final class JobClaim {
     private final String identity;
     private final long waitNanos;
     private final long begunNanos;
+    private final long begunMillis;
     private final Claim lock;
     private final Backoff backoff = new Backoff();
     /** The event that is being handled, and those that arrived meanwhile. */
@@ -60,6 +67,10 @@ public final class JobClaim {
     private Step step = new Step();
     private long nextMillis;
     private long readNanos;
+    private long refreshedNanos;
+    private boolean hasRead;
+    /** Whether the current read is only a poll, for which other settings are no reason to write. */
+    private boolean isPoll;
     /** The token of the lock; 0 without it. */
     private long token;
     /** Whether a write with an unknown outcome could still change the record. */
@@ -68,7 +79,10 @@ public final class JobClaim {
     private long startedNanos;
     private long durationMillis;
     /** What must be stored for its run; null until the claim is to end. */
-    private @Nullable Outcome outcome;
+    private @Nullable Report outcome;
+    private @Nullable Signal signal;
+    private Runnable cancelTimeLimit = () -> {};
+    private boolean hasReportedDelay;
     private boolean hasReportedEnd;
 
     /**
@@ -84,6 +98,7 @@ public final class JobClaim {
         this.identity = identity;
         this.waitNanos = waitNanos;
         this.begunNanos = session.nowNanos();
+        this.begunMillis = owner.nowMillis();
         this.lock = Claim.toLock(session, new LockEvents());
     }
 
@@ -94,33 +109,45 @@ public final class JobClaim {
         handle(() -> enter(Phase.READING));
     }
 
-    /** The client is alive. The claim looks at the clock only now, so a frozen client claims nothing. */
-    public void pinged() {
-        if (phase == Phase.PAUSED || phase == Phase.SLEEPING && mustRead()) {
-            handle(() -> {
-                if (phase == Phase.PAUSED || phase == Phase.SLEEPING) {
-                    enter(phase == Phase.PAUSED ? Phase.UPDATING : Phase.READING);
+    /**
+     * The client is alive. The claim looks at the clock only now, so a frozen client claims nothing.
+     *
+     * @param jobs the number of claims of the session
+     */
+    public void pinged(int jobs) {
+        handle(() -> {
+            long nowNanos = session.nowNanos();
+            long nowMillis = owner.nowMillis(); // in every phase, so that a SteadyClock notices a jump
+            if (phase == Phase.PAUSED) {
+                enter(Phase.UPDATING);
+            } else if (phase == Phase.SLEEPING) {
+                isPoll = nowMillis < nextMillis && nowNanos - refreshedNanos < REFRESH_NANOS;
+                if (!isPoll || nowNanos - readNanos >= Math.max(POLL_NANOS, jobs * POLL_NANOS_PER_JOB)) {
+                    enter(Phase.READING);
                 }
-            });
-        }
+            } else if (phase == Phase.RUNNING && signal == null && !isPoll
+                    && nowNanos - readNanos >= POLL_NANOS) {
+                isPoll = true;
+                enter(Phase.RUNNING);
+                step.read();
+            }
+        });
     }
 
-    private boolean mustRead() {
-        return owner.nowMillis() >= nextMillis || session.nowNanos() - readNanos >= REFRESH_NANOS;
-    }
-
-    /** Ends the claim. The outcome is SUCCEEDED, FAILED, LOST or NOT_STARTED, and needs a started run. */
-    public void drop(Outcome how) {
+    /** Ends the claim. A report needs a started run; without one, the outcome is NOT_STARTED. */
+    public void drop(Report report) {
         handle(() -> {
             if (outcome != null) {
                 return;
             }
-            outcome = hasStarted ? how : Outcome.NOT_STARTED;
+            outcome = hasStarted ? report : Report.of(Outcome.NOT_STARTED);
+            // The first read is finished first, so that the client learns of a denial.
+            boolean isChecking = phase == Phase.READING && !hasRead;
             if (phase == Phase.RUNNING) {
                 durationMillis = (session.nowNanos() - startedNanos) / MILLISECOND_NANOS;
                 enter(Phase.UPDATING);
-            } else if (phase != Phase.UPDATING && phase != Phase.READING) {
-                enter(Phase.RELEASING); // a read is finished first, so that the client learns of a denial
+            } else if (phase != Phase.UPDATING && !isChecking) {
+                enter(Phase.RELEASING);
             }
         });
     }
@@ -144,6 +171,7 @@ public final class JobClaim {
     public void stop() {
         phase = Phase.STOPPED;
         step.cancel.run(); // it keeps its request id, because no further call of the session should start
+        cancelTimeLimit.run();
         lock.stop();
     }
 
@@ -196,7 +224,10 @@ public final class JobClaim {
         if (isLimited() && leftNanos() <= 0) {
             end(new Ending.NotDue());
         } else if (isLimited()) {
-            step.after(leftNanos(), () -> enter(Phase.READING));
+            step.after(leftNanos(), () -> {
+                isPoll = false;
+                enter(Phase.READING);
+            });
         }
     }
 
@@ -226,7 +257,7 @@ public final class JobClaim {
 
     private void report(Ending ending) {
         if (outcome == null) {
-            outcome = hasStarted ? Outcome.LOST : Outcome.NOT_STARTED;
+            outcome = Report.of(hasStarted ? Outcome.LOST : Outcome.NOT_STARTED);
         }
         if (!hasReportedEnd) {
             hasReportedEnd = true;
@@ -238,15 +269,24 @@ public final class JobClaim {
 
     private void found(JobOwner.Value value) {
         JobRecord record = value.revision() == 0 ? JobRecord.NONE : JobRecord.parse(value.text());
+        hasRead = true;
+        if (phase == Phase.RUNNING) {
+            polled(record == null ? null : record.runningWith(token));
+            return;
+        }
         if (record == null) {
             end(new Ending.Invalid());
             return;
         }
+        var client =
+                new JobRecord.Client(settings, identity, token, owner.nowMillis(), begunMillis, isLimited());
         JobRecord wanted = outcome == null
-                ? record.planned(
-                        new JobRecord.Client(settings, identity, token, owner.nowMillis(), isLimited()))
-                : record.ended(token, outcome, durationMillis);
-        if (wanted.equals(record) && !isUncertain) {
+                ? record.planned(client)
+                : record.ended(client, outcome, signal, durationMillis);
+        // Otherwise clients with different settings would overwrite each other at each poll.
+        boolean canWait = phase == Phase.READING && isPoll && record.exists() && !record.isOfOldSidecar()
+                && wanted.runs().equals(record.runs()) && wanted.requests().equals(record.requests());
+        if (canWait || wanted.equals(record) && !isUncertain) {
             current(record);
         } else if (phase == Phase.READING) {
             enter(Phase.QUEUED);
@@ -258,8 +298,14 @@ public final class JobClaim {
     /** The cluster has this record, and it needs no change. */
     private void current(JobRecord record) {
         backoff.reset();
-        nextMillis = record.next() * 1_000;
+        long repeatMillis = record.repeatMillis(owner.nowMillis() / 1_000);
+        nextMillis = record.requests().isPaused()
+                ? Long.MAX_VALUE
+                : Math.min(settings.schedule.next(record.mark()) * 1_000,
+                        repeatMillis > owner.nowMillis() ? repeatMillis : Long.MAX_VALUE);
         readNanos = session.nowNanos();
+        refreshedNanos = isPoll ? refreshedNanos : readNanos;
+        isPoll = false;
         Run run = record.runningWith(token);
         if (phase == Phase.READING) {
             enter(outcome == null ? Phase.SLEEPING : Phase.RELEASING);
@@ -271,16 +317,50 @@ public final class JobClaim {
             enter(Phase.RUNNING);
             hasStarted = true;
             startedNanos = session.nowNanos();
+            limitTime();
             owner.started(run);
         }
     }
 
+    private void limitTime() {
+        long millis = settings.stored.timeLimitMillis();
+        if (millis != 0) {
+            cancelTimeLimit = session.schedule(millis * MILLISECOND_NANOS,
+                    () -> handle(() -> signal(Signal.TIME_LIMIT, settings.timeLimitError())));
+        }
+    }
+
+    /** A poll during the run has ended, and has found that run or not. */
+    private void polled(@Nullable Run run) {
+        isPoll = false;
+        readNanos = session.nowNanos();
+        enter(Phase.RUNNING); // frees the request id
+        if (run != null && run.details().isStopped()) {
+            signal(Signal.STOPPED, run.details().error());
+        }
+    }
+
+    private void signal(Signal kind, String why) {
+        if (phase == Phase.RUNNING && signal == null) {
+            signal = kind;
+            owner.signalled(kind, why);
+        }
+    }
+
     private void failed(CallError error) {
-        if (error.reason().equals("FENCING_TOKEN_STALE")) {
+        // Without its outcome, the run would count as lost, and might be repeated.
+        boolean awaitsRepair = error.needsRepair() && hasStarted;
+        if (phase == Phase.RUNNING) {
+            polled(null);
+        } else if (error.reason().equals("FENCING_TOKEN_STALE")) {
             loseLock();
-        } else if (!error.isTemporary() && !error.reason().equals("REVISION_MISMATCH")) {
+        } else if (!error.isTemporary() && !awaitsRepair && !error.reason().equals("REVISION_MISMATCH")) {
             end(new Ending.Failed(error));
         } else {
+            if (awaitsRepair && !hasReportedDelay) {
+                hasReportedDelay = true;
+                owner.delayed(error);
+            }
             if (isLimited() && !hasStarted && leftNanos() < -session.callNanos() / 5 * 2) {
                 report(new Ending.Unanswered());
             }

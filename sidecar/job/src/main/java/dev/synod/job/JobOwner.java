@@ -37,6 +37,12 @@ public interface JobOwner {
     /** The client may start this run. This happens at most once. */
     void started(Run run);
 
+    /** The work must end. This happens at most once, and the run keeps its lock until it is dropped. */
+    void signalled(Signal signal, String why);
+
+    /** The outcome cannot be stored until the cluster is repaired. This is reported once. */
+    void delayed(CallError error);
+
     /** The lock of the run could not be checked. The run keeps it until it is dropped. */
     void unconfirmed(CallError error);
 
@@ -45,6 +51,12 @@ public interface JobOwner {
 
     /** The claim has ended, and neither holds its lock nor waits for it. */
     void idle();
+
+    /** Why the work of a run must end. */
+    enum Signal {
+        STOPPED,
+        TIME_LIMIT
+    }
 
     /** Why a claim has ended. */
     sealed interface Ending {

@@ -1,23 +1,28 @@
 package dev.synod.job;
 
+import dev.synod.job.Run.Details;
 import dev.synod.job.Run.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the cluster stores about a job, and the rules for changing it.
+ * What the cluster stores about a job, and the rules for changing it. {@link Plan} decides what starts.
  *
  * <p>A planned time starts only if it is above the mark, and its start raises the mark. The mark falls only
- * when the client of the newest run reports that it has not started. So no clock can start a time twice.
+ * when the client of the newest run reports that it has not started. So no clock can start a time twice. In
+ * the same way, the write that starts a trigger removes it.
  *
  * @param settings those of the client that changed the record last
  * @param writer the identity of that client
  * @param mark all planned times up to this one have started, were missed, or came before the job
- * @param next the first planned time above the mark, so that readers need not evaluate the schedule
+ * @param next the first planned time above the mark, so that readers need not evaluate the schedule. For a
+ *     deleted job, the time until which the record stays at least
  * @param runs the newest first; only that one can be running
+ * @param isOfOldSidecar whether a sidecar of release 0.4.0 has written it
  */
-public record JobRecord(JobSettings.Stored settings, String writer, long mark, long next, List<Run> runs) {
+public record JobRecord(JobSettings.Stored settings, String writer, long mark, long next, List<Run> runs,
+        Requests requests, boolean isOfOldSidecar) {
     /**
      * The key of a record is this prefix and the name of its job. The underscore keeps an access rule for a
      * prefix such as {@code s} from covering the records of all teams.
@@ -25,15 +30,20 @@ public record JobRecord(JobSettings.Stored settings, String writer, long mark, l
     public static final String KEY_PREFIX = "_synod-job/";
 
     /** Stands for a key that does not exist. */
-    public static final JobRecord NONE = withoutJob(0, 0);
+    public static final JobRecord NONE = withoutJob(0, 0, 0);
 
     static final int RUNS_MAX = 10;
-    /** A waiting client reads the record again after this time, and stores its own schedule. */
+    /** A waiting client stores its own settings after this time, if the record has others. */
     static final long REFRESH_SECONDS = 60;
     /** Long enough for a client to replace the schedule of the clients that a rollout has removed. */
     static final long OVERDUE_SECONDS = 2 * REFRESH_SECONDS;
     /** Clocks that differ by less are not reported. */
     static final long AHEAD_SECONDS = 300;
+
+    /** Keeps the newest runs. */
+    public JobRecord {
+        runs = List.copyOf(runs.subList(0, Math.min(runs.size(), RUNS_MAX)));
+    }
 
     /** Whether a job needs attention. If several states apply, it has the last of them. */
     public enum State {
@@ -42,7 +52,28 @@ public record JobRecord(JobSettings.Stored settings, String writer, long mark, l
         FAILED,
         LOST,
         OVERDUE,
-        AHEAD
+        AHEAD,
+        PAUSED
+    }
+
+    /**
+     * What people have asked for with {@link Control}.
+     *
+     * @param paused when the job was paused; 0 if it is not
+     * @param resumed the next holder of the lock skips the planned times up to this one; 0 for none
+     * @param trigger one that has not started
+     */
+    public record Requests(long paused, String pausedBy, long resumed, @Nullable Trigger trigger) {
+        static final Requests NONE = new Requests(0, "", 0, null);
+
+        /** Whether no run may start. */
+        public boolean isPaused() {
+            return paused != 0;
+        }
+
+        Requests with(@Nullable Trigger other) {
+            return new Requests(paused, pausedBy, resumed, other);
+        }
     }
 
     /**
@@ -50,12 +81,15 @@ public record JobRecord(JobSettings.Stored settings, String writer, long mark, l
      *
      * @param token the token of the lock of the job; 0 if the client does not hold it
      * @param nowMillis its time of day
-     * @param runsPastTime whether it runs the latest past time of a job that it creates
+     * @param sinceMillis its time of day when it began to wait
+     * @param hasOwnScheduler whether it has come for a planned time, and does not wait for later ones
      */
-    record Client(JobSettings settings, String identity, long token, long nowMillis, boolean runsPastTime) {}
+    record Client(JobSettings settings, String identity, long token, long nowMillis, long sinceMillis,
+            boolean hasOwnScheduler) {}
 
-    private static JobRecord withoutJob(long catchUpSeconds, long mark) {
-        return new JobRecord(new JobSettings.Stored("", "", catchUpSeconds, 0), "", mark, 0, List.of());
+    private static JobRecord withoutJob(long catchUpSeconds, long mark, long until) {
+        return new JobRecord(new JobSettings.Stored("", "", catchUpSeconds, 0, 0, 0), "", mark, until,
+                List.of(), Requests.NONE, false);
     }
 
     /** Reads a stored record; null if the text is none. */
@@ -73,21 +107,37 @@ public record JobRecord(JobSettings.Stored settings, String writer, long mark, l
         return !settings.schedule().isEmpty();
     }
 
+    JobRecord with(Requests asked, List<Run> all) {
+        return new JobRecord(settings, writer, mark, next, all, asked, isOfOldSidecar);
+    }
+
     /** The run that has not ended, if it has this token. */
     @Nullable
     Run runningWith(long token) {
         return isRunning() && runs.getFirst().token() == token ? runs.getFirst() : null;
     }
 
-    private boolean isRunning() {
+    boolean isRunning() {
         return !runs.isEmpty() && runs.getFirst().outcome() == Outcome.RUNNING;
     }
 
     /** The record while the lock is held with this token, or 0. A run with another token has lost it. */
     public JobRecord heldWith(long token) {
-        return isRunning() && runningWith(token) == null
-                ? ended(runs.getFirst().token(), Outcome.LOST, 0)
-                : this;
+        if (!isRunning() || runningWith(token) != null) {
+            return this;
+        }
+        Run run = runs.getFirst();
+        Details before = run.details();
+        return withNewest(before.isStopped()
+                ? run.ended(Outcome.STOPPED, 0, before)
+                : run.ended(Outcome.LOST, 0,
+                        Details.of(before.trigger(), before.losses() + 1, before.failures())));
+    }
+
+    private JobRecord withNewest(Run run) {
+        List<Run> all = new ArrayList<>(runs);
+        all.set(0, run);
+        return with(requests, all);
     }
 
     /** The record that a holder of the lock must store. It has a run with its token if one is due. */
@@ -95,61 +145,78 @@ public record JobRecord(JobSettings.Stored settings, String writer, long mark, l
         if (runningWith(client.token) != null) {
             return this; // an earlier write, whose answer was lost, has started it
         }
-        JobSettings.Stored own = client.settings.stored;
-        Schedule schedule = client.settings.schedule;
-        long now = client.nowMillis / 1_000;
-        long oldest = now - own.catchUpSeconds();
-        List<Run> all = new ArrayList<>(heldWith(client.token).runs);
-        long latest = schedule.latest(mark, now);
-        boolean isKnown = settings.schedule().equals(own.schedule()) && settings.zone().equals(own.zone());
-        boolean isNew = !exists() && mark == 0; // a client may have waited for a job that was deleted
-        boolean isDue = latest > mark && latest >= oldest && (!isNew || client.runsPastTime);
-        long lastMissed = isDue ? schedule.latest(mark, latest - 1) : latest;
-        if (isKnown && lastMissed > mark) { // the times before a schedule was set were never planned
-            boolean continues = !all.isEmpty() && all.getFirst().outcome() == Outcome.MISSED;
-            all.addFirst(Run.missed(continues ? all.removeFirst().planned() : schedule.next(mark),
-                    lastMissed));
-        }
-        Run last = all.isEmpty() ? null : all.getFirst();
-        if (isDue) {
-            all.addFirst(started(latest, 1, client));
-        } else if (last != null && last.outcome() == Outcome.LOST && last.attempt() < own.attempts()
-                && last.planned() >= oldest) {
-            all.addFirst(started(last.planned(), last.attempt() + 1, client));
-        }
-        List<Run> kept = List.copyOf(all.subList(0, Math.min(all.size(), RUNS_MAX)));
-        return own.equals(settings) && latest == mark && kept.equals(runs)
+        JobRecord wanted = new Plan(this, client).record(writer);
+        return wanted.equals(this)
                 ? this
-                : new JobRecord(own, client.identity, latest, schedule.next(latest), kept);
+                : new JobRecord(wanted.settings, client.identity, wanted.mark, wanted.next, wanted.runs,
+                        wanted.requests, false);
     }
 
-    private static Run started(long planned, int attempt, Client client) {
-        return new Run(Outcome.RUNNING, planned, 0, attempt, client.token, client.nowMillis, 0,
-                client.identity);
+    /** When the newest run is repeated, by the stored settings. It is 0 if that will not happen. */
+    public long repeatMillis(long nowSeconds) {
+        return runs.isEmpty() ? 0 : Plan.repeatMillis(runs.getFirst(), settings, nowSeconds);
     }
 
-    /** The record after the end of the run with this token. It is unchanged if it has no such run. */
-    JobRecord ended(long token, Outcome outcome, long durationMillis) {
-        Run run = runningWith(token);
+    /**
+     * The record after the end of the run of this client. It is unchanged if it has no such run.
+     *
+     * @param signal why the work was asked to end; null if it was not
+     */
+    JobRecord ended(Client client, Report report, JobOwner.@Nullable Signal signal, long durationMillis) {
+        Run run = runningWith(client.token);
         if (run == null) {
             return this;
         }
-        List<Run> all = new ArrayList<>(runs.subList(1, runs.size()));
-        if (outcome != Outcome.NOT_STARTED) {
-            all.addFirst(run.ended(outcome, durationMillis));
-        } else if (run.attempt() == 1) {
-            return new JobRecord(settings, writer, run.planned() - 1, run.planned(), List.copyOf(all));
+        Details before = run.details();
+        boolean hasSucceeded = report.outcome() == Outcome.SUCCEEDED;
+        if (before.isStopped() && (signal != null || !hasSucceeded)) {
+            return withNewest(run.ended(Outcome.STOPPED, durationMillis, before));
         }
-        return new JobRecord(settings, writer, mark, next, List.copyOf(all));
+        if (report.outcome() == Outcome.NOT_STARTED) {
+            return givenBack(run);
+        }
+        Outcome outcome = signal == null ? report.outcome() : Outcome.FAILED;
+        String error = signal != null
+                ? client.settings.timeLimitError()
+                : report.isGraceful() ? "its process was asked to stop" : report.error();
+        int losses = before.losses() + (outcome == Outcome.LOST && !report.isGraceful() ? 1 : 0);
+        int failures = before.failures() + (outcome == Outcome.FAILED ? 1 : 0);
+        // Work that has succeeded after its time limit counts as failed, but must not be done again.
+        boolean isRetried =
+                outcome == Outcome.FAILED && !hasSucceeded && failures <= client.settings.stored.retries();
+        long retryMillis =
+                isRetried ? client.nowMillis + client.settings.retryDelayMillis(failures, mark) : 0;
+        return withNewest(run.ended(outcome, durationMillis, new Details(before.trigger(), losses, failures,
+                retryMillis, false, outcome == Outcome.SUCCEEDED ? "" : error)));
+    }
+
+    private JobRecord givenBack(Run run) {
+        List<Run> earlier = runs.subList(1, runs.size());
+        Trigger trigger = run.details().trigger();
+        if (run.attempt() > 1) {
+            return with(requests, earlier);
+        }
+        if (trigger == null) {
+            return new JobRecord(settings, writer, run.planned() - 1, run.planned(), earlier, requests,
+                    false);
+        }
+        return requests.trigger() == null
+                ? with(requests.with(trigger), earlier)
+                : withNewest(Run.unstarted(Outcome.MISSED, trigger, "a later trigger has replaced it"));
     }
 
     /**
      * What remains of a deleted job; null for nothing. The mark stays while a client could start its time
-     * again, unless it is so far ahead that it blocks the job.
+     * again, and until waiting clients have read it: for them, a job without a record would be new, and its
+     * latest time would vanish. A mark so far ahead that it blocks the job is set back.
      */
     public @Nullable JobRecord deleted(long nowSeconds) {
-        boolean isPast = mark < nowSeconds - settings.catchUpSeconds() - AHEAD_SECONDS;
-        return isPast || isAhead(nowSeconds) ? null : withoutJob(settings.catchUpSeconds(), mark);
+        if (!exists()) {
+            boolean isPast = Math.max(next, mark + settings.catchUpSeconds() + AHEAD_SECONDS) < nowSeconds;
+            return isPast ? null : this;
+        }
+        long until = nowSeconds + AHEAD_SECONDS;
+        return withoutJob(settings.catchUpSeconds(), isAhead(nowSeconds) ? nowSeconds : mark, until);
     }
 
     private boolean isAhead(long nowSeconds) {
@@ -158,15 +225,19 @@ public record JobRecord(JobSettings.Stored settings, String writer, long mark, l
 
     /** The state of a job that exists. */
     public State state(long nowSeconds) {
+        if (requests.isPaused()) {
+            return State.PAUSED;
+        }
         if (isAhead(nowSeconds)) {
             return State.AHEAD;
         }
-        if (nowSeconds > next + OVERDUE_SECONDS) {
+        Trigger trigger = requests.trigger();
+        long due = trigger == null || isRunning() ? next : Math.min(next, trigger.seconds());
+        if (nowSeconds > Math.max(due, requests.resumed()) + OVERDUE_SECONDS) {
             return State.OVERDUE;
         }
-        Outcome last = runs.stream().map(Run::outcome)
-                .filter(outcome -> outcome != Outcome.RUNNING && outcome != Outcome.MISSED).findFirst()
-                .orElse(Outcome.SUCCEEDED);
+        Outcome last = runs.stream().filter(run -> run.attempt() > 0).map(Run::outcome)
+                .filter(outcome -> outcome != Outcome.RUNNING).findFirst().orElse(Outcome.SUCCEEDED);
         return switch (last) {
             case LOST -> State.LOST;
             case FAILED -> State.FAILED;

@@ -1,16 +1,30 @@
 package dev.synod.job;
 
+import dev.synod.job.JobRecord.Requests;
+import dev.synod.job.Run.Details;
+import dev.synod.job.Run.Outcome;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The stored form of a {@link JobRecord}: lines with tabs between their fields. The first line names the
  * format, the second has the job, and each further one has a run. A later release may append fields to a
  * line. Clients can write any value under the key, so every number is checked.
+ *
+ * <p>Release 0.4.0 reads only version 1, and drops the fields that it does not know. So a record has version
+ * 2 while it has a request that such a sidecar would ignore. Both versions have the same fields.
  */
 final class RecordText {
     private static final String FORMAT = "synod-job 1";
+    private static final String FORMAT_WITH_REQUESTS = "synod-job 2";
+    /** The numbers of fields in a line: those of release 0.4.0, and all. */
+    private static final int OLD_JOB_FIELDS = 7;
+    private static final int JOB_FIELDS = 15;
+    private static final int OLD_RUN_FIELDS = 8;
+    private static final int RUN_FIELDS = 16;
+    private static final Trigger NO_TRIGGER = new Trigger(0, 0, "");
     private static final int LENGTH_MAX = 8_192;
     /** About the year 8300. A timestamp of the API ends with the year 9999. */
     private static final long SECONDS_MAX = 200_000_000_000L;
@@ -19,47 +33,106 @@ final class RecordText {
     private RecordText() {}
 
     static String of(JobRecord record) {
-        var text = new StringBuilder(FORMAT);
+        Requests asked = record.requests();
+        boolean isStopping = record.isRunning() && record.runs().getFirst().details().isStopped();
+        var text =
+                new StringBuilder(asked.equals(Requests.NONE) && !isStopping ? FORMAT : FORMAT_WITH_REQUESTS);
         JobSettings.Stored settings = record.settings();
-        line(text, settings.schedule(), settings.zone(), settings.catchUpSeconds(), settings.attempts(),
-                record.writer(), record.mark(), record.next());
+        Trigger waiting = Objects.requireNonNullElse(asked.trigger(), NO_TRIGGER);
+        line(text, record.isOfOldSidecar() ? OLD_JOB_FIELDS : JOB_FIELDS, settings.schedule(),
+                settings.zone(),
+                settings.catchUpSeconds(), settings.attempts(), record.writer(), record.mark(), record.next(),
+                settings.timeLimitMillis(), settings.retries(), asked.paused(), asked.pausedBy(),
+                asked.resumed(), waiting.id(), waiting.seconds(), waiting.by());
         for (Run run : record.runs()) {
-            line(text, run.outcome(), run.planned(), run.lastMissed(), run.attempt(), run.token(),
-                    run.startedMillis(), run.durationMillis(), run.identity());
+            Details more = run.details();
+            Trigger trigger = Objects.requireNonNullElse(more.trigger(), NO_TRIGGER);
+            line(text, record.isOfOldSidecar() ? OLD_RUN_FIELDS : RUN_FIELDS, oldOutcome(run), run.planned(),
+                    run.lastMissed(), run.attempt(), run.token(), run.startedMillis(), run.durationMillis(),
+                    run.identity(), run.outcome(), trigger.id(), trigger.by(), more.losses(), more.failures(),
+                    more.retryMillis(), more.isStopped() ? 1 : 0, more.error());
         }
         return text.toString();
     }
 
-    private static void line(StringBuilder text, Object... fields) {
-        char separator = '\n';
-        for (Object field : fields) {
-            text.append(separator).append(field.toString().replace('\t', ' ').replace('\n', ' '));
-            separator = '\t';
+    /** An outcome that release 0.4.0 knows, and for which it repeats no stopped run. */
+    private static Outcome oldOutcome(Run run) {
+        return switch (run.outcome()) {
+            case STOPPED -> Outcome.FAILED;
+            case LOST -> run.details().isStopped() ? Outcome.FAILED : Outcome.LOST;
+            case SKIPPED -> Outcome.MISSED;
+            default -> run.outcome();
+        };
+    }
+
+    private static void line(StringBuilder text, int count, Object... fields) {
+        for (int i = 0; i < count; i++) {
+            text.append(i == 0 ? '\n' : '\t')
+                    .append(fields[i].toString().replace('\t', ' ').replace('\n', ' '));
         }
     }
 
+    /** The beginning of the first line of a client's text, without control characters. */
+    static String firstLine(String text, int bytesMax) {
+        var line = new StringBuilder();
+        int bytes = 0;
+        for (int point : text.strip().codePoints().limit(bytesMax).toArray()) {
+            bytes += point < 0x80 ? 1 : point < 0x800 ? 2 : point < 0x10000 ? 3 : 4; // in UTF-8
+            if (point == '\n' || point == '\r' || bytes > bytesMax) {
+                break;
+            }
+            line.appendCodePoint(Character.isISOControl(point) ? ' ' : point);
+        }
+        return line.toString();
+    }
+
     static @Nullable JobRecord parse(String text) {
-        if (text.length() > LENGTH_MAX || !text.startsWith(FORMAT + '\n')) {
+        boolean hasRequests = text.startsWith(FORMAT_WITH_REQUESTS + '\n');
+        if (text.length() > LENGTH_MAX || !hasRequests && !text.startsWith(FORMAT + '\n')) {
             return null;
         }
         String[] lines = text.split("\n", -1);
         try {
             List<Run> runs = new ArrayList<>();
             for (int i = 2; i < Math.min(lines.length, 2 + JobRecord.RUNS_MAX); i++) {
-                String[] run = fields(lines[i], 8);
-                runs.add(new Run(Run.Outcome.valueOf(run[0]), number(run[1], SECONDS_MAX),
-                        number(run[2], SECONDS_MAX), (int) number(run[3], JobSettings.ATTEMPTS_MAX),
-                        number(run[4], Long.MAX_VALUE), number(run[5], MILLIS_MAX),
-                        number(run[6], MILLIS_MAX), run[7]));
+                runs.add(run(fields(lines[i], OLD_RUN_FIELDS)));
             }
-            String[] job = fields(lines[1], 7);
-            return new JobRecord(
-                    new JobSettings.Stored(job[0], job[1], number(job[2], SECONDS_MAX),
-                            (int) number(job[3], JobSettings.ATTEMPTS_MAX)),
-                    job[4], number(job[5], SECONDS_MAX), number(job[6], SECONDS_MAX), List.copyOf(runs));
+            String[] job = fields(lines[1], hasRequests ? JOB_FIELDS : OLD_JOB_FIELDS);
+            boolean isOld = job.length < JOB_FIELDS;
+            var settings = new JobSettings.Stored(job[0], job[1], number(job[2], SECONDS_MAX), count(job[3]),
+                    isOld ? 0 : number(job[7], MILLIS_MAX), isOld ? 0 : count(job[8]));
+            Requests asked = isOld
+                    ? Requests.NONE
+                    : new Requests(number(job[9], SECONDS_MAX), job[10], number(job[11], SECONDS_MAX),
+                            trigger(job[12], job[13], job[14]));
+            return new JobRecord(settings, job[4], number(job[5], SECONDS_MAX), number(job[6], SECONDS_MAX),
+                    runs, asked, isOld);
         } catch (IllegalArgumentException e) {
             return null; // a client has written another value
         }
+    }
+
+    private static Run run(String[] run) {
+        boolean isOld = run.length < RUN_FIELDS;
+        Outcome outcome = Outcome.valueOf(run[isOld ? 0 : 8]);
+        int attempt = count(run[3]);
+        Details details = isOld // release 0.4.0 repeats only lost runs
+                ? Details.of(null, outcome == Outcome.LOST ? attempt : Math.max(0, attempt - 1), 0)
+                : new Details(trigger(run[9], run[1], run[10]), count(run[11]), count(run[12]),
+                        number(run[13], MILLIS_MAX), number(run[14], 1) == 1, run[15]);
+        return new Run(outcome, number(run[1], SECONDS_MAX), number(run[2], SECONDS_MAX), attempt,
+                number(run[4], Long.MAX_VALUE), number(run[5], MILLIS_MAX), number(run[6], MILLIS_MAX),
+                run[7],
+                details);
+    }
+
+    private static @Nullable Trigger trigger(String id, String seconds, String by) {
+        long number = number(id, Long.MAX_VALUE);
+        return number == 0 ? null : new Trigger(number, number(seconds, SECONDS_MAX), by);
+    }
+
+    private static int count(String text) {
+        return (int) number(text, JobSettings.ATTEMPTS_MAX);
     }
 
     private static String[] fields(String line, int count) {

@@ -30,7 +30,7 @@ final class JobClaimTest {
     private final Replicas job = new Replicas();
 
     private List<Run.Outcome> outcomes() {
-        return job.record().runs().stream().map(Run::outcome).toList().reversed();
+        return job.outcomes();
     }
 
     private State state() {
@@ -86,7 +86,7 @@ final class JobClaimTest {
         Replica cancelled = job.add(EACH_MINUTE).hold();
         beginRun(steps);
 
-        cancelled.claim().drop(NOT_STARTED);
+        cancelled.drop(NOT_STARTED);
         job.add(EACH_MINUTE).loop();
         job.pass(5);
 
@@ -101,7 +101,7 @@ final class JobClaimTest {
         beginRun(7); // the write has been applied
         assertThat(outcomes()).containsExactly(RUNNING);
 
-        early.claim().drop(SUCCEEDED);
+        early.drop(SUCCEEDED);
         job.settle();
 
         assertThat(job.starts).isEmpty();
@@ -137,7 +137,7 @@ final class JobClaimTest {
         };
         job.pass(1);
 
-        cancelled.claim().drop(NOT_STARTED);
+        cancelled.drop(NOT_STARTED);
         job.tick();
         job.step(); // the read finds no run
         late.getFirst().run();
@@ -153,7 +153,7 @@ final class JobClaimTest {
         Replica replica = job.add(EACH_MINUTE).hold();
         job.pass(67);
 
-        replica.claim().drop(FAILED);
+        replica.drop(FAILED);
         while (replica.endings.isEmpty()) {
             assertThat(job.step()).isTrue();
         }
@@ -212,7 +212,7 @@ final class JobClaimTest {
         job.settle();
 
         assertThat(job.started()).containsExactly(60L, 660L);
-        assertThat(job.record().runs().get(1)).isEqualTo(Run.missed(START + 120, START + 600));
+        assertThat(job.record().runs().get(1)).isEqualTo(Run.times(MISSED, START + 120, START + 600));
         assertThat(state()).isEqualTo(State.OK);
     }
 
@@ -225,7 +225,7 @@ final class JobClaimTest {
         }
 
         assertThat(job.starts).isEmpty();
-        assertThat(job.record().runs()).containsExactly(Run.missed(START + 60, START + 120));
+        assertThat(job.record().runs()).containsExactly(Run.times(MISSED, START + 60, START + 120));
         assertThat(state()).isEqualTo(State.MISSED);
     }
 
@@ -249,7 +249,7 @@ final class JobClaimTest {
     void neitherAFailedRunNorAnOldLostOneIsRepeated(boolean hasFailed) {
         Replica first = job.add(settings("@hourly", 60, 3)).hold(0);
         job.pass(hasFailed ? 1 : 61);
-        first.claim().drop(hasFailed ? FAILED : LOST);
+        first.drop(hasFailed ? FAILED : LOST);
 
         job.add(settings("@hourly", 60, 3)).loop();
         job.pass(5);
@@ -313,7 +313,7 @@ final class JobClaimTest {
         job.pass(70);
         frozen.isFrozen = true;
 
-        slow.claim().drop(SUCCEEDED);
+        slow.drop(SUCCEEDED);
         job.pass(5);
         assertThat(job.started()).containsExactly(60L);
 
@@ -350,18 +350,6 @@ final class JobClaimTest {
         assertThat(job.value.text()).isEqualTo(text);
     }
 
-    @Test
-    void aRecordOfThisReleaseIsReadAlsoWithFurtherFields() {
-        String job1 = "synod-job 1\n@daily\tUTC\t3600\t2\tweb-1\t86400\t172800";
-        String run = "\nFAILED\t86400\t0\t1\t17\t86400250\t31\tweb 0";
-        var record =
-                new JobRecord(new JobSettings.Stored("@daily", "UTC", 3_600, 2), "web-1", 86_400, 172_800,
-                        List.of(new Run(FAILED, 86_400, 0, 1, 17, 86_400_250, 31, "web 0")));
-
-        assertThat(record.text()).isEqualTo(job1 + run);
-        assertThat(JobRecord.parse(job1 + "\tmore" + run + "\tmore")).isEqualTo(record);
-    }
-
     @ParameterizedTest
     @MethodSource("steps")
     void deletingAJobAfterAnyStepStartsNoTimeTwice(int steps) {
@@ -391,29 +379,97 @@ final class JobClaimTest {
     }
 
     @Test
-    void aClockFarAheadBlocksTheJobUntilItIsDeleted() {
+    void aWaitingClientRunsTheTimeJustAfterTheDeletionOfAnOldRecord() {
+        job.add("@daily").loop();
+        job.pass(1);
+        job.now = START + 86_399;
+
+        job.delete();
+        job.pass(2);
+
+        assertThat(job.started()).containsExactly(86_400L);
+    }
+
+    @Test
+    void theTimesOfAScheduleThatPassedBeforeItWasReplacedAreMissed() {
+        Replica old = job.add("@hourly").loop();
+        job.pass(1);
+        old.kill();
+        job.now = START + 2 * 3_600 + 100;
+
+        job.add("0 9 * * *").loop();
+        job.pass(1);
+
+        assertThat(job.record().runs()).containsExactly(Run.times(MISSED, START + 3_600, START + 7_200));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aNewScheduleLeavesADueTimeToTheOldClientForAMoment(boolean hasOldClient) {
+        Replica old = job.add("@hourly").loop();
+        job.pass(1);
+        old.isFrozen = true;
+        job.now = START + 3_600;
+        job.add("0 9 * * *").loop();
+        job.pass(2);
+
+        old.isFrozen = !hasOldClient;
+        job.pass(40);
+
+        assertThat(outcomes()).containsExactly(hasOldClient ? SUCCEEDED : MISSED);
+    }
+
+    @Test
+    void clientsWithDifferentSettingsDoNotWriteAtEachPoll() {
+        job.add("@daily").loop();
+        job.add("@weekly").loop();
+        job.pass(2);
+        long revision = job.value.revision();
+
+        job.pass(50);
+
+        assertThat(job.value.revision()).isEqualTo(revision);
+    }
+
+    @Test
+    void aClockThatIsHoursAheadForSecondsUsesUpNoTime() {
         Replica wrong = job.add(EACH_MINUTE).loop();
+        job.pass(57);
+
+        wrong.skewSeconds = 4 * 3_600;
+        job.pass(5);
+        wrong.skewSeconds = 0;
+        job.pass(60);
+
+        assertThat(job.started()).containsExactly(60L, 120L);
+    }
+
+    @Test
+    void aClockThatStaysFarAheadBlocksTheJobUntilItIsDeleted() {
+        Replica wrong = job.add("@hourly").loop();
         job.pass(1);
         wrong.skewSeconds = 86_400;
-        job.pass(1);
+        job.pass(70);
         wrong.skewSeconds = 0;
         job.pass(120);
         assertThat(job.started()).containsExactly(86_400L);
         assertThat(state()).isEqualTo(State.AHEAD);
 
         job.delete();
-        job.pass(120);
+        job.pass(3_600);
 
-        assertThat(job.started()).containsExactly(86_400L, 240L);
+        assertThat(job.started()).containsExactly(86_400L, 3_600L);
     }
 
     @Test
-    void nothingRemainsOfADeletedJobWhoseTimesAreTooOldToRun() {
+    void whatRemainsOfADeletedJobExpiresWhenItsTimesAreTooOldToRun() {
         job.add(EACH_MINUTE).loop();
         job.pass(1_000);
-
         assertThat(job.record().runs()).hasSize(10);
-        assertThat(job.record().deleted(job.now + 3_600)).isNotNull();
+
+        job.delete();
+
+        assertThat(job.record().deleted(job.now + 3_600)).isEqualTo(job.record());
         assertThat(job.record().deleted(job.now + 4_000)).isNull();
     }
 }

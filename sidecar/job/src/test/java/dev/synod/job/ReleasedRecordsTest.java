@@ -33,16 +33,21 @@ final class ReleasedRecordsTest {
         JobRecord record = parse(texts().getFirst());
 
         assertThat(record.settings())
-                .isEqualTo(new JobSettings.Stored("0 4 * * *", "Europe/Berlin", 3_600, 3));
+                .isEqualTo(new JobSettings.Stored("0 4 * * *", "Europe/Berlin", 3_600, 3, 0, 0));
         assertThat(record.writer()).isEqualTo("worker-2");
         assertThat(record.mark()).isEqualTo(LAST);
         assertThat(record.next()).isEqualTo(LAST + DAY);
         assertThat(record.runs()).containsExactly(
-                new Run(Outcome.RUNNING, LAST, 0, 2, 47, LAST * 1_000 + 12_250, 0, "worker-2"),
-                new Run(Outcome.LOST, LAST, 0, 1, 41, LAST * 1_000 + 20, 0, "worker-1"),
-                Run.missed(FIRST + 2 * DAY, FIRST + 4 * DAY),
-                new Run(Outcome.FAILED, FIRST + DAY, 0, 1, 23, (FIRST + DAY) * 1_000 + 15, 900, "worker-1"),
-                new Run(Outcome.SUCCEEDED, FIRST, 0, 1, 7, FIRST * 1_000 + 31, 61_000, "worker-0"));
+                new Run(Outcome.RUNNING, LAST, 0, 2, 47, LAST * 1_000 + 12_250, 0, "worker-2", lost(1)),
+                new Run(Outcome.LOST, LAST, 0, 1, 41, LAST * 1_000 + 20, 0, "worker-1", lost(1)),
+                Run.times(Outcome.MISSED, FIRST + 2 * DAY, FIRST + 4 * DAY),
+                new Run(Outcome.FAILED, FIRST + DAY, 0, 1, 23, (FIRST + DAY) * 1_000 + 15, 900, "worker-1",
+                        lost(0)),
+                new Run(Outcome.SUCCEEDED, FIRST, 0, 1, 7, FIRST * 1_000 + 31, 61_000, "worker-0", lost(0)));
+    }
+
+    private static Run.Details lost(int runs) {
+        return Run.Details.of(null, runs, 0);
     }
 
     @Test

@@ -24,6 +24,8 @@ final class Replicas {
     long now = START;
     /** Replaces the handling of the next write. It gets the action that applies the write. */
     @Nullable Fault nextWrite;
+    /** Refuses all writes. */
+    @Nullable CallError refusal;
 
     private final List<Replica> all = new ArrayList<>();
     private final ArrayDeque<Runnable> steps = new ArrayDeque<>();
@@ -79,6 +81,18 @@ final class Replicas {
         value = rest == null ? new JobOwner.Value("", 0) : new JobOwner.Value(rest.text(), ++revision);
     }
 
+    /** Returns whether the record has changed. */
+    boolean control(Control control) throws InvalidJobException {
+        JobRecord changed = control.apply(record(), value.revision(), now, "ann");
+        boolean hasChanged = !changed.equals(record());
+        store(changed.text());
+        return hasChanged;
+    }
+
+    List<Run.Outcome> outcomes() {
+        return record().runs().stream().map(Run::outcome).toList().reversed();
+    }
+
     void breakLock() {
         long broken = token;
         Replica holder = queue.getFirst().replica;
@@ -108,7 +122,7 @@ final class Replicas {
         timers.removeAll(due);
         due.forEach(timer -> timer.task.run());
         all.stream().filter(replica -> replica.claim != null && !replica.isFrozen)
-                .forEach(replica -> replica.claim().pinged());
+                .forEach(replica -> replica.claim().pinged(1));
     }
 
     void pass(long seconds) {
@@ -138,10 +152,13 @@ final class Replicas {
 
     final class Replica implements JobOwner, ClaimSession {
         final List<Ending> endings = new ArrayList<>();
+        final List<Signal> signals = new ArrayList<>();
+        final List<CallError> delays = new ArrayList<>();
         long skewSeconds;
         boolean isFrozen;
         private final String identity;
         private final JobSettings settings;
+        private final SteadyClock clock = new SteadyClock();
         private final RequestWindow window = new RequestWindow(8);
         private @Nullable JobClaim claim;
         private boolean loops;
@@ -170,6 +187,10 @@ final class Replicas {
         Replica loop() {
             loops = true;
             return hold();
+        }
+
+        void drop(Run.Outcome outcome) {
+            claim().drop(Report.of(outcome));
         }
 
         /** The session ends. Its calls that are under way still arrive. */
@@ -217,6 +238,9 @@ final class Replicas {
         }
 
         private @Nullable CallError apply(Write write) {
+            if (refusal != null) {
+                return refusal;
+            }
             if (write.token() != token || write.revision() != value.revision()) {
                 return new CallError("ABORTED",
                         write.token() != token ? "FENCING_TOKEN_STALE" : "REVISION_MISMATCH", "", false,
@@ -228,7 +252,7 @@ final class Replicas {
 
         @Override
         public long nowMillis() {
-            return (now + skewSeconds) * 1_000;
+            return clock.millis((now + skewSeconds) * 1_000, nowNanos());
         }
 
         @Override
@@ -240,8 +264,18 @@ final class Replicas {
         public void started(Run run) {
             starts.add(run);
             if (loops) {
-                claim().drop(Run.Outcome.SUCCEEDED);
+                drop(Run.Outcome.SUCCEEDED);
             }
+        }
+
+        @Override
+        public void signalled(Signal signal, String why) {
+            signals.add(signal);
+        }
+
+        @Override
+        public void delayed(CallError error) {
+            delays.add(error);
         }
 
         @Override

@@ -38,7 +38,9 @@ final class ScheduleTest {
     @CsvFileSource(resources = "/cronjob.txt", delimiter = '|', ignoreLeadingAndTrailingWhitespace = false)
     void aScheduleMeansWhatItMeansInACronJob(String text, String zone, String after, @Nullable String times)
             throws InvalidJobException {
-        if (times == null) {
+        if (text.matches("0 0 \\* \\* (7|monday|sat-sun)")) {
+            assertThat(times).as("a CronJob refuses this form of a crontab").isNull();
+        } else if (times == null) {
             assertThatThrownBy(() -> schedule(text, zone)).isInstanceOf(InvalidJobException.class);
         } else {
             assertTimes(schedule(text, zone), after, times);
@@ -75,12 +77,18 @@ final class ScheduleTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|',
             textBlock = """
-                    0 0 3 * * *|''|has 6 fields, but needs five
+                    0 0 3 * * ?|''|leave out the seconds: "0 3 * * ?"
+                    */30 * * * * *|''|use an interval such as "@every 30s"
+                    0 3 * * * ./report.sh|''|remove the command
+                    "0 3 * * *"|''|remove the quotes
+                    0\u00a03 * * *|''|non-breaking or other special space (U+00A0) at position 2
+                    @daily|europe/berlin|such as Europe/Berlin
+                    @daily|asia/tokyo|such as Asia/Tokyo
                     0 0 30 feb *|''|never runs
                     @daily|Berlin|the time zone "Berlin" is unknown
                     @daily|+02:00|the time zone "+02:00" is unknown
-                    TZ=UTC 0 3 * * *|''|set the zone separately
-                    0 3 * * 7|''|"7" of the schedule is invalid; allowed: 0 to 6 or SUN to SAT
+                    TZ=UTC 0 3 * * *|Asia/Tokyo|remove one of them
+                    0 3 * * 8|''|"8" of the schedule is invalid; allowed: 0 to 7 or SUN to SAT
                     0 22-2 * * *|''|use two ranges
                     */0 * * * *|''|invalid step
                     @reboot|''|is unknown; use five fields
@@ -96,10 +104,36 @@ final class ScheduleTest {
                 .hasMessageContaining(cause);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            0 3 * * 7                    | 0 3 * * 0     | UTC
+            0 3 * * SAT-SUN              | 0 3 * * 0,6   | UTC
+            0 3 * * 5-7                  | 0 3 * * 0,5,6 | UTC
+            0 3 * * 7-2                  | 0 3 * * 0-2   | UTC
+            0 3 * * 1-7/2                | 0 3 * * 0,1/2 | UTC
+            0 3 * January Monday-friday  | 0 3 * 1 1-5   | UTC
+            CRON_TZ=Asia/Tokyo 0 3 * * * | 0 3 * * *     | Asia/Tokyo
+            TZ=EST @daily                | 0 0 * * *     | America/Panama
+            """)
+    void aFormOfACrontabMeansTheSameAsItsPlainForm(String text, String plain, String zone)
+            throws InvalidJobException {
+        long from = seconds("2030-01-01T00:00Z");
+
+        assertThat(LongStream.iterate(from, schedule(text, "")::next).limit(30).toArray())
+                .isEqualTo(LongStream.iterate(from, schedule(plain, zone)::next).limit(30).toArray());
+    }
+
+    @Test
+    void aStepAboveItsRangeAndAZoneOfAnIntervalGetWarnings() throws InvalidJobException {
+        assertThat(JobSettings.of("*/90 * * * *", "", 60, 1).warning()).contains("\"*/90\"", "@every 90m");
+        assertThat(JobSettings.of("@every 1h", "Asia/Tokyo", 60, 1).warning()).contains("no effect");
+        assertThat(JobSettings.of("*/60 */2 * * *", "Asia/Tokyo", 60, 1).warning()).isEmpty();
+    }
+
     @Test
     void theDefaultCatchUpIsAnHourOrTheInterval() {
         assertThat(Replicas.settings("@weekly", JobSettings.DEFAULT_CATCH_UP, 0).stored)
-                .isEqualTo(new JobSettings.Stored("@weekly", "UTC", 3_600, 1));
+                .isEqualTo(new JobSettings.Stored("@weekly", "UTC", 3_600, 1, 0, 0));
         assertThat(Replicas.settings("@every 5h", JobSettings.DEFAULT_CATCH_UP, 0).stored.catchUpSeconds())
                 .isEqualTo(18_000);
     }

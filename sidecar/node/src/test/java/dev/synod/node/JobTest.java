@@ -7,10 +7,12 @@ import static org.awaitility.Awaitility.await;
 import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
 import dev.synod.coordination.v1.BreakLockRequest;
+import dev.synod.coordination.v1.ControlJobRequest;
 import dev.synod.coordination.v1.DeleteJobRequest;
 import dev.synod.coordination.v1.GetOverviewRequest;
 import dev.synod.coordination.v1.GetValueRequest;
 import dev.synod.coordination.v1.Job;
+import dev.synod.coordination.v1.JobAction;
 import dev.synod.coordination.v1.JobOutcome;
 import dev.synod.coordination.v1.JobRun;
 import dev.synod.coordination.v1.JobServiceGrpc;
@@ -39,6 +41,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -96,14 +99,18 @@ final class JobTest {
         finish(client, outcome);
     }
 
-    /** Pings until the hold is granted, and reads the last pong. */
     private static JsonObject awaitRun(HoldLines client) {
+        return awaitLine(client, "granted");
+    }
+
+    /** Pings until a line of this kind arrives, and reads the last pong. */
+    private static JsonObject awaitLine(HoldLines client, String kind) {
         List<JsonObject> granted = new ArrayList<>();
         until(() -> {
             client.send("{'ping':{}}");
             for (JsonObject line = client.next(); !line.has("pong"); line = client.next()) {
-                assertThat(line.keySet()).as(line.toString()).containsExactly("granted");
-                granted.add(line.getAsJsonObject("granted"));
+                assertThat(line.keySet()).as(line.toString()).containsExactly(kind);
+                granted.add(line.getAsJsonObject(kind));
             }
             return !granted.isEmpty();
         });
@@ -256,6 +263,63 @@ final class JobTest {
                 .isGreaterThan(first.get("fencingToken").getAsLong());
     }
 
+    private long control(String name, JobAction action) {
+        return JobServiceGrpc.newBlockingStub(sidecar.channel).controlJob(
+                ControlJobRequest.newBuilder().setName(name).setAction(action).setBy("ann\n").build())
+                .getTriggerId();
+    }
+
+    /** Starts a triggered run, for a hold with these further fields. */
+    private void trigger(HoldLines client, String fields) throws IOException {
+        client.hold(1, "'job':{'name':'report',%s}%s".formatted(RARELY, fields));
+        until(() -> client.ping() >= 0
+                && list(sidecar.channel, ListJobsRequest.newBuilder()).getJobsCount() > 0);
+        long id = control("report", JobAction.JOB_ACTION_TRIGGER);
+        assertThat(awaitRun(client).get("triggered").getAsBoolean()).isTrue();
+        assertThat(job("report").getRuns(0).getTrigger().getId()).isEqualTo(id);
+    }
+
+    @Test
+    void aStoppedRunKeepsItsLockUntilItsClientDropsIt() throws Exception {
+        HoldLines client = connect().open("web");
+        trigger(client, ",'jobControl':true");
+
+        control("report", JobAction.JOB_ACTION_STOP);
+
+        assertThat(awaitLine(client, "stop").get("message").getAsString()).isEqualTo("stopped by ann");
+        assertThat(job("report").getRuns(0).getOutcome()).isEqualTo(JobOutcome.JOB_OUTCOME_RUNNING);
+        finish(client, "LOST");
+        assertThat(job("report").getRuns(0).getOutcome()).isEqualTo(JobOutcome.JOB_OUTCOME_STOPPED);
+    }
+
+    @Test
+    void forAClientOfAnEarlierReleaseAStopEndsTheHold() throws Exception {
+        HoldLines client = connect().open("web");
+        trigger(client, "");
+
+        control("report", JobAction.JOB_ACTION_STOP);
+
+        assertThat(awaitLine(client, "ended").get("reason").getAsString()).isEqualTo("STOPPED");
+        assertThat(job("report").getRuns(0).getOutcome()).as("the lock stays for one TTL")
+                .isEqualTo(JobOutcome.JOB_OUTCOME_RUNNING);
+        client.send("{'close':{}}");
+        until(() -> job("report").getRuns(0).getOutcome() == JobOutcome.JOB_OUTCOME_STOPPED);
+    }
+
+    @Test
+    void theLeaderRemovesWhatADeletedJobHasLeft() throws Exception {
+        run(connect().open("web"), "recent", "SUCCEEDED");
+        delete(sidecar.channel, "recent");
+        put(sidecar.channel, "_synod-job/old",
+                ByteString.copyFromUtf8("synod-job 1\n\t\t3600\t0\t\t86400\t0"));
+        Predicate<String> exists = name -> ValueServiceGrpc.newBlockingStub(sidecar.channel)
+                .getValue(GetValueRequest.newBuilder().setKey("_synod-job/" + name).build()).getFound();
+
+        until(() -> metrics().contains("synod_jobs") && !exists.test("old"));
+
+        assertThat(exists.test("recent")).isTrue();
+    }
+
     @Test
     void anInvalidJobIsRefusedWithItsCause() throws Exception {
         HoldLines client = connect().open("web");
@@ -263,6 +327,8 @@ final class JobTest {
                 "'name':'a','schedule':'@daily','zone':'Mars'}", "\"Mars\" is unknown",
                 "'name':'a','schedule':'@daily','catchUp':'-1s'}", "catch-up time is -1 s",
                 "'name':'a','schedule':'@daily'},'shared':true", "remove shared",
+                "'name':'a','schedule':'@daily','timeLimit':'0s'}", "time limit is 0 ms",
+                "'name':'a','schedule':'@daily','retries':1},'wait':'0s'", "retries have no effect",
                 "'schedule':'@daily'}", "NAME_INVALID",
                 "'name':'" + "a".repeat(238) + "','schedule':'@daily'}", "at most 237");
         for (Map.Entry<String, String> job : jobs.entrySet()) {

@@ -39,6 +39,7 @@ public final class GuardedChild {
     private final Supplier<Duration> guaranteedFor;
     private @Nullable ToBeEnded running;
     private boolean stopped;
+    private boolean asked;
     private boolean started;
 
     /**
@@ -156,6 +157,12 @@ public final class GuardedChild {
         return stopped;
     }
 
+    /** Asks the command to end, now or as soon as it runs. The guarantee still limits it. Thread-safe. */
+    public synchronized void stop() {
+        asked = true;
+        checkGuarantee();
+    }
+
     /**
      * Checks the guarantee, and stops the command if necessary. {@link #run} does this continuously; a
      * listener can call it to react at once. Thread-safe.
@@ -167,7 +174,7 @@ public final class GuardedChild {
         }
         Duration left = guaranteedFor.get();
         boolean force = left.compareTo(killBefore) <= 0;
-        if (force || !stopped && left.compareTo(termBefore) <= 0) {
+        if (force || !stopped && (asked || left.compareTo(termBefore) <= 0)) {
             stopped = true;
             child.end(force);
         }

@@ -21,12 +21,20 @@ public final class ReleaseOnExit implements AutoCloseable {
     private final Thread holder = Thread.currentThread();
     private final Thread hook = new Thread(this::end, "release-on-exit");
     private final CountDownLatch closed = new CountDownLatch(1);
+    private final Duration finishWithin;
     private @Nullable ProcessFamily running;
     private boolean releases;
     private boolean asked;
+    private boolean signalled;
 
     /** From now on, the process ends only after this is closed. */
     public ReleaseOnExit() {
+        this(Duration.ZERO);
+    }
+
+    /** The same, but a running command may continue for this time before it is asked to end. */
+    public ReleaseOnExit(Duration finishWithin) {
+        this.finishWithin = finishWithin;
         Runtime.getRuntime().addShutdownHook(hook);
     }
 
@@ -72,9 +80,19 @@ public final class ReleaseOnExit implements AutoCloseable {
         return asked;
     }
 
-    private synchronized @Nullable ProcessFamily ask() {
+    /** Whether the command was asked to end with this process. */
+    public synchronized boolean hasSignalled() {
+        return signalled;
+    }
+
+    private synchronized boolean letsFinish() {
         asked = true;
+        return finishWithin.isPositive() && (running != null || releases);
+    }
+
+    private synchronized @Nullable ProcessFamily ask() {
         if (running != null) {
+            signalled = true;
             running.endWithThisProcess();
         } else if (!releases) {
             holder.interrupt();
@@ -83,8 +101,11 @@ public final class ReleaseOnExit implements AutoCloseable {
     }
 
     private void end() {
-        ProcessFamily command = ask();
         try {
+            if (letsFinish() && isClosedWithin(finishWithin)) {
+                return;
+            }
+            ProcessFamily command = ask();
             if (command != null && !command.awaitEnd(COMMAND_MAX, this::isClosedWithin)) {
                 command.end(true);
             }

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Callable;
@@ -41,26 +42,32 @@ import picocli.CommandLine.Spec;
                     Start this in every replica. Each planned time starts at most once, and runs do not \
                     overlap. The command finds the name of the job in SYNOD_JOB_NAME, the planned time in \
                     SYNOD_PLANNED_TIME (such as 2027-01-04T03:00:00Z), the number of the attempt in \
-                    SYNOD_JOB_ATTEMPT, and the fencing token in SYNOD_FENCING_TOKEN. A run succeeds if the \
+                    SYNOD_JOB_ATTEMPT, true or false in SYNOD_JOB_TRIGGERED, and \
+                    the fencing token in SYNOD_FENCING_TOKEN. A run succeeds if the \
                     command exits with 0. After any run, synodctl waits for the next one.""",
             "",
             """
                     A run holds the lock NAME until the command and all processes that it started have \
                     ended. If the lock cannot be renewed in time, they are asked to end (TERM), and killed \
-                    (KILL) before another run can start. The run is then recorded as lost.""",
+                    (KILL) before another run can start. The run is then recorded as lost. After \
+                    job stop and at --time-limit, they get TERM, and KILL shortly before --ttl has passed.""",
             ""},
         exitCodeListHeading = "Exit status:%n",
         exitCodeList = {
             "any:with --once, the exit status of the command, or 0 if no run was due",
             "64:the schedule or another setting is invalid, or the command cannot be started",
             "69:no sidecar answers at the start; with --once, also if the cluster has no quorum",
-            "76:with --once, the run was lost, and the command was stopped"},
+            "76:with --once, the run was lost or stopped, or has exceeded its time limit"},
         footer = {"", "Examples:",
             "  synodctl job run report --schedule '0 3 * * *' --zone Europe/Berlin -- ./report.sh",
+            "  synodctl job run export --schedule @daily --finish-within 10m --retries 3 -- ./export.sh",
             "  synodctl job run sync --schedule '@every 5m' --attempts 3 -- ./sync.sh",
             "  synodctl job run report --schedule @daily --once -- ./report.sh       # in a CronJob"})
 final class JobRunCommand implements Callable<Integer> {
     private static final long POLL_MILLIS = 20;
+    private static final long PAUSE_MILLIS = 1_000;
+    /** The exit statuses after INT and TERM, which a terminal or a supervisor also sends to the command. */
+    private static final List<Integer> SIGNALLED = List.of(130, 143);
 
     @Spec CommandSpec spec = CommandSpec.create();
 
@@ -94,9 +101,26 @@ final class JobRunCommand implements Callable<Integer> {
 
     @Option(names = "--attempts", paramLabel = "N", defaultValue = "1",
             description = """
-                    Start a planned time up to N times if its runs are lost; default ${DEFAULT-VALUE}. A \
-                    failed run is not repeated.""")
+                    Start a planned time up to N times if its runs are lost; default ${DEFAULT-VALUE}. \
+                    With more than one, a run that a graceful stop interrupts does not count.""")
     private int attempts;
+
+    @Option(names = "--retries", paramLabel = "N", defaultValue = "0",
+            description = """
+                    Repeat a failed run up to N times, at most 20, after a delay that doubles each time; \
+                    default ${DEFAULT-VALUE}. Not with --once.""")
+    private int retries;
+
+    @Option(names = "--time-limit", paramLabel = "DURATION", converter = Spans.class,
+            description = "Stop a run that takes longer, which then counts as failed; default no limit.")
+    private @Nullable Duration timeLimit;
+
+    @Option(names = "--finish-within", paramLabel = "DURATION", defaultValue = "0s", converter = Spans.class,
+            description = """
+                    When synodctl is asked to end, take no new run, and let the current one continue for \
+                    DURATION before it gets TERM; default ${DEFAULT-VALUE}. Give the pod a longer \
+                    terminationGracePeriodSeconds.""")
+    private Duration finishWithin = Duration.ZERO;
 
     @Option(names = "--once",
             description = "Run the command only if a planned time is due now, and then exit.")
@@ -112,12 +136,13 @@ final class JobRunCommand implements Callable<Integer> {
                     .formatted(name));
         }
         UserCommand.check(command); // now, and not at the first planned time
-        try (ReleaseOnExit exit = new ReleaseOnExit();
+        warnOfIgnoredZone();
+        try (ReleaseOnExit exit = new ReleaseOnExit(finishWithin);
                 Notices.OfClient _ = new Notices.OfClient(spec);
                 Coordination coordination = client.withoutSession(options)) {
             Job job = ClientOptions.checked(() -> job(coordination));
             while (true) {
-                Optional<Run> due = next(job);
+                Optional<Run> due = once ? next(job) : awaitRun(job);
                 if (due.isEmpty()) {
                     say("no run of the job %s is due, or another client has it".formatted(name));
                     return ExitStatus.OK.status();
@@ -132,8 +157,37 @@ final class JobRunCommand implements Callable<Integer> {
     }
 
     private Job job(Coordination coordination) {
-        Job job = coordination.job(name, schedule).zone(zone).attempts(attempts);
+        Job job = coordination.job(name, schedule).zone(zone).attempts(attempts).retries(retries)
+                .finishWithin(finishWithin);
+        job = timeLimit == null ? job : job.timeLimit(timeLimit);
         return catchUp == null ? job : job.catchUp(catchUp);
+    }
+
+    /** Other schedulers use the variable, but replicas must agree on the zone. */
+    private void warnOfIgnoredZone() {
+        String variable = Objects.requireNonNullElse(System.getenv("TZ"), "");
+        if (!variable.matches("|(Etc/)?UTC0?") && zone.isEmpty()
+                && !schedule.strip().matches("(?is)((CRON_)?TZ=|@every).*")) {
+            say("the schedule is in UTC, although TZ is %s; choose the zone with --zone".formatted(variable));
+        }
+    }
+
+    /** Outlasts what somebody else can repair, such as a full state or a foreign value. */
+    private Optional<Run> awaitRun(Job job) throws InterruptedException {
+        for (ErrorReason reported = null;; Thread.sleep(PAUSE_MILLIS)) {
+            try {
+                return next(job);
+            } catch (CoordinationException e) {
+                if (e.status() != Status.Code.RESOURCE_EXHAUSTED
+                        && e.status() != Status.Code.FAILED_PRECONDITION) {
+                    throw e;
+                }
+                if (e.reason() != reported) {
+                    say("the job %s does not run, and keeps trying: %s".formatted(name, e.getMessage()));
+                }
+                reported = e.reason();
+            }
+        }
     }
 
     private Optional<Run> next(Job job) throws InterruptedException {
@@ -160,10 +214,13 @@ final class JobRunCommand implements Callable<Integer> {
                 "SYNOD_JOB_NAME", name,
                 "SYNOD_PLANNED_TIME", run.planned().toString(),
                 "SYNOD_JOB_ATTEMPT", Integer.toString(run.attempt()),
-                "SYNOD_FENCING_TOKEN", run.fencingToken().toString()), client.ttl(), run::guaranteedFor,
+                "SYNOD_JOB_TRIGGERED", Boolean.toString(run.isTriggered()),
+                "SYNOD_FENCING_TOKEN", run.fencingToken().toString()), client.ttl(), () -> keptFor(run),
                 this::say);
-        run.onLost(loss -> child.checkGuarantee());
+        run.onLost(loss -> child.stop());
         Outcome outcome = Outcome.LOST;
+        String error = "";
+        boolean isGraceful = false;
         try {
             if (!isGuaranteed(run)) {
                 return OptionalInt.empty();
@@ -171,26 +228,37 @@ final class JobRunCommand implements Callable<Integer> {
             say("%s starts, with the token %s".formatted(run, run.fencingToken()));
             OptionalInt status = child.run(exit);
             if (status.isEmpty()) {
-                say("%s was lost, and the command was stopped: %s"
-                        .formatted(run, GuardedChild.whyEnded(run::ensureHeld)));
+                say("%s %s, and the command was stopped: %s".formatted(run,
+                        run.stoppingFor().isZero() ? "was lost" : "had to end",
+                        GuardedChild.whyEnded(run::ensureHeld)));
                 return OptionalInt.of(ExitStatus.LOST.status());
             }
             if (status.getAsInt() == 0) {
                 outcome = Outcome.SUCCEEDED;
                 say(run + " has succeeded");
-            } else if (exit.isAsked()) { // as in a rollout; --attempts repeats the run
+            } else if (exit.hasSignalled() || exit.isAsked() && SIGNALLED.contains(status.getAsInt())) {
+                isGraceful = true; // as in a rollout; --attempts repeats the run
                 say(run + " was lost, because synodctl was asked to end");
             } else {
                 outcome = Outcome.FAILED;
-                say("%s has failed with the exit status %s".formatted(run, status.getAsInt()));
+                error = "exit status " + status.getAsInt();
+                say("%s has failed with the %s".formatted(run, error));
             }
             return status;
         } finally {
             // NOT_STARTED for a command that has started would let its planned time start twice.
-            if (!run.end(child.hasStarted() ? outcome : Outcome.NOT_STARTED) && outcome != Outcome.LOST) {
+            outcome = child.hasStarted() ? outcome : Outcome.NOT_STARTED;
+            boolean isStored = isGraceful ? run.endByShutdown() : run.end(outcome, error);
+            if (!isStored && outcome != Outcome.LOST && !(child.hasStarted() && run.awaitStored())) {
                 say("the cluster has not confirmed this outcome, and may record the run as lost");
             }
         }
+    }
+
+    /** How long no other run can start. A stop may arrive between the two calls, so their order matters. */
+    private static Duration keptFor(Run run) {
+        Duration guaranteed = run.guaranteedFor();
+        return guaranteed.isZero() ? run.stoppingFor() : guaranteed;
     }
 
     /**

@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
 
 /** Shows one job. */
 @Command(name = "show",
-        description = "Show the settings and the state of a job, and its last ten runs.",
+        description = "Show the settings and the state of a job, and its last ten runs with their errors.",
         exitCodeListHeading = "Exit status:%n",
         exitCodeList = {"0:the job exists", "1:there is no such job"},
         footer = {"", "Examples:",
@@ -35,14 +35,22 @@ final class JobShow implements Callable<Integer> {
     public Integer call() {
         ListJobsResponse response;
         try (Sidecar sidecar = options.open()) {
-            response = sidecar.jobs().listJobs(ListJobsRequest.newBuilder()
-                    .setNamespace(options.namespace()).setPrefix(name).setPageSize(1).build());
+            response = read(sidecar, options.namespace(), name);
         }
-        Job job = response.getJobsList().stream().filter(each -> each.getSpec().getName().equals(name))
-                .findAny().orElseThrow(() -> new CommandException(ExitStatus.NO,
-                        "there is no job %s in the namespace %s; see synodctl job list"
-                                .formatted(name, options.namespace())));
+        Job job = response.getJobs(0);
         output.print(JobViews.tree(job).with("revision", response.getRevision()), () -> JobViews.text(job));
         return ExitStatus.OK.status();
+    }
+
+    /** Returns a page with exactly this job. */
+    static ListJobsResponse read(Sidecar sidecar, String namespace, String name) {
+        ListJobsResponse response = sidecar.jobs().listJobs(
+                ListJobsRequest.newBuilder().setNamespace(namespace).setPrefix(name).setPageSize(1).build());
+        if (response.getJobsCount() == 0 || !response.getJobs(0).getSpec().getName().equals(name)) {
+            throw new CommandException(ExitStatus.NO,
+                    "there is no job %s in the namespace %s; see synodctl job list".formatted(name,
+                            namespace));
+        }
+        return response;
     }
 }

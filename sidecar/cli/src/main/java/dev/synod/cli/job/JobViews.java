@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Shows jobs as text, and as trees for JSON, YAML and the live page. All times are in UTC. */
@@ -47,20 +48,46 @@ public final class JobViews {
             return state;
         }
         Table runs = new Table("planned", "outcome", "pod", "started", "duration", "attempt", "token");
+        var notes = new StringBuilder();
         for (JobRun run : job.getRunsList()) {
             if (run.hasStarted()) {
                 runs.row(time(run.getPlanned()), outcome(run), run.getIdentity(), time(run.getStarted()),
                         duration(run), run.getAttempt(), run.getFencingToken());
             } else {
-                String last = run.getLastMissed().equals(run.getPlanned())
+                String last = !run.hasLastMissed() || run.getLastMissed().equals(run.getPlanned())
                         ? ""
                         : " until " + time(run.getLastMissed());
                 runs.row(time(run.getPlanned()), outcome(run) + last, "", "", "", "", "");
             }
+            String note = Stream
+                    .of(run.hasTrigger() ? "triggered by " + run.getTrigger().getBy() : "", run.getError())
+                    .filter(part -> !part.isEmpty()).collect(Collectors.joining("; "));
+            if (!note.isEmpty()) {
+                notes.append(Printable.line("%s%s: %s".formatted(time(run.getPlanned()),
+                        run.getAttempt() > 1 ? ", attempt " + run.getAttempt() : "", note))).append('\n');
+            }
         }
-        return state + "schedule  %s\nnext      %s\ncatch-up  %s\nattempts  %s\n\n%s".formatted(
-                Printable.line(schedule(spec)), time(job.getNext()), Spans.rough(span(spec.getCatchUp())),
-                spec.getAttempts(), job.getRunsCount() == 0 ? "the job has not run yet\n" : runs);
+        return state + line("schedule", true, schedule(spec)) + line("next", true, time(job.getNext()))
+                + line("catch-up", true, Spans.rough(span(spec.getCatchUp())))
+                + line("attempts", true, spec.getAttempts())
+                + line("retries", spec.getRetries() > 0, spec.getRetries())
+                + line("limit", spec.hasTimeLimit(), Spans.rough(span(spec.getTimeLimit())))
+                + line("trigger", job.hasTrigger(), "by %s at %s, not started yet"
+                        .formatted(job.getTrigger().getBy(), time(job.getTrigger().getTime())))
+                + line("repeat", job.hasRepeat(), time(job.getRepeat())) + "\n"
+                + (job.getRunsCount() == 0 ? "the job has not run yet\n" : runs)
+                + (notes.isEmpty() ? "" : "\n" + notes);
+    }
+
+    private static String line(String name, boolean isShown, Object value) {
+        return isShown ? "%-10s%s\n".formatted(name, Printable.line(value.toString())) : "";
+    }
+
+    /** The outcome of a run that has ended. */
+    static String sentence(String job, JobRun run) {
+        return Printable.line("the run of the job %s: %s%s%s".formatted(job, outcome(run),
+                run.hasDuration() ? " after %s on %s".formatted(duration(run), run.getIdentity()) : "",
+                run.getError().isEmpty() ? "" : ": " + run.getError()));
     }
 
     private static String advice(Job job) {
@@ -68,6 +95,8 @@ public final class JobViews {
             case JOB_STATE_OVERDUE -> ": no replica waits for the job, or a run does not end";
             case JOB_STATE_AHEAD -> ": a wrong clock has used a future time; correct it, and delete the job";
             case JOB_STATE_INVALID -> ": the stored value is not the record of a job; delete the job";
+            case JOB_STATE_PAUSED ->
+                    " by %s at %s".formatted(Printable.line(job.getPausedBy()), time(job.getPaused()));
             default -> "";
         };
     }
@@ -83,10 +112,16 @@ public final class JobViews {
                 .with("attempts", spec.getAttempts())
                 .with("state", state(job))
                 .with("next", job.hasNext() ? time(job.getNext()) : null)
+                .with("retries", spec.getRetries())
+                .with("timeLimitMillis", spec.hasTimeLimit() ? span(spec.getTimeLimit()).toMillis() : null)
+                .with("paused", job.hasPaused() ? time(job.getPaused()) : null)
+                .with("pausedBy", job.hasPaused() ? job.getPausedBy() : null)
+                .with("triggeredBy", job.hasTrigger() ? job.getTrigger().getBy() : null)
+                .with("repeat", job.hasRepeat() ? time(job.getRepeat()) : null)
                 .with("runs", job.getRunsList().stream().map(run -> tree(run).fields()).toList());
     }
 
-    private static Tree tree(JobRun run) {
+    static Tree tree(JobRun run) {
         return new Tree()
                 .with("planned", time(run.getPlanned()))
                 .with("lastMissed", run.hasLastMissed() ? time(run.getLastMissed()) : null)
@@ -95,7 +130,9 @@ public final class JobViews {
                 .with("started", run.hasStarted() ? time(run.getStarted()) : null)
                 .with("durationMillis", run.hasDuration() ? span(run.getDuration()).toMillis() : null)
                 .with("attempt", run.getAttempt())
-                .with("fencingToken", run.getFencingToken());
+                .with("fencingToken", run.getFencingToken())
+                .with("triggeredBy", run.hasTrigger() ? run.getTrigger().getBy() : null)
+                .with("error", run.getError());
     }
 
     private static String schedule(JobSpec spec) {

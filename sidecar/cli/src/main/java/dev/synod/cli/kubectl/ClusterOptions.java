@@ -73,6 +73,17 @@ final class ClusterOptions {
         return new Kubectl(start);
     }
 
+    /** Runs kubectl in the selected namespace, or in that of the context. */
+    Kubectl inNamespace() {
+        return namespace == null ? kubectl() : kubectl().with("--namespace=" + namespace);
+    }
+
+    /** The value of {@code --cluster}. */
+    @Nullable
+    String name() {
+        return name;
+    }
+
     /** Reads the only cluster that the options allow: in the namespace, of a binding there, or anywhere. */
     Cluster find() {
         List<Cluster> found = clusters(name, selected());

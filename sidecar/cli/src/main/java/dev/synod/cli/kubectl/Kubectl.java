@@ -4,13 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
+import dev.synod.admin.output.Printable;
 import dev.synod.cli.command.Notices;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PrintWriter;
 import java.io.PushbackInputStream;
+import java.io.Reader;
 import java.lang.ProcessBuilder.Redirect;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -71,11 +74,42 @@ record Kubectl(List<String> start) {
         return run(Redirect.PIPE, arguments);
     }
 
-    private Run run(Redirect input, String... arguments) {
-        List<String> command = new ArrayList<>(start);
-        command.addAll(List.of(arguments));
+    /** Runs kubectl without a time limit, passes on what it prints as text, and returns its exit status. */
+    int pass(List<String> arguments, PrintWriter out, PrintWriter err) throws InterruptedException {
+        Process process = process(Redirect.INHERIT, arguments);
         try {
-            return new Run(new ProcessBuilder(command).redirectInput(input).start(), arguments[0]);
+            Thread errors = Thread.ofPlatform().daemon().name("kubectl")
+                    .start(() -> copy(process.errorReader(UTF_8), err));
+            copy(process.inputReader(UTF_8), out);
+            int status = process.waitFor();
+            errors.join();
+            return status;
+        } finally {
+            process.destroy();
+        }
+    }
+
+    private static void copy(Reader from, PrintWriter to) {
+        char[] part = new char[ERROR_BYTES_MAX];
+        try (from) {
+            for (int length = from.read(part); length >= 0; length = from.read(part)) {
+                to.print(Printable.text(new String(part, 0, length)));
+                to.flush();
+            }
+        } catch (IOException e) {
+            // The process has ended, and its exit status says how.
+        }
+    }
+
+    private Run run(Redirect input, String... arguments) {
+        return new Run(process(input, List.of(arguments)), arguments[0]);
+    }
+
+    private Process process(Redirect input, List<String> arguments) {
+        List<String> command = new ArrayList<>(start);
+        command.addAll(arguments);
+        try {
+            return new ProcessBuilder(command).redirectInput(input).start();
         } catch (IOException e) {
             throw new CommandException(ExitStatus.UNAVAILABLE,
                     "%s cannot be started; install it, and put it on the PATH".formatted(start.getFirst()),

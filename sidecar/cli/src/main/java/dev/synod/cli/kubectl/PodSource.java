@@ -59,7 +59,7 @@ final class PodSource implements OverviewSource, AutoCloseable {
 
     private GetOverviewResponse connect() {
         List<CommandException> failures = new ArrayList<>();
-        for (String candidate : candidates(cluster.current())) {
+        for (String candidate : candidates(cluster.current(), avoided)) {
             pod = candidate;
             confirmedAtNanos = System.nanoTime();
             feed = cluster.kubectl().run("exec", "--stdin", pod, "--container=" + Cluster.SIDECAR, "--",
@@ -80,7 +80,8 @@ final class PodSource implements OverviewSource, AutoCloseable {
                 : failures.getFirst();
     }
 
-    private List<String> candidates(Cluster current) {
+    /** The pods of the members that are best suited for an exec. */
+    static List<String> candidates(Cluster current, String avoided) {
         String leader = current.status().text("leader");
         return current.members().stream()
                 .sorted(Comparator.comparing((Json member) -> !member.text("health").equals("Healthy"))

@@ -16,8 +16,10 @@
  * @typedef {Aged & { name: string, kind: string, previous: Client | null, cause: string, next: Client | null,
  *   fencingToken: number }} Handover
  * @typedef {{ planned: string, lastMissed: string | null, outcome: string, identity: string, started: string | null,
- *   durationMillis: number | null, attempt: number, fencingToken: number }} Run
- * @typedef {{ name: string, schedule: string, zone: string, state: string, next: string | null, runs: Run[] }} Job
+ *   durationMillis: number | null, attempt: number, fencingToken: number, triggeredBy: string | null,
+ *   error: string }} Run
+ * @typedef {{ name: string, schedule: string, zone: string, state: string, next: string | null, runs: Run[],
+ *   pausedBy: string | null, triggeredBy: string | null, repeat: string | null }} Job
  * @typedef {{ clusterName: string, revision: number, confirmed: boolean, members: Member[], locks: Entry[],
  *   moreLocks: boolean, elections: Entry[], moreElections: boolean, sessions: Session[], moreSessions: boolean,
  *   sessionsDenied: boolean, handovers: Handover[], jobs: Job[], moreJobs: boolean }} Overview
@@ -42,7 +44,8 @@ const CAUSES = {
 };
 
 /** Other outcomes of runs and states of jobs are red. @type {Record<string, string>} */
-const COLOURS = { succeeded: "green", running: "blue", missed: "amber" };
+const COLOURS = { succeeded: "green", running: "blue", missed: "amber", paused: "amber", stopped: "amber",
+  skipped: "amber" };
 const CLOCK = new Intl.DateTimeFormat("en-GB", {
   day: "numeric", month: "short", hour: "2-digit", minute: "2-digit", second: "2-digit" });
 
@@ -160,11 +163,20 @@ const badge = (/** @type {string} */ word) => element("span", `chip ${COLOURS[wo
 
 /** @param {Run} run */
 function outcome(run) {
-  const node = element("div", "", badge(run.outcome), ...(run.attempt > 1 ? [` #${run.attempt}`] : []));
+  const node = element("div", "", badge(run.outcome), ...(run.attempt > 1 ? [` #${run.attempt}`] : []),
+    ...(run.triggeredBy ? [" triggered"] : []));
   node.title = run.lastMissed
     ? `all times from ${run.planned} to ${run.lastMissed}`
     : `attempt ${run.attempt}, started ${run.started}, token ${run.fencingToken}`;
+  if (run.triggeredBy) node.title += `, triggered by ${printable(run.triggeredBy)}`;
   return node;
+}
+
+/** What people have asked for, and why the last run did not succeed. @param {Job} job */
+function jobNotes({ pausedBy, triggeredBy, repeat, runs }) {
+  return [pausedBy && `paused by ${pausedBy}`, triggeredBy && `a trigger by ${triggeredBy} waits`, runs[0]?.error,
+    repeat && `repeats at ${CLOCK.format(new Date(repeat))}`].flatMap((note) =>
+    (note ? [Object.assign(element("div", "faint remark", note), { title: printable(note) })] : []));
 }
 
 /** @param {Run} run */
@@ -184,8 +196,10 @@ function jobRow(job) {
   const runs = job.runs.slice(0, RUNS_SHOWN);
   return element("tr", "",
     element("td", "", element("div", "", name(job.name), ...(job.state === "ok" ? [] : [" ", badge(job.state)])),
-      element("div", "faint", job.schedule, ["", "UTC"].includes(job.zone) ? "" : ` (${job.zone})`)),
-    element("td", "", ...(job.next ? [moment(job.next), element("div", "faint", distance(job.next))] : [])),
+      element("div", "faint", job.schedule, ["", "UTC"].includes(job.zone) ? "" : ` (${job.zone})`),
+      ...jobNotes(job)),
+    element("td", "",
+      ...(job.next && !job.pausedBy ? [moment(job.next), element("div", "faint", distance(job.next))] : [])),
     element("td", "faint", ...(runs.length ? runs.map((run) => moment(run.planned)) : ["none yet"])),
     element("td", "", ...runs.map(outcome)),
     element("td", "", ...runs.map((run) =>

@@ -24,6 +24,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -195,7 +196,8 @@ final class JobCommandsTest {
             String team = " --endpoint %s --token-file %s".formatted(cluster.member(0).endpoint(),
                     cluster.tokenFile("container:a"));
             for (String line : List.of("run TEAM/x --schedule @yearly --catch-up 8784h --once true",
-                    "list TEAM/", "show TEAM/x", "delete TEAM/x")) {
+                    "list TEAM/", "show TEAM/x", "trigger TEAM/x", "stop TEAM/x", "pause TEAM/x",
+                    "resume TEAM/x", "delete TEAM/x")) {
                 Run own = run(List.of(("job " + line.replace("TEAM", "a") + team).split(" ", -1)));
                 Run other = run(List.of(("job " + line.replace("TEAM", "b") + team).split(" ", -1)));
 
@@ -269,16 +271,113 @@ final class JobCommandsTest {
         }
     }
 
+    private static Process process(List<String> line) throws IOException {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC", "-cp", System.getProperty("java.class.path"), Main.class.getName()));
+        command.addAll(line);
+        return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+    }
+
+    /** Starts a replica of a job that runs only when it is triggered. */
+    private Future<Run> replica(String job, String options, String script) {
+        Future<Run> replica =
+                threads.submit(() -> run(script(socket("agent"), job, RARELY, options, script)));
+        await().atMost(PATIENCE).until(() -> ask("job show " + job).status() == 0);
+        return replica;
+    }
+
+    @Test
+    void aTriggerWaitsForItsRetryAndAPausedJobRefusesIt() throws IOException {
+        Future<Run> replica =
+                replica("retried", "--retries 1", "note $$; [ $SYNOD_JOB_ATTEMPT = 2 ] || exit 17");
+        assertThat(ask("job pause retried --by ann").status()).isZero();
+        assertThat(ask("job show retried").out()).contains("state     paused by ann at 2");
+        assertThat(ask("job trigger retried").err()).contains("ann has paused it; resume it first");
+        assertThat(ask("job resume retried").status()).isZero();
+
+        Run triggered = ask("job trigger retried --wait --by bob");
+
+        assertThat(triggered.status()).as(triggered.err()).isZero();
+        assertThat(starts("retried")).extracting(Start::attempt).containsExactly(1, 2);
+        assertThat(ask("job show retried").out()).contains("triggered by bob; exit status 17");
+        assertThat(ask("job trigger missing").status()).isEqualTo(1);
+        assertThat(replica.cancel(true)).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"stopped, --attempts 3, stopped by ann", "failed, --time-limit 2s, time limit of 2 s"})
+    void aStopAndTheTimeLimitSendTermAndEndTheRun(String outcome, String options, String why)
+            throws Exception {
+        String job = "end-" + outcome;
+        Future<Run> replica = replica(job, options, "trap 'note 0; exit 0' TERM; sleep 600 & note $!; wait");
+        Future<Run> triggered = threads.submit(() -> ask("job trigger %s --wait".formatted(job)));
+        Start start = awaitStarts(job, 1).getFirst();
+
+        if (outcome.equals("stopped")) {
+            assertThat(ask("job stop %s --by ann".formatted(job)).status()).isZero();
+        }
+
+        assertThat(triggered.get().status()).isEqualTo(1);
+        assertThat(triggered.get().out()).contains(": " + outcome + " after", why);
+        assertThat(starts(job)).extracting(Start::process).containsExactly(start.process, 0L);
+        assertThat(runs(start)).isFalse();
+        assertThat(ask("job stop " + job).status()).isEqualTo(1);
+        assertThat(replica.cancel(true)).isTrue();
+    }
+
+    @Test
+    void afterTermARunFinishesAndNoOtherOneStarts() throws Exception {
+        Path end = folder.resolve("finish.end");
+        Process replica = process(script(socket("agent"), "finish", OFTEN, "--finish-within 5m",
+                "note $$; until [ -e %s ]; do sleep 0.1; done".formatted(end)));
+        try {
+            Start start = awaitStarts("finish", 1).getFirst();
+
+            replica.destroy();
+            Path tasks = Path.of("/proc", Long.toString(replica.pid()), "task");
+            await().atMost(PATIENCE).ignoreExceptions().until(() -> !Files.exists(tasks) || hasHook(tasks));
+            Files.createFile(end);
+
+            assertThat(replica.waitFor()).isEqualTo(143);
+            assertThat(starts("finish")).hasSize(1);
+            assertThat(ask("job show finish").out())
+                    .containsPattern("(?m)^" + start.planned + " +succeeded ");
+        } finally {
+            replica.destroyForcibly();
+        }
+    }
+
+    private static boolean hasHook(Path tasks) throws IOException {
+        try (Stream<Path> all = Files.list(tasks)) {
+            for (Path task : all.toList()) {
+                if (Files.readString(task.resolve("comm")).startsWith("release-on-exit")) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    @Test
+    void theLoopOutlastsAForeignValue() {
+        assertThat(ask("kv put _synod-job/repaired text").status()).isZero();
+        Future<Run> replica = threads.submit(
+                () -> run(script(socket("agent"), "repaired", OFTEN, "--attempts 1", "note $$")));
+        assertThat(once("repaired", "--attempts 1", "exit 0").status()).isEqualTo(1);
+
+        assertThat(ask("job delete repaired").status()).isZero();
+
+        awaitStarts("repaired", 1);
+        assertThat(replica.cancel(true)).isTrue();
+    }
+
     @ParameterizedTest
     @CsvSource({"143, lost", "0, succeeded"})
     void termEndsTheCommandAndRecordsItsOutcome(int status, String outcome) throws Exception {
         String job = "term-" + status;
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC", "-cp", System.getProperty("java.class.path"), Main.class.getName()));
-        command.addAll(script(socket("agent"), job, OFTEN, "--ttl 1m",
+        Process replica = process(script(socket("agent"), job, OFTEN, "--ttl 1m",
                 "trap 'exit %s' TERM; sleep 600 & note $!; wait".formatted(status)));
-        Process replica = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
         try {
             Start start = awaitStarts(job, 1).getFirst();
 
@@ -318,7 +417,8 @@ final class JobCommandsTest {
 
     @ParameterizedTest
     @CsvSource({"a, 0 0 3 * * *, --attempts 1, five", "a, @daily, --zone Mars/Olympus, Mars/Olympus",
-        "a, @daily, --attempts 101, 101", "a, @daily, --catch-up 1s, catch", "a:b, @daily, --once, a:b"})
+        "a, @daily, --attempts 101, 101", "a, @daily, --catch-up 1s, catch", "a:b, @daily, --once, a:b",
+        "a, @daily, --once --retries 1, no effect", "a, @daily, --finish-within 25h, 24 hours"})
     void anInvalidSettingIsAnErrorOfUsage(String job, String schedule, String options, String named) {
         Run run = run(line(socket("agent"), job, schedule, options, "true"));
 

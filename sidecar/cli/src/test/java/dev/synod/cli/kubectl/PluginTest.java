@@ -193,6 +193,31 @@ final class PluginTest {
     }
 
     @Test
+    void aJobIsControlledInTheNewestPodOfTheTeamOrElseInAMember() throws IOException {
+        String pod = """
+                {metadata: {name: '%s', creationTimestamp: '%s', labels: {'synod.dev/agent-of': 'shared'}%s},
+                 status: {initContainerStatuses: [{name: 'synod', started: true}]}}""";
+        printing("get-pods", "{items: [%s, %s, %s]}".formatted(pod.formatted("web-a", "2030", ""),
+                pod.formatted("web-b", "2031", ""),
+                pod.formatted("web-c", "2032", ", deletionTimestamp: '1'")));
+        printing("auth-whoami", "{status: {userInfo: {username: 'ann'}}}");
+        write("exec-web-b", "printf 'failed \\033[2J\\n'; exit 1");
+
+        Run team = run("job", "trigger", "billing/report", "--wait", "-n", "billing");
+        printing("get-pods", "{}");
+        Run platform = run("job", "pause", "billing/report", "--synod-namespace", "own");
+
+        assertThat(team.status()).isEqualTo(1);
+        assertThat(team.out()).isEqualTo("failed ?[2J\n");
+        assertThat(platform.status()).as(platform.err()).isZero();
+        assertThat(calls("exec")).containsExactly("""
+                --namespace=billing exec web-b --container=synod -- synodctl job trigger --output=table \
+                --by=ann --wait -- billing/report""", """
+                --namespace=shop exec orders-2 --container=synod -- synodctl job pause --output=table \
+                --by=ann --namespace=own -- billing/report""");
+    }
+
+    @Test
     void anEmptyListSaysSoExceptInJson() throws IOException {
         write("exec---stdin", "while read -r _; do echo %s; done".formatted(Base64.getEncoder()
                 .encodeToString(GetOverviewResponse.newBuilder().setConfirmed(true).build().toByteArray())));

@@ -1,6 +1,7 @@
 package dev.synod.node.hold;
 
 import dev.synod.coordination.v1.HoldServiceGrpc;
+import dev.synod.job.SteadyClock;
 import dev.synod.node.core.SharedLimit;
 import dev.synod.node.rpc.ApiSettings;
 import dev.synod.node.rpc.CommonApi;
@@ -17,14 +18,15 @@ import java.util.function.Supplier;
  * @param settings the limits, and how long a call may wait for a leader
  * @param eventLoop the event loop of the API
  * @param memory returns the memory for the holds of the stream that begins
+ * @param clock the time of day for jobs
  */
 public record HoldService(LocalClient.Factory clients, ApiSettings settings,
-        ScheduledExecutorService eventLoop, Supplier<SharedLimit.Use> memory) {
+        ScheduledExecutorService eventLoop, Supplier<SharedLimit.Use> memory, SteadyClock clock) {
     /** Returns the service, which works by calls to {@code services}. */
     public static ServerServiceDefinition of(List<ServerServiceDefinition> services, CommonApi api,
             ApiSettings settings, ScheduledExecutorService eventLoop) {
         var service = new HoldService(new LocalClient.Factory(services, api), settings, eventLoop,
-                api.backlog()::holds);
+                api.backlog()::holds, new SteadyClock());
         return ServerServiceDefinition.builder(HoldServiceGrpc.getServiceDescriptor())
                 .addMethod(HoldServiceGrpc.getHoldMethod(),
                         (call, headers) -> new HoldStream(service, call, headers))

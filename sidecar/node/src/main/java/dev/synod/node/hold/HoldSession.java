@@ -182,7 +182,7 @@ final class HoldSession implements LocalStream.Receiver<AttachSessionResponse>, 
         isOpen = true;
         HoldResponse.Builder response = HoldResponse.newBuilder();
         response.getOpenedBuilder().setSessionNumber(attached.getSessionNumber()).setTtl(attached.getTtl())
-                .setSessionId(id).setJobs(true);
+                .setSessionId(id).setJobs(true).setJobControl(true);
         stream.send(response);
         stream.readOn();
     }

@@ -20,6 +20,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +29,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One stream of {@code Hold}. It reads no message while its client does not read the answers, so at most two
+ * One stream of {@code Hold}. It reads no message while its client does not read the answers, so at most five
  * answers for each hold wait in the memory.
  */
 final class HoldStream extends ServerCall.Listener<HoldRequest> {
@@ -43,6 +44,7 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
     private static final long AWAKE_NANOS = TimeUnit.SECONDS.toNanos(2);
     /** Each ping visits all jobs, so a flood of pings is not passed on. */
     private static final long PING_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final int WARNINGS_MAX = 16;
 
     private final HoldService service;
     private final ServerCall<HoldRequest, HoldResponse> call;
@@ -52,6 +54,8 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
     private final Map<Long, Hold> byId = new HashMap<>();
     /** The holds of which something may be left in the cluster. */
     private final Map<Owner, Hold> byOwner = new HashMap<>();
+    /** The hash codes of the last warnings. A job has a new hold for each run, but is warned only once. */
+    private final ArrayDeque<Integer> warnings = new ArrayDeque<>(0);
     private @Nullable HoldSession session;
     private long owners;
     private long heardNanos;
@@ -144,7 +148,7 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
             pingedNanos = heardNanos;
             for (Hold hold : List.copyOf(byOwner.values())) {
                 if (hold instanceof JobHold job) {
-                    job.pinged();
+                    job.pinged(byOwner.size());
                 }
             }
         }
@@ -167,7 +171,7 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
         StatusRuntimeException refusal = refusal(request, token);
         JobSettings job = null;
         try {
-            job = refusal == null && request.hasJob() ? JobHold.settings(request.getJob()) : null;
+            job = refusal == null && request.hasJob() ? JobHold.settings(request) : null;
         } catch (InvalidJobException e) {
             refusal = Errors.invalid(ErrorReason.ERROR_REASON_ARGUMENT_INVALID,
                     List.of(Errors.violation("job", String.valueOf(e.getMessage()))));
@@ -199,9 +203,12 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
             request.setWait(received.getWait().toBuilder().setUnknownFields(none));
         }
         if (received.hasJob()) {
-            JobSpec.Builder job = request.getJobBuilder().setUnknownFields(none);
+            JobSpec.Builder job = request.getJobBuilder().clearFinishWithin().setUnknownFields(none);
             if (job.hasCatchUp()) {
                 job.getCatchUpBuilder().setUnknownFields(none);
+            }
+            if (job.hasTimeLimit()) {
+                job.getTimeLimitBuilder().setUnknownFields(none);
             }
         }
         return request.build();
@@ -344,6 +351,17 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
     void send(HoldResponse.Builder response) {
         if (!over) {
             call.sendMessage(response.build());
+        }
+    }
+
+    /** Sends a warning about a job, unless the client has got it recently. */
+    void warn(String message) {
+        if (!warnings.contains(message.hashCode())) {
+            warnings.addFirst(message.hashCode());
+            if (warnings.size() > WARNINGS_MAX) {
+                warnings.removeLast();
+            }
+            send(HoldResponse.newBuilder().setWarning(HoldResponse.Warning.newBuilder().setMessage(message)));
         }
     }
 

@@ -19,6 +19,7 @@ import dev.synod.job.JobClaim;
 import dev.synod.job.JobOwner;
 import dev.synod.job.JobRecord;
 import dev.synod.job.JobSettings;
+import dev.synod.job.Report;
 import dev.synod.job.Run;
 import dev.synod.node.rpc.LocalClient;
 import io.grpc.Status;
@@ -29,21 +30,41 @@ import java.util.function.Consumer;
 final class JobHold extends Hold implements JobOwner {
     private final JobClaim claim;
     private AttachSessionResponse.ClaimLost loss = AttachSessionResponse.ClaimLost.getDefaultInstance();
+    /** Whether the client has got its last message, while the run keeps its lock. */
+    private boolean hasEndedEarly;
+    private Runnable cancelDrop = () -> {};
 
     JobHold(HoldStream stream, LocalClient client, HoldRequest.Hold request, HoldStream.Owner owner,
             JobSettings settings) {
         super(stream, client, request, owner);
         this.claim = new JobClaim(stream.session(), this, settings, stream.session().identity(), waitNanos());
+        warn(settings.warning());
     }
 
-    static JobSettings settings(JobSpec job) throws InvalidJobException {
+    static JobSettings settings(HoldRequest.Hold request) throws InvalidJobException {
+        JobSpec job = request.getJob();
+        if (job.getRetries() > 0 && request.hasWait()) {
+            throw new InvalidJobException("""
+                    retries have no effect on a client that asks only for a run that is due now; remove \
+                    them, or let the client wait for its runs""");
+        }
+        long limitSeconds = Math.clamp(job.getTimeLimit().getSeconds(), Integer.MIN_VALUE, Integer.MAX_VALUE);
         return JobSettings.of(job.getSchedule(), job.getZone(),
                 job.hasCatchUp() ? job.getCatchUp().getSeconds() : JobSettings.DEFAULT_CATCH_UP,
-                job.getAttempts());
+                job.getAttempts())
+                .with(job.hasTimeLimit()
+                        ? limitSeconds * 1_000 + job.getTimeLimit().getNanos() / 1_000_000
+                        : JobSettings.NO_TIME_LIMIT, job.getRetries());
     }
 
     private String name() {
         return request.getJob().getName();
+    }
+
+    private void warn(String problem) {
+        if (request.getJobControl() && !problem.isEmpty()) {
+            stream.warn("in the job %s, %s".formatted(name(), problem));
+        }
     }
 
     // From the stream.
@@ -53,18 +74,18 @@ final class JobHold extends Hold implements JobOwner {
         claim.begin();
     }
 
-    void pinged() {
-        claim.pinged();
+    void pinged(int holds) {
+        claim.pinged(holds);
     }
 
     @Override
     void drop(HoldRequest.Drop drop) {
-        claim.drop(switch (drop.getOutcome()) {
+        claim.drop(new Report(switch (drop.getOutcome()) {
             case JOB_OUTCOME_SUCCEEDED -> Run.Outcome.SUCCEEDED;
             case JOB_OUTCOME_FAILED -> Run.Outcome.FAILED;
             case JOB_OUTCOME_NOT_STARTED -> Run.Outcome.NOT_STARTED;
             default -> Run.Outcome.LOST;
-        });
+        }, drop.getError(), drop.getGraceful()));
     }
 
     @Override
@@ -80,6 +101,7 @@ final class JobHold extends Hold implements JobOwner {
 
     @Override
     void stop() {
+        cancelDrop.run();
         claim.stop();
     }
 
@@ -114,7 +136,7 @@ final class JobHold extends Hold implements JobOwner {
 
     @Override
     public long nowMillis() {
-        return System.currentTimeMillis();
+        return stream.service().clock().millis(System.currentTimeMillis(), System.nanoTime());
     }
 
     @Override
@@ -126,8 +148,31 @@ final class JobHold extends Hold implements JobOwner {
     public void started(Run run) {
         HoldResponse.Builder response = HoldResponse.newBuilder();
         response.getGrantedBuilder().setId(request.getId()).setFencingToken(run.token())
-                .setPlanned(Timestamp.newBuilder().setSeconds(run.planned())).setAttempt(run.attempt());
+                .setPlanned(Timestamp.newBuilder().setSeconds(run.planned())).setAttempt(run.attempt())
+                .setTriggered(run.details().trigger() != null);
         stream.send(response);
+    }
+
+    @Override
+    public void signalled(Signal signal, String why) {
+        if (request.getJobControl()) {
+            stream.send(
+                    HoldResponse.newBuilder().setStop(HoldResponse.Stop.newBuilder().setId(request.getId())
+                            .setReason(signal.name()).setMessage(why)));
+            return;
+        }
+        // Such a client sends no drop after the end. In one TTL it has read the end, or has no guarantee.
+        hasEndedEarly = true;
+        stream.ended(request.getId(), Status.FAILED_PRECONDITION.withDescription(why), signal.name());
+        cancelDrop = stream.session().schedule(stream.session().ttlNanos(),
+                () -> claim.drop(Report.of(Run.Outcome.LOST)));
+    }
+
+    @Override
+    public void delayed(CallError error) {
+        warn("""
+                the outcome of a run cannot be stored yet (%s); keep this process running until the cluster \
+                has space, or the run counts as lost""".formatted(error.reason()));
     }
 
     /** The client may rely on the grant without having read its end. */
@@ -138,6 +183,9 @@ final class JobHold extends Hold implements JobOwner {
 
     @Override
     public void ended(Ending ending) {
+        if (hasEndedEarly) {
+            return; // the client may use the id again
+        }
         long id = request.getId();
         switch (ending) {
             case Ending.Dropped _ -> stream.ended(id, Status.OK, "DROPPED");
@@ -158,6 +206,7 @@ final class JobHold extends Hold implements JobOwner {
 
     @Override
     public void idle() {
+        cancelDrop.run();
         stream.forget(this);
     }
 }

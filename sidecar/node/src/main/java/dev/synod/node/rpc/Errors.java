@@ -261,10 +261,24 @@ public final class Errors {
                 .with("current", Long.toString(current)).raise();
     }
 
-    /** A job has changed during each attempt to delete it. */
+    /** The job does not exist. */
+    public static StatusRuntimeException jobNotFound(String name, String namespace) {
+        return new Problem(new Row(Status.Code.NOT_FOUND, ErrorReason.ERROR_REASON_JOB_NOT_FOUND),
+                "there is no job %s in the namespace %s; see synodctl job list".formatted(name, namespace))
+                .raise();
+    }
+
+    /** The state of a job does not allow an action. */
+    public static StatusRuntimeException jobRefuses(String name, String why) {
+        return new Problem(
+                new Row(Status.Code.FAILED_PRECONDITION, ErrorReason.ERROR_REASON_JOB_ACTION_REFUSED),
+                "the job %s was not changed: %s".formatted(name, why)).raise();
+    }
+
+    /** A job has changed during each attempt to change it. */
     public static StatusRuntimeException jobChanged() {
         return new Problem(new Row(Status.Code.ABORTED, ErrorReason.ERROR_REASON_REVISION_MISMATCH),
-                "the job changed during each attempt to delete it; stop its clients, or try again").raise();
+                "the job changed during each attempt; stop its clients, or try again").raise();
     }
 
     /** The sidecar is about to stop. */

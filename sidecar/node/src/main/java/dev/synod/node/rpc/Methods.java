@@ -31,6 +31,7 @@ import dev.synod.coordination.v1.CheckFencingTokenRequest;
 import dev.synod.coordination.v1.CloseSessionRequest;
 import dev.synod.coordination.v1.CommitRequest;
 import dev.synod.coordination.v1.CompactHistoryRequest;
+import dev.synod.coordination.v1.ControlJobRequest;
 import dev.synod.coordination.v1.CreateSessionRequest;
 import dev.synod.coordination.v1.DeleteJobRequest;
 import dev.synod.coordination.v1.DeleteRangeRequest;
@@ -197,6 +198,10 @@ public final class Methods {
                     CallKind.READ, READS,
                     "`read` for the whole prefix",
                     (request, needs) -> needs.prefix(READ, request.getNamespace(), request.getPrefix())),
+            method(JobServiceGrpc.getControlJobMethod(), ControlJobRequest.class,
+                    COMMAND, NEVER,
+                    "`write` for the job",
+                    (request, needs) -> needs.name(WRITE, request.getNamespace(), request.getName())),
             method(JobServiceGrpc.getDeleteJobMethod(), DeleteJobRequest.class,
                     COMMAND, NEVER,
                     "`write` for the job",

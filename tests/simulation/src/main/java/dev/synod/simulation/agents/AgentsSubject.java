@@ -80,7 +80,8 @@ public final class AgentsSubject implements Subject {
         List<String> effects = new ArrayList<>(Pods.faults());
         effects.addAll(List.of(AgentProcess.READS_GENERATION, AgentProcess.ENDS_SESSION, AgentProcess.GRANTS,
                 AgentProcess.ADMITS_EFFECT, Application.MOVES, Application.ATTACHED_AGAIN,
-                PromiseOracle.DENIED, Application.GIVES_UP, JobWorker.STARTS, JobWorker.GIVES_BACK));
+                PromiseOracle.DENIED, Application.GIVES_UP, JobWorker.STARTS, JobWorker.GIVES_BACK,
+                JobWorker.TRIGGERED, JobWorker.SIGNALLED, JobWorker.REPEATS));
         effects.addAll(Worker.effects());
         return effects;
     }

@@ -2,6 +2,7 @@ package dev.synod.simulation.agents;
 
 import dev.synod.job.JobRecord;
 import dev.synod.job.Run;
+import dev.synod.job.Trigger;
 import dev.synod.simulation.check.Violation;
 import dev.synod.state.KeyValue;
 import java.nio.charset.StandardCharsets;
@@ -13,33 +14,47 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the job: each attempt of a planned time starts at most once, a time that has finished is not
- * repeated, no two runs overlap, and the record accounts for each planned time.
+ * Checks the job: each attempt of a planned time or a trigger starts at most once, one that has succeeded or
+ * was stopped is not repeated, no two runs overlap, none begins during a pause, and the record accounts for
+ * each planned time and each trigger.
  */
 final class JobOracle {
     static final String NAME = "job";
     static final String KEY = JobRecord.KEY_PREFIX + NAME;
     static final int PERIOD_SECONDS = 2;
     static final int ATTEMPTS = 2;
+    static final int RETRIES = 1;
 
-    /** The last attempt that has started, by planned time. */
+    /** The last attempt that has started, by {@link #cause}. */
     private final TreeMap<Long, Integer> attempts = new TreeMap<>();
+    /** The runs that a graceful stop has interrupted, which use up no attempt. */
+    private final TreeMap<Long, Integer> interruptions = new TreeMap<>();
     private final TreeSet<Long> finished = new TreeSet<>();
     private final List<JobWorker> running = new ArrayList<>();
+    private JobRecord previous = JobRecord.NONE;
     private long lastToken;
-    private @Nullable String gap;
+    private @Nullable Violation ofRecord;
 
     static String text(KeyValue value) {
         return new String(value.value().array(), StandardCharsets.UTF_8);
     }
 
+    /** The planned time of a run, or the negative id of its trigger. */
+    private static long cause(Run run) {
+        Trigger trigger = run.details().trigger();
+        return trigger == null ? run.planned() : -trigger.id();
+    }
+
     /** A worker begins the work of a run. */
     void starts(JobWorker worker, Run run) {
-        int before = attempts.getOrDefault(run.planned(), 0);
-        if (run.attempt() <= before || run.attempt() > ATTEMPTS || finished.contains(run.planned())) {
-            throw new Violation("job-twice", worker + " starts " + run + " after attempt " + before);
+        long cause = cause(run);
+        int before = attempts.getOrDefault(cause, 0);
+        if (run.attempt() <= before || finished.contains(cause)
+                || run.attempt() > ATTEMPTS + RETRIES + interruptions.getOrDefault(cause, 0)) {
+            throw new Violation(cause < 0 ? "job-trigger-twice" : "job-twice",
+                    worker + " starts " + run + " after attempt " + before);
         }
-        attempts.put(run.planned(), run.attempt());
+        attempts.put(cause, run.attempt());
         running.removeIf(other -> other == worker || !other.isRunning());
         if (!running.isEmpty() || run.token() <= lastToken) {
             throw new Violation("job-overlap",
@@ -49,10 +64,15 @@ final class JobOracle {
         lastToken = run.token();
     }
 
-    /** A worker was told that the outcome of its finished run is stored. */
+    /** A worker reports a graceful stop. */
+    void interrupted(Run run) {
+        interruptions.merge(cause(run), 1, Integer::sum);
+    }
+
+    /** A worker was told that its success is stored, or that somebody has stopped its run. */
     void finished(Run run) {
-        finished.add(run.planned());
-        if (Objects.requireNonNull(attempts.get(run.planned())) > run.attempt()) {
+        finished.add(cause(run));
+        if (Objects.requireNonNull(attempts.get(cause(run))) > run.attempt()) {
             throw new Violation("job-twice", run + " was repeated although its outcome is stored");
         }
     }
@@ -62,19 +82,37 @@ final class JobOracle {
         JobRecord record = Objects.requireNonNull(JobRecord.parse(text(value)));
         long next = record.next();
         for (Run run : record.runs()) {
-            if (run.attempt() <= 1) {
-                if (Math.max(run.planned(), run.lastMissed()) + PERIOD_SECONDS != next && gap == null) {
-                    gap = "the entries before the time " + next + " have a gap or an overlap: " + record;
-                }
+            if (run.attempt() <= 1 && cause(run) > 0) {
+                check(Math.max(run.planned(), run.lastMissed()) + PERIOD_SECONDS == next, "job-gap",
+                        "the entries before the time " + next + " have a gap or an overlap", record);
                 next = run.planned();
             }
+        }
+        Run newest = record.runs().isEmpty() ? null : record.runs().getFirst();
+        check(!previous.requests().isPaused() || newest == null || newest.outcome() != Run.Outcome.RUNNING
+                || previous.runs().stream().anyMatch(run -> run.token() == newest.token()), "job-paused",
+                "a run has begun during a pause", record);
+        Trigger waited = previous.requests().trigger();
+        Run before = previous.runs().isEmpty() ? null : previous.runs().getFirst();
+        for (long id : List.of(waited == null ? 0 : waited.id(), before == null ? 0 : -cause(before))) {
+            Trigger waits = record.requests().trigger();
+            check(id <= 0 || !record.exists() || waits != null && waits.id() == id
+                    || record.runs().stream().anyMatch(run -> cause(run) == -id), "job-trigger-lost",
+                    "the trigger " + id + " has vanished", record);
+        }
+        previous = record;
+    }
+
+    private void check(boolean holds, String name, String problem, JobRecord record) {
+        if (!holds && ofRecord == null) {
+            ofRecord = new Violation(name, problem + ": " + record);
         }
     }
 
     /** A wrong record is reported last, so that a run shows what applications would notice. */
     void atEnd() {
-        if (gap != null) {
-            throw new Violation("job-gap", gap);
+        if (ofRecord != null) {
+            throw ofRecord;
         }
     }
 }

@@ -2,12 +2,15 @@ package dev.synod.simulation.agents;
 
 import dev.synod.claim.CallError;
 import dev.synod.claim.Claim;
+import dev.synod.job.Control;
 import dev.synod.job.InvalidJobException;
 import dev.synod.job.JobClaim;
 import dev.synod.job.JobOwner;
 import dev.synod.job.JobRecord;
 import dev.synod.job.JobSettings;
+import dev.synod.job.Report;
 import dev.synod.job.Run;
+import dev.synod.job.SteadyClock;
 import dev.synod.paxos.Bytes;
 import dev.synod.simulation.port.Knob;
 import dev.synod.state.Claimant;
@@ -28,27 +31,34 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The client of a job in an {@link Application}, which uses the production {@link JobClaim}. Its time of day
- * is wrong, and jumps in both directions. It cancels some holds, and sometimes deletes the job. In the second
- * phase it drops its hold, and asks for no more.
+ * is wrong, and jumps in both directions. It cancels some holds, and sometimes controls or deletes the job.
+ * In the second phase it drops its hold, and asks for no more.
  */
 final class JobWorker implements JobOwner {
     static final String STARTS = "job run starts";
     static final String GIVES_BACK = "job run is given back";
+    static final String TRIGGERED = "triggered job run starts";
+    static final String SIGNALLED = "job run is stopped or exceeds its limit";
+    static final String REPEATS = "job run is repeated";
 
     private static final long MILLISECOND_NANOS = 1_000_000;
     private static final long EPOCH_MILLIS = 1_900_000_000_000L;
+    private static final long TIME_LIMIT_MILLIS = 1_500;
     private static final CallError MISMATCH = new CallError("ABORTED", "REVISION_MISMATCH", "", false, null);
 
     private final Pods pods;
     private final Application application;
     private final JobOracle oracle;
+    private final SteadyClock clock = new SteadyClock();
     private long skewMillis;
     private long holds;
     private @Nullable JobClaim claim;
     /** The run whose work it is doing. */
     private @Nullable Run run;
-    /** The run that it has reported as succeeded or failed, until its hold has ended. */
+    /** The run that it has reported as ended, until its hold has ended. */
     private @Nullable Run finished;
+    private Run.Outcome reported = Run.Outcome.NOT_STARTED;
+    private boolean isSignalled;
     private boolean isDropped;
 
     JobWorker(Pods pods, Application application, JobOracle oracle) {
@@ -90,14 +100,17 @@ final class JobWorker implements JobOwner {
         if (pods.random().chance(0.005)) {
             read(this::delete, error -> {});
         }
+        if (pods.random().chance(0.06)) {
+            read(this::control, error -> {});
+        }
         if (claim == null) {
             hold();
-        } else if (run != null && !isRunning()) {
+        } else if (run != null && (!isRunning() || pods.random().chance(isSignalled ? 0.5 : 0.02))) {
             drop(Run.Outcome.LOST);
-        } else if (run != null && pods.random().chance(0.3)) {
-            drop(pods.random().chance(0.8) ? Run.Outcome.SUCCEEDED : Run.Outcome.FAILED);
+        } else if (run != null && pods.random().chance(0.25)) {
+            drop(pods.random().chance(0.7) ? Run.Outcome.SUCCEEDED : Run.Outcome.FAILED);
         } else {
-            claim.pinged();
+            claim.pinged(1);
             if (run == null && pods.random().chance(0.05)) {
                 application.pod().after(pods.random().below(50 * MILLISECOND_NANOS), this::cancel);
             }
@@ -109,8 +122,10 @@ final class JobWorker implements JobOwner {
         try {
             holds++;
             isDropped = false;
+            isSignalled = false;
             claim = new JobClaim(application, this,
-                    JobSettings.of("@every " + JobOracle.PERIOD_SECONDS + "s", "", 10, JobOracle.ATTEMPTS),
+                    JobSettings.of("@every " + JobOracle.PERIOD_SECONDS + "s", "", 10, JobOracle.ATTEMPTS)
+                            .with(TIME_LIMIT_MILLIS, JobOracle.RETRIES),
                     application.pod().toString(),
                     pods.random().chance(0.8) ? Claim.UNLIMITED : pods.random().below(3) * 1_000_000_000L);
             claim.begin();
@@ -128,9 +143,34 @@ final class JobWorker implements JobOwner {
     private void drop(Run.Outcome outcome) {
         if (claim != null && !isDropped) {
             isDropped = true;
-            finished = outcome == Run.Outcome.LOST ? null : run;
+            finished = run;
+            reported = outcome;
+            boolean isGraceful = outcome == Run.Outcome.LOST && pods.random().chance(0.5);
+            if (run != null && isGraceful && !isSignalled) {
+                oracle.interrupted(run);
+            }
             run = null;
-            claim.drop(outcome);
+            claim.drop(new Report(outcome, "", isGraceful));
+        }
+    }
+
+    /** As {@code ControlJob} does at a member that sees the run as the holder of the lock. */
+    private void control(Value value) {
+        JobRecord record = JobRecord.parse(value.text());
+        if (record == null || !record.exists()) {
+            return;
+        }
+        Control control = record.requests().isPaused()
+                ? Control.RESUME
+                : pods.random().chance(0.6)
+                        ? Control.TRIGGER
+                        : pods.random().chance(0.7) ? Control.STOP : Control.PAUSE;
+        try {
+            JobRecord changed = control.apply(record, value.revision(), trueMillis() / 1_000, "somebody");
+            commit(put(Request.unremembered(application.session()), changed.text(), value.revision(),
+                    List.of()), committed -> {}, error -> {});
+        } catch (InvalidJobException e) {
+            throw new IllegalStateException(e);
         }
     }
 
@@ -204,7 +244,7 @@ final class JobWorker implements JobOwner {
 
     @Override
     public long nowMillis() {
-        return trueMillis() + skewMillis;
+        return clock.millis(trueMillis() + skewMillis, application.nowNanos());
     }
 
     @Override
@@ -223,8 +263,28 @@ final class JobWorker implements JobOwner {
             return;
         }
         pods.count(STARTS);
+        if (granted.details().trigger() != null) {
+            pods.count(TRIGGERED);
+        }
+        if (granted.attempt() > 1) {
+            pods.count(REPEATS);
+        }
         run = granted;
         oracle.starts(this, granted);
+    }
+
+    @Override
+    public void signalled(Signal signal, String why) {
+        pods.count(SIGNALLED);
+        isSignalled = true;
+        if (run != null && signal == Signal.STOPPED) {
+            oracle.finished(run);
+        }
+    }
+
+    @Override
+    public void delayed(CallError error) {
+        // the claim tries again
     }
 
     @Override
@@ -234,7 +294,7 @@ final class JobWorker implements JobOwner {
 
     @Override
     public void ended(Ending ending) {
-        if (finished != null && ending instanceof Ending.Dropped) {
+        if (finished != null && reported == Run.Outcome.SUCCEEDED && ending instanceof Ending.Dropped) {
             oracle.finished(finished);
         }
         if (ending instanceof Ending.Invalid) {

@@ -1,31 +1,36 @@
 package dev.synod.node.front.grpc;
 
+import dev.synod.coordination.v1.ControlJobRequest;
+import dev.synod.coordination.v1.ControlJobResponse;
 import dev.synod.coordination.v1.DeleteJobRequest;
 import dev.synod.coordination.v1.DeleteJobResponse;
+import dev.synod.coordination.v1.JobAction;
 import dev.synod.coordination.v1.JobServiceGrpc;
 import dev.synod.coordination.v1.ListJobsRequest;
 import dev.synod.coordination.v1.ListJobsResponse;
+import dev.synod.job.Control;
+import dev.synod.job.InvalidJobException;
 import dev.synod.job.JobRecord;
+import dev.synod.job.Trigger;
 import dev.synod.member.Consistency;
+import dev.synod.node.access.Caller;
 import dev.synod.node.rpc.Errors;
-import dev.synod.paxos.Bytes;
-import dev.synod.state.Command;
-import dev.synod.state.Compare;
 import dev.synod.state.KeyRange;
 import dev.synod.state.KeyValue;
-import dev.synod.state.Operation;
 import dev.synod.state.Reply;
-import dev.synod.state.Request;
 import dev.synod.state.StateMachine;
 import io.grpc.stub.StreamObserver;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
-/** The service that lists and deletes jobs. The stream {@code Hold} runs them. */
+/** The service that lists, controls and deletes jobs. The stream {@code Hold} runs them. */
 final class JobService extends JobServiceGrpc.JobServiceImplBase {
-    /** A deletion is tried again if a run has begun or ended since the record was read. */
-    private static final int DELETIONS_MAX = 5;
+    /** A change is tried again if a run has begun or ended since the record was read. */
+    private static final int TRIES_MAX = 8;
+    private static final int BY_LENGTH_MAX = 60;
     /** The records of a page have about 1 MiB at most, and take little time to parse. */
     private static final int PAGE_VALUES_MAX = 100;
 
@@ -80,45 +85,100 @@ final class JobService extends JobServiceGrpc.JobServiceImplBase {
         calls.answer(out, fields -> {
             String key = key(fields, fields.namespace(request.getNamespace()), "name", request.getName());
             fields.check();
-            return delete(key, DELETIONS_MAX);
+            return change(key, TRIES_MAX, (jobs, value) -> {
+                JobRecord record = value == null ? JobRecord.NONE : StoredJobs.record(value);
+                boolean existed = record == null || record.exists();
+                return new Change<>(existed, record == null ? null : record.deleted(jobs.nowSeconds()),
+                        revision -> DeleteJobResponse.newBuilder().setDeleted(existed).setRevision(revision)
+                                .build());
+            });
         });
     }
 
-    private record Stored(List<KeyValue> values, long revision) {}
-
-    private CompletableFuture<DeleteJobResponse> delete(String key, int triesLeft) {
-        return calls.read(Consistency.linearizable(),
-                state -> new Stored(new StoredJobs(state).values(KeyRange.of(key), 1), state.revision()))
-                .thenCompose(stored -> stored.values.isEmpty()
-                        ? CompletableFuture.completedFuture(deleted(false, stored.revision))
-                        : replace(stored.values.getFirst(), triesLeft));
+    @Override
+    public void controlJob(ControlJobRequest request, StreamObserver<ControlJobResponse> out) {
+        calls.answer(out, fields -> {
+            String by = by(request.getBy(), fields.viewer().connection().peer());
+            Namespace namespace = fields.namespace(request.getNamespace());
+            String name = request.getName();
+            String key = key(fields, namespace, "name", name);
+            if (request.getAction() == JobAction.JOB_ACTION_UNSPECIFIED
+                    || request.getAction() == JobAction.UNRECOGNIZED) {
+                fields.invalid("action", "is %s; allowed: 1 to 4".formatted(request.getActionValue()));
+            }
+            fields.check();
+            var control = Control.valueOf(request.getAction().name().substring("JOB_ACTION_".length()));
+            return change(key, TRIES_MAX, (jobs, value) -> {
+                StoredJobs.Entry entry = value == null ? null : jobs.entry(value);
+                if (value == null || entry == null) {
+                    throw Errors.jobNotFound(name, namespace.name());
+                }
+                JobRecord record = entry.record();
+                if (record == null) {
+                    throw Errors.jobRefuses(name, "its value is not the record of a job; delete the job");
+                }
+                try {
+                    return controlled(record,
+                            control.apply(record, value.modRevision(), jobs.nowSeconds(), by));
+                } catch (InvalidJobException e) {
+                    throw Errors.jobRefuses(name, String.valueOf(e.getMessage()));
+                }
+            });
+        });
     }
 
-    private CompletableFuture<DeleteJobResponse> replace(KeyValue value, int triesLeft) {
-        String key = value.key();
-        JobRecord record = StoredJobs.record(value);
-        JobRecord rest = record == null ? null : record.deleted(System.currentTimeMillis() / 1_000);
-        Operation change = rest == null
-                ? new Operation.Delete(KeyRange.of(key))
-                : new Operation.Put(key, Bytes.of(rest.text().getBytes(StandardCharsets.UTF_8)), 0);
-        var unchanged = new Compare.OfNumber(key, Compare.Target.MOD_REVISION, Compare.Relation.EQUAL,
-                value.modRevision());
-        var commit = new Command.Commit(Request.NONE, List.of(unchanged), List.of(change), List.of(),
-                List.of());
-        return calls.submit(commit, replied -> UnaryCalls.as(Reply.Committed.class, replied))
-                .thenCompose(committed -> {
-                    if (committed.succeeded()) {
-                        return CompletableFuture.completedFuture(
-                                deleted(record == null || record.exists(), committed.revision()));
-                    }
-                    if (triesLeft == 1) {
-                        throw Errors.jobChanged();
-                    }
-                    return delete(key, triesLeft - 1);
-                });
+    /** The client can claim any name, so the one that its connection proves is added. */
+    private static String by(String claimed, Caller caller) {
+        var person = new StringBuilder();
+        claimed.strip().codePoints().limit(BY_LENGTH_MAX)
+                .forEach(point -> person.append(point < ' ' || point > '~' ? '?' : (char) point));
+        if (person.isEmpty()) {
+            return caller.shownName();
+        }
+        return caller.isNamed() ? "%s (%s)".formatted(person, caller.name()) : person.toString();
     }
 
-    private static DeleteJobResponse deleted(boolean existed, long revision) {
-        return DeleteJobResponse.newBuilder().setDeleted(existed).setRevision(revision).build();
+    private static Change<ControlJobResponse> controlled(JobRecord before, JobRecord after) {
+        Trigger trigger = after.requests().trigger();
+        boolean changed = !after.equals(before);
+        return new Change<>(changed, after, revision -> ControlJobResponse.newBuilder().setChanged(changed)
+                .setTriggerId(trigger == null ? 0 : trigger.id()).setRevision(revision).build());
+    }
+
+    /**
+     * A decision about the value of a job.
+     *
+     * @param record replaces the value if the change is needed; null deletes it
+     * @param response gets the revision after the change
+     */
+    private record Change<T>(boolean isNeeded, @Nullable JobRecord record, LongFunction<T> response) {}
+
+    private record Decided<T>(Change<T> change, @Nullable KeyValue value, long revision) {}
+
+    /** Reads a value, and changes it on the condition that nobody else has done so meanwhile. */
+    private <T> CompletableFuture<T> change(String key, int triesLeft,
+            BiFunction<StoredJobs, @Nullable KeyValue, Change<T>> decision) {
+        return calls.read(Consistency.linearizable(), state -> {
+            var jobs = new StoredJobs(state);
+            List<KeyValue> found = jobs.values(KeyRange.of(key), 1);
+            KeyValue value = found.isEmpty() ? null : found.getFirst();
+            return new Decided<>(decision.apply(jobs, value), value, state.revision());
+        }).thenCompose(decided -> {
+            Change<T> change = decided.change;
+            if (!change.isNeeded || decided.value == null) {
+                return CompletableFuture.completedFuture(change.response.apply(decided.revision));
+            }
+            return calls.submit(StoredJobs.replacement(decided.value, change.record),
+                    replied -> UnaryCalls.as(Reply.Committed.class, replied)).thenCompose(committed -> {
+                        if (committed.succeeded()) {
+                            return CompletableFuture
+                                    .completedFuture(change.response.apply(committed.revision()));
+                        }
+                        if (triesLeft == 1) {
+                            throw Errors.jobChanged();
+                        }
+                        return change(key, triesLeft - 1, decision);
+                    });
+        });
     }
 }

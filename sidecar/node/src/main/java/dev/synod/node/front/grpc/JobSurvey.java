@@ -13,6 +13,7 @@ import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
@@ -27,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads all records of jobs at the leader, for the metric {@code synod_jobs}. So that also reports jobs whose
- * clients are all gone. It has no names of jobs, because everybody can read the metrics.
+ * clients are all gone. It has no names of jobs, because everybody can read the metrics. It also removes what
+ * deleted jobs have left, when that has expired.
  *
  * <p>Clients can store any number of values under the prefix. So a pass keeps only counts, and reads a few
  * values at a time, with pauses in which the event loop does its other work. Runs on the event loop.
@@ -43,6 +45,8 @@ final class JobSurvey {
     private final MemberHost host;
     private final ScheduledExecutorService eventLoop;
     private @Nullable Pass pass;
+    /** The commands that are under way. */
+    private int removals;
     private List<Sample> counted = List.of();
 
     /** The number of the jobs that have one state, and were last changed by one client. */
@@ -96,7 +100,8 @@ final class JobSurvey {
             counted = List.of();
         } else if (pass == null) {
             var begun = new Pass();
-            new StoredJobs(state).keyPrefixes("").forEach(prefix -> begun.unread.add(KeyRange.prefix(prefix)));
+            new StoredJobs(state).keyPrefixes("")
+                    .forEach(prefix -> begun.unread.add(KeyRange.prefix(prefix)));
             pass = begun;
             readSlice(begun);
         }
@@ -126,6 +131,8 @@ final class JobSurvey {
                 StoredJobs.Entry job = jobs.entry(value);
                 if (job != null) {
                     current.count(job);
+                } else {
+                    removeIfExpired(value, jobs.nowSeconds());
                 }
             }
         }
@@ -135,6 +142,16 @@ final class JobSurvey {
             pass = null;
         } else {
             after(PAUSE_FACTOR * (System.nanoTime() - beganNanos), () -> readSlice(current));
+        }
+    }
+
+    /** The next pass finds the values that this one leaves. */
+    private void removeIfExpired(KeyValue value, long nowSeconds) {
+        JobRecord rest = StoredJobs.record(value);
+        if (rest != null && rest.deleted(nowSeconds) == null && removals < SLICE_VALUES) {
+            removals++;
+            Uncaught.then(host.coordinator().submit(StoredJobs.replacement(value, null),
+                    Duration.ofSeconds(PERIOD_SECONDS)), answer -> removals--);
         }
     }
 

@@ -6,17 +6,24 @@ import dev.synod.coordination.v1.Job;
 import dev.synod.coordination.v1.JobOutcome;
 import dev.synod.coordination.v1.JobRun;
 import dev.synod.coordination.v1.JobState;
+import dev.synod.coordination.v1.JobTrigger;
 import dev.synod.job.JobRecord;
 import dev.synod.job.JobSettings;
 import dev.synod.job.Run;
+import dev.synod.job.Trigger;
+import dev.synod.paxos.Bytes;
+import dev.synod.state.Command;
+import dev.synod.state.Compare;
 import dev.synod.state.Holder;
 import dev.synod.state.KeyRange;
 import dev.synod.state.KeyValue;
-import dev.synod.state.Outcome;
+import dev.synod.state.Operation;
+import dev.synod.state.Request;
 import dev.synod.state.StateMachine;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the records of jobs from the state of a member at one time, on the event loop. */
@@ -32,8 +39,9 @@ final class StoredJobs {
      *
      * @param name the name with its namespace, which is also the stored name of its lock
      * @param record null if the value is not a record
+     * @param nowSeconds the time for which the state is valid
      */
-    record Entry(String name, @Nullable JobRecord record, JobState state) {}
+    record Entry(String name, @Nullable JobRecord record, JobState state, long nowSeconds) {}
 
     StoredJobs(StateMachine state) {
         this.state = state;
@@ -41,6 +49,21 @@ final class StoredJobs {
 
     static @Nullable JobRecord record(KeyValue value) {
         return JobRecord.parse(new String(value.value().array(), StandardCharsets.UTF_8));
+    }
+
+    long nowSeconds() {
+        return nowSeconds;
+    }
+
+    /** The command that replaces a value by a record, or deletes it for null, unless it has changed. */
+    static Command.Commit replacement(KeyValue value, @Nullable JobRecord record) {
+        String key = value.key();
+        Operation change = record == null
+                ? new Operation.Delete(KeyRange.of(key))
+                : new Operation.Put(key, Bytes.of(record.text().getBytes(StandardCharsets.UTF_8)), 0);
+        var unchanged = new Compare.OfNumber(key, Compare.Target.MOD_REVISION, Compare.Relation.EQUAL,
+                value.modRevision());
+        return new Command.Commit(Request.NONE, List.of(unchanged), List.of(change), List.of(), List.of());
     }
 
     /** Reads up to {@code limit} values. One that is too large for a record is empty, and so invalid. */
@@ -55,13 +78,14 @@ final class StoredJobs {
         String name = namespace.stored(namespace.shown(value.key()).substring(JobRecord.KEY_PREFIX.length()));
         JobRecord stored = record(value);
         if (stored == null) {
-            return new Entry(name, null, JobState.JOB_STATE_INVALID);
+            return new Entry(name, null, JobState.JOB_STATE_INVALID, nowSeconds);
         }
         // Without this, a run would be shown as running until a client of the job returns.
         List<Holder> holders = state.lock(name).holders();
         JobRecord record = stored.heldWith(holders.isEmpty() ? 0 : holders.getFirst().token());
         return record.exists()
-                ? new Entry(name, record, JobState.valueOf("JOB_STATE_" + record.state(nowSeconds).name()))
+                ? new Entry(name, record, JobState.valueOf("JOB_STATE_" + record.state(nowSeconds).name()),
+                        nowSeconds)
                 : null;
     }
 
@@ -137,20 +161,42 @@ final class StoredJobs {
             JobSettings.Stored settings = record.settings();
             view.getSpecBuilder().setSchedule(settings.schedule()).setZone(settings.zone())
                     .setCatchUp(Durations.fromSeconds(settings.catchUpSeconds()))
-                    .setAttempts(settings.attempts());
+                    .setAttempts(settings.attempts()).setRetries(settings.retries());
+            if (settings.timeLimitMillis() != 0) {
+                view.getSpecBuilder().setTimeLimit(Durations.fromMillis(settings.timeLimitMillis()));
+            }
             view.setNext(Timestamps.fromSeconds(record.next()));
             record.runs().forEach(run -> view.addRuns(view(run)));
+            JobRecord.Requests asked = record.requests();
+            if (asked.isPaused()) {
+                view.setPaused(Timestamps.fromSeconds(asked.paused())).setPausedBy(asked.pausedBy());
+            }
+            Optional.ofNullable(asked.trigger()).ifPresent(trigger -> view.setTrigger(view(trigger)));
+            long repeatMillis = record.repeatMillis(entry.nowSeconds());
+            if (repeatMillis != 0) {
+                view.setRepeat(Timestamps.fromMillis(Math.max(repeatMillis, entry.nowSeconds() * 1_000)));
+            }
         }
         return view.build();
     }
 
+    private static JobTrigger.Builder view(Trigger trigger) {
+        return JobTrigger.newBuilder().setId(trigger.id()).setTime(Timestamps.fromSeconds(trigger.seconds()))
+                .setBy(trigger.by());
+    }
+
     private static JobRun.Builder view(Run run) {
         JobRun.Builder view = JobRun.newBuilder().setPlanned(Timestamps.fromSeconds(run.planned()))
-                .setOutcome(JobOutcome.valueOf("JOB_OUTCOME_" + run.outcome().name()));
-        if (run.outcome() == Run.Outcome.MISSED) {
-            return view.setLastMissed(Timestamps.fromSeconds(run.lastMissed()));
+                .setOutcome(JobOutcome.valueOf("JOB_OUTCOME_" + run.outcome().name()))
+                .setError(run.details().error());
+        Optional.ofNullable(run.details().trigger()).ifPresent(trigger -> view.setTrigger(view(trigger)));
+        if (run.attempt() == 0) {
+            return run.lastMissed() == 0
+                    ? view
+                    : view.setLastMissed(Timestamps.fromSeconds(run.lastMissed()));
         }
-        if (run.outcome() == Run.Outcome.SUCCEEDED || run.outcome() == Run.Outcome.FAILED) {
+        if (run.outcome() == Run.Outcome.SUCCEEDED || run.outcome() == Run.Outcome.FAILED
+                || run.durationMillis() != 0) {
             view.setDuration(Durations.fromMillis(run.durationMillis()));
         }
         return view.setAttempt(run.attempt()).setIdentity(run.identity()).setFencingToken(run.token())

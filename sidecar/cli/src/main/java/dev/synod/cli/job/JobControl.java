@@ -1,0 +1,205 @@
+package dev.synod.cli.job;
+
+import dev.synod.admin.failure.CallFailure;
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
+import dev.synod.admin.output.OutputOption;
+import dev.synod.admin.output.Tree;
+import dev.synod.cli.command.Notices;
+import dev.synod.cli.sidecar.Sidecar;
+import dev.synod.cli.sidecar.SidecarOptions;
+import dev.synod.coordination.v1.ControlJobRequest;
+import dev.synod.coordination.v1.ControlJobResponse;
+import dev.synod.coordination.v1.Job;
+import dev.synod.coordination.v1.JobAction;
+import dev.synod.coordination.v1.JobOutcome;
+import dev.synod.coordination.v1.JobRun;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.util.concurrent.Callable;
+import java.util.function.UnaryOperator;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** A command that changes when a job runs. */
+abstract class JobControl implements Callable<Integer> {
+    @Spec CommandSpec spec = CommandSpec.create();
+
+    @Mixin SidecarOptions options = new SidecarOptions();
+
+    @Mixin OutputOption output = new OutputOption();
+
+    // spotless:off
+    @Parameters(paramLabel = "NAME", description = "The name of the job.")
+    String name = "";
+
+    @Option(names = "--by", paramLabel = "TEXT",
+            description = "Your name, which others see in the job; default the user of this process.")
+    private String by = System.getProperty("user.name", "").replace("?", ""); // ? is a user without a name
+    // spotless:on
+
+    final ControlJobResponse send(Sidecar sidecar, JobAction action) {
+        try {
+            return sidecar.jobs().controlJob(ControlJobRequest.newBuilder().setNamespace(options.namespace())
+                    .setName(name).setAction(action).setBy(by).build());
+        } catch (StatusRuntimeException e) {
+            throw e.getStatus().getCode() != Status.Code.UNIMPLEMENTED
+                    ? e
+                    : new CommandException(ExitStatus.UNAVAILABLE, """
+                            the sidecar or its member is too old for this command; upgrade both to 0.5.0 or \
+                            later""", e);
+        }
+    }
+
+    /** Sends the action, prints one of the sentences about the job, and returns whether that has changed. */
+    final boolean control(JobAction action, UnaryOperator<String> changed, UnaryOperator<String> unchanged) {
+        ControlJobResponse response;
+        try (Sidecar sidecar = options.open()) {
+            response = send(sidecar, action);
+        }
+        Tree tree =
+                new Tree().with("changed", response.getChanged()).with("revision", response.getRevision());
+        output.print(action == JobAction.JOB_ACTION_TRIGGER
+                ? tree.with("triggerId", response.getTriggerId())
+                : tree, () -> (response.getChanged() ? changed : unchanged).apply("the job " + name) + "\n");
+        return response.getChanged();
+    }
+
+    /** Asks for one more run. */
+    @Command(name = "trigger",
+            description = {"Run a job now, on one replica.",
+                "",
+                """
+                        The run starts when no other one is active, and moves no planned time. While a \
+                        trigger waits, a second one adds no run.""",
+                ""},
+            exitCodeListHeading = "Exit status:%n",
+            exitCodeList = {"0:the trigger is stored; with --wait, its run has succeeded",
+                "1:there is no such job, or it is paused; with --wait, also if the run has not succeeded"},
+            footer = {"", "Examples:",
+                "  synodctl job trigger report --wait"})
+    static final class Trigger extends JobControl {
+        private static final long POLL_MILLIS = 500;
+        /** A job notices a trigger within this time, unless its client has hundreds of jobs. */
+        private static final int POLLS_BEFORE_NOTICE = 20;
+
+        // spotless:off
+        @Option(names = "--wait", description = "Wait until the run and its repetitions have ended.")
+        private boolean waits;
+        // spotless:on
+
+        @Override
+        public Integer call() throws InterruptedException {
+            if (!waits) {
+                control(JobAction.JOB_ACTION_TRIGGER, job -> "triggered " + job,
+                        job -> job + " already has a trigger that waits");
+                return ExitStatus.OK.status();
+            }
+            JobRun run;
+            try (Sidecar sidecar = options.open()) {
+                run = awaitEnd(sidecar, send(sidecar, JobAction.JOB_ACTION_TRIGGER).getTriggerId());
+            }
+            output.print(JobViews.tree(run), () -> JobViews.sentence(name, run) + "\n");
+            return (run.getOutcome() == JobOutcome.JOB_OUTCOME_SUCCEEDED ? ExitStatus.OK : ExitStatus.NO)
+                    .status();
+        }
+
+        private JobRun awaitEnd(Sidecar sidecar, long id) throws InterruptedException {
+            for (int polls = 1;; polls++) {
+                Job job = read(sidecar);
+                JobRun run = job.getRunsList().stream().filter(each -> each.getTrigger().getId() == id)
+                        .findFirst().orElse(null);
+                if (run == null && job.getTrigger().getId() != id) {
+                    throw new CommandException(ExitStatus.NO, """
+                            the job %s no longer shows this trigger: it was deleted, a sidecar of release \
+                            0.4.0 has changed it, or ten later runs have ended""".formatted(name));
+                }
+                if (run == null && polls == POLLS_BEFORE_NOTICE) {
+                    Notices.of(spec).accept("""
+                            the run has not started: another one is active, the job was paused, or no \
+                            replica waits; see synodctl job show %s""".formatted(name));
+                }
+                if (run != null && run.getOutcome() != JobOutcome.JOB_OUTCOME_RUNNING
+                        && !(job.hasRepeat() && run.equals(job.getRuns(0)))) {
+                    return run;
+                }
+                Thread.sleep(POLL_MILLIS);
+            }
+        }
+
+        /** A long run outlasts elections and restarts of sidecars. */
+        private Job read(Sidecar sidecar) throws InterruptedException {
+            for (boolean isReported = false;; isReported = true) {
+                try {
+                    return JobShow.read(sidecar, options.namespace(), name).getJobs(0);
+                } catch (StatusRuntimeException e) {
+                    CallFailure failure = CallFailure.of(e);
+                    if (failure.status() != ExitStatus.UNAVAILABLE) {
+                        throw e;
+                    }
+                    if (!isReported) {
+                        Notices.of(spec).accept("still waiting for the run: " + failure.message());
+                    }
+                    Thread.sleep(POLL_MILLIS);
+                    sidecar.reconnect();
+                }
+            }
+        }
+    }
+
+    /** Pauses a job. */
+    @Command(name = "pause",
+            description = {"Start no further run of a job until it is resumed.",
+                "",
+                """
+                        A current run continues. The pause outlasts restarts and rollouts, and the job \
+                        raises no alert meanwhile.""",
+                ""},
+            footer = {"", "Examples:",
+                "  synodctl job pause report --by ann"})
+    static final class Pause extends JobControl {
+        @Override
+        public Integer call() {
+            control(JobAction.JOB_ACTION_PAUSE, job -> "paused " + job, job -> job + " was already paused");
+            return ExitStatus.OK.status();
+        }
+    }
+
+    /** Ends a pause. */
+    @Command(name = "resume",
+            description = "End the pause of a job. The planned times of the pause are skipped.",
+            footer = {"", "Examples:",
+                "  synodctl job resume report"})
+    static final class Resume extends JobControl {
+        @Override
+        public Integer call() {
+            control(JobAction.JOB_ACTION_RESUME, job -> "resumed " + job, job -> job + " was not paused");
+            return ExitStatus.OK.status();
+        }
+    }
+
+    /** Stops a run. */
+    @Command(name = "stop",
+            description = {"Stop the current run of a job.",
+                "",
+                """
+                        The run gets its signal, is recorded as stopped, and is not repeated. Without a \
+                        current run, this cancels a trigger or a retry that waits. Later planned times \
+                        run as usual.""",
+                ""},
+            exitCodeListHeading = "Exit status:%n",
+            exitCodeList = {"0:the request is stored", "1:there is no such job, or nothing to stop"},
+            footer = {"", "Examples:",
+                "  synodctl job stop report"})
+    static final class Stop extends JobControl {
+        @Override
+        public Integer call() {
+            return (control(JobAction.JOB_ACTION_STOP, job -> "stopping the run of " + job,
+                    job -> job + " has no run to stop") ? ExitStatus.OK : ExitStatus.NO).status();
+        }
+    }
+}
