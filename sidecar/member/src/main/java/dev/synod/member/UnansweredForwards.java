@@ -11,10 +11,10 @@ import java.util.TreeMap;
  * disks, and giving it up would fail a write that is about to succeed.
  *
  * <ol>
- *   <li>After an election timeout, the command is in doubt. If the leader has received it, it is in the log
- *   of this member by now.
- *   <li>The member waits until all entries that are in its log at that moment are decided, however long that
- *   takes, or until it has no leader.
+ *   <li>After an election timeout, the command is in doubt. If the leader has received it, it is in the
+ *   leader's log by now, unless the window is full.
+ *   <li>The member waits until all entries that are in that log are decided, however long that takes, or
+ *   until it has no leader.
  *   <li>If the answer has not arrived half an election timeout later, it is lost.
  * </ol>
  */
@@ -60,7 +60,8 @@ final class UnansweredForwards {
         if (!isDoubting()) {
             return List.of();
         }
-        if (lostAtNanos == Long.MAX_VALUE && (replica.decided() >= awaitedIndex || replica.leader() == null)) {
+        boolean awaits = replica.decided() < awaitedIndex && replica.leader() != null;
+        if (lostAtNanos == Long.MAX_VALUE && !awaits) {
             lostAtNanos = context.nowNanos() + replica.patienceNanos() / 2;
         }
         if (context.nowNanos() < lostAtNanos) {
@@ -79,7 +80,7 @@ final class UnansweredForwards {
             }
             doubtedId = entry.getKey();
         }
-        awaitedIndex = replica.last();
+        awaitedIndex = replica.leaderLast();
         lostAtNanos = Long.MAX_VALUE;
     }
 }

@@ -101,22 +101,18 @@ final class Followers {
     }
 
     /**
-     * The voter with the longest log, if the voters that have stored {@code index} could elect it and decide
-     * entries without the leader; otherwise null.
+     * The voters that have stored {@code index} and still answer, if they could elect a leader and decide
+     * entries without this one; otherwise none.
      */
-    @Nullable
-    UUID successorHolding(long index) {
-        Progress best = null;
-        int holders = 0;
+    List<UUID> successorsHolding(long index) {
+        List<UUID> holders = new ArrayList<>();
         for (Progress peer : all) {
-            if (peer.match >= index && core.isElector(peer.uuid)) {
-                holders++;
-                best = best == null || peer.match > best.match ? peer : best;
+            if (peer.match >= index && core.isElector(peer.uuid)
+                    && core.nowNanos - peer.heardNanos < core.patienceNanos()) {
+                holders.add(peer.uuid);
             }
         }
-        return best != null && holders >= Math.max(core.prepareQuorum(), core.acceptQuorum())
-                ? best.uuid
-                : null;
+        return holders.size() >= Math.max(core.prepareQuorum(), core.acceptQuorum()) ? holders : List.of();
     }
 
     /** The voters that were heard within an election timeout, and whose log is a prefix of the leader's. */

@@ -32,8 +32,8 @@ final class Handover {
     /** Time before which a leader with a full disk does not ask the next voter to take over. */
     private long nextRescueNanos = Long.MIN_VALUE;
     /**
-     * Number of voters that were asked to take over because of a full disk: each time another one, because
-     * its disk may be full too.
+     * Number of voters that were asked to take over because of this disk: each time another one, because its
+     * disk may be full.
      */
     private int rescues;
     /** The entry of the current trial; 0 for none. */
@@ -122,15 +122,15 @@ final class Handover {
         // The others decide without this disk only until the log is full. Then any working disk is better.
         boolean blocked = core.diskStuckFor(core.options.stallNanos()) && ProposalWindow.isBlocked(core);
         boolean onTrial = trialIndex != 0 && core.nowNanos < trialEndsNanos;
-        UUID successor = blocked || onTrial
-                ? core.leadership.followers().successorHolding(blocked ? core.log.last() : trialIndex)
-                : null;
-        if (successor == null) {
+        List<UUID> able = blocked || onTrial
+                ? core.leadership.followers().successorsHolding(blocked ? core.log.last() : trialIndex)
+                : List.of();
+        if (able.isEmpty()) {
             return;
         }
         trialIndex = 0;
         if (blocked || trialPassedNanos > core.pendingSinceNanos) {
-            transferTo(successor);
+            transferTo(able.get(rescues++ % able.size()));
         } else {
             trialPassedNanos = core.nowNanos;
             trialEndsNanos = core.nowNanos + promptNanos();

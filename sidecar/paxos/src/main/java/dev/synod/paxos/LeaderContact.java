@@ -17,6 +17,8 @@ final class LeaderContact {
     private long lookNanos;
     /** The decided index in the last heartbeat. */
     private long leaderDecided;
+    /** The end of the leader's log at that heartbeat. */
+    private long leaderLast;
     private boolean lags;
     /** When this member last saw a decision or a new ballot, or had nothing to wait for. */
     private long progressNanos;
@@ -32,6 +34,7 @@ final class LeaderContact {
         copy.heardNanos = heardNanos;
         copy.lookNanos = lookNanos;
         copy.leaderDecided = leaderDecided;
+        copy.leaderLast = leaderLast;
         copy.lags = lags;
         copy.progressNanos = progressNanos;
         return copy;
@@ -69,7 +72,7 @@ final class LeaderContact {
         return core.time.isStarved(core.nowNanos) ? core.patienceNanos() : punctuality.silenceNanos();
     }
 
-    /** This process ran late. Its clock hides that, but the machine is busy, so the leader may be late too. */
+    /** This process ran late. Its clock hides that, but on a busy machine the leader may be late too. */
     void ranLate(long nanos) {
         if (heard) {
             punctuality.heard(core.nowNanos, core.nowNanos - heardNanos + nanos);
@@ -90,7 +93,7 @@ final class LeaderContact {
         lookNanos = core.nowNanos + LOOK_HEARTBEATS * core.options.heartbeatNanos();
     }
 
-    // ---- who keeps the other waiting ----------------------------------------------------------------------
+    // ---- progress of both ---------------------------------------------------------------------------------
 
     /** Called at the end of each step, with whether it has decided entries or promised a ballot. */
     void stepped(boolean advanced) {
@@ -112,6 +115,17 @@ final class LeaderContact {
     void heartbeat(long decided) {
         lags = core.decided < leaderDecided && (lags || core.diskStuck());
         leaderDecided = decided;
+    }
+
+    /** The envelope of a heartbeat shows the end of its sender's log. */
+    void leaderLogEnds(UUID from, long last) {
+        if (from.equals(core.leader)) {
+            leaderLast = last;
+        }
+    }
+
+    long leaderLast() {
+        return leaderLast;
     }
 
     /** Whether the disk of this member keeps it from receiving entries that others have decided. */

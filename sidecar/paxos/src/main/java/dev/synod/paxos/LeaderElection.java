@@ -341,7 +341,11 @@ final class LeaderElection {
     private void sendPrepare(UUID to, long suffixFrom) {
         Message.Prepare prepare = new Message.Prepare(
                 ballot, core.accepted, core.log.last(), core.decided, suffixFrom, transferredBy);
-        core.sendDurable(to, prepare); // I4: own ballot before Prepare
+        if (ownPromiseDurable()) {
+            core.send(to, prepare); // so that a leader whose disk hangs can still bring a voter back
+        } else {
+            core.sendDurable(to, prepare); // I4: own ballot before Prepare
+        }
     }
 
     /**
@@ -400,10 +404,13 @@ final class LeaderElection {
         return null;
     }
 
-    /** A voter whose promise waits for its disk answers each Prepare like this: the candidate waits for it. */
+    /**
+     * The promise of a voter waits for its disk. The candidate waits only if it needs that promise: otherwise
+     * a hung disk would keep a candidacy alive that fails for another reason.
+     */
     void onHeartbeatAck(UUID from, Message.HeartbeatAck ack) {
         if (core.role == Role.PREPARING && ack.ballot().equals(ballot) && core.isElector(from)
-                && vote(from) == null) {
+                && vote(from) == null && 1 + votes.size() < core.prepareQuorum()) {
             extendCandidacy();
         }
     }

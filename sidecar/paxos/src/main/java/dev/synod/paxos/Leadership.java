@@ -146,8 +146,8 @@ final class Leadership {
         long sent = peer.next - 1;
         if (peer.received > peer.match && peer.paused == null && core.log.holds(sent)) {
             peer.movedNanos = core.nowNanos;
-            core.send(peer.uuid,
-                    new Message.Accept(ballot, peer.stream, sent - 1, List.of(core.log.get(sent)), core.decided));
+            List<Entry> last = List.of(core.log.get(sent));
+            core.send(peer.uuid, new Message.Accept(ballot, peer.stream, sent - 1, last, core.decided));
         } else {
             sync(peer);
         }

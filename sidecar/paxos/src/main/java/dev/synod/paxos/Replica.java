@@ -255,7 +255,10 @@ public final class Replica {
             case Message.Sync sync -> core.acceptor.onSync(from, sync);
             case Message.Accept accept -> core.acceptor.onAccept(from, accept);
             case Message.Accepted accepted -> core.leadership.onAccepted(from, accepted);
-            case Message.Heartbeat heartbeat -> core.acceptor.onHeartbeat(from, heartbeat);
+            case Message.Heartbeat heartbeat -> {
+                core.acceptor.onHeartbeat(from, heartbeat);
+                core.contact.leaderLogEnds(from, envelope.last());
+            }
             case Message.HeartbeatAck ack -> {
                 core.election.onHeartbeatAck(from, ack);
                 core.leadership.onHeartbeatAck(envelope, ack);
@@ -439,6 +442,11 @@ public final class Replica {
     /** Whether a slow or hung disk keeps this member from receiving entries that others have decided. */
     public boolean lags() {
         return core.contact.lags();
+    }
+
+    /** The last index of the leader's log at its last heartbeat, which may be beyond this log. */
+    public long leaderLast() {
+        return core.contact.leaderLast();
     }
 
     /** How long this member waits for its peers: an election timeout, or longer while it is starved. */

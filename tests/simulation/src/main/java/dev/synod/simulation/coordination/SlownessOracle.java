@@ -147,8 +147,9 @@ final class SlownessOracle implements Oracle {
         if (sign == null || sign.generation != session.attachGeneration()) {
             signs.put(session.id(), new Sign(session.attachGeneration(), now));
         } else if (sign.machine < 0) {
+            boolean settled = now - sign.sinceNanos > SETTLED_NANOS;
             for (int machine = 0; machine < facts().machines(); machine++) {
-                if (now - sign.sinceNanos > SETTLED_NANOS && status(session, machine) == SessionStatus.ACTIVE) {
+                if (settled && status(session, machine) == SessionStatus.ACTIVE) {
                     sign.machine = machine;
                 }
             }

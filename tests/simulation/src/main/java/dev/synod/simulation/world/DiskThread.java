@@ -76,7 +76,8 @@ final class DiskThread {
         if (!process.isAlive()) {
             return;
         }
-        long heldUntil = Math.max(machine.diskStuckUntilNanos(), machine.syncEndsNanos(beganNanos, slowShare));
+        long heldUntil =
+                Math.max(machine.diskStuckUntilNanos(), machine.syncEndsNanos(beganNanos, slowShare));
         if (heldUntil > world.nowNanos()) {
             // In steps, because the disk may be repaired earlier.
             world.at(Math.min(heldUntil, world.nowNanos() + TAIL_NANOS_MAX), () -> finish(piece));

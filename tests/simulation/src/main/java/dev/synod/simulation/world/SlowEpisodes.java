@@ -32,8 +32,8 @@ final class SlowEpisodes {
         long now = nextNanos;
         int leader = world.leadingMachine();
         List<Fault> faults = leader < 0 || !world.operator().isBootstrapped() ? List.of() : draw(now, leader);
-        nextNanos = REST_NANOS
-                + faults.stream().mapToLong(fault -> fault.atNanos() + fault.durationNanos()).max().orElse(now);
+        nextNanos = REST_NANOS + faults.stream().mapToLong(fault -> fault.atNanos() + fault.durationNanos())
+                .max().orElse(now);
         return faults;
     }
 
