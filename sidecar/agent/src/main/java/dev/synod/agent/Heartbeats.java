@@ -14,6 +14,8 @@ final class Heartbeats {
     private final Guarantee guarantee;
     private final TreeMap<Long, Moment> unanswered = new TreeMap<>();
     private boolean activeAtMember;
+    /** Whether the member has not reported a guarantee since the session was attached to it. */
+    private boolean isNewAtMember;
     private long sequence;
     private long dueNanos;
 
@@ -50,11 +52,8 @@ final class Heartbeats {
      * has no guarantee yet, but that of the previous attachment still holds.
      */
     void attached(Moment sent, SessionMessage.Attached reply, Moment now) {
-        if (holds(reply.status())) {
-            answered(sent, reply.status(), reply.guaranteedNanos(), now);
-        } else {
-            activeAtMember = false;
-        }
+        isNewAtMember = true;
+        answered(sent, reply.status(), reply.guaranteedNanos(), now);
         dueNanos = Math.min(dueNanos, sent.nanos() + guarantee.intervalNanos());
     }
 
@@ -62,8 +61,9 @@ final class Heartbeats {
     private void answered(Moment sent, SessionStatus status, long guaranteedNanos, Moment now) {
         activeAtMember = status == SessionStatus.ACTIVE;
         if (holds(status) && guaranteedNanos > 0) {
+            isNewAtMember = false;
             guarantee.acknowledged(sent, now, guaranteedNanos);
-        } else {
+        } else if (!isNewAtMember) {
             guarantee.endBy(sent.nanos());
         }
     }
@@ -78,7 +78,9 @@ final class Heartbeats {
         } else {
             activeAtMember = false;
         }
-        guarantee.endBy(now.nanos() + (holds(change.status()) ? change.guaranteedNanos() : 0));
+        if (!isNewAtMember) {
+            guarantee.endBy(now.nanos() + (holds(change.status()) ? change.guaranteedNanos() : 0));
+        }
     }
 
     private static boolean holds(SessionStatus status) {

@@ -105,12 +105,14 @@ final class SessionTest {
         long previous = agent.last(AttachSession.class).request();
         agent.changeMember();
         agent.answerRead(1);
-        for (int i = 0; i < 12; i++) {
+        for (int i = 0; i < 10; i++) {
             renewOn(previous);
         }
 
         agent.happens(new AgentEvent.Heard(previous, 0, MOVED));
         agent.memberSays(new SessionMessage.Attached(SESSION, 2, TTL, SessionStatus.JEOPARDY, 0));
+        agent.memberSays(new SessionMessage.HeartbeatReply(
+                agent.last(AgentEffect.SendHeartbeat.class).sequence(), SessionStatus.JEOPARDY, 0));
 
         assertThat(agent.core.guarantees(SESSION, agent.now())).isTrue();
         assertThat(agent.all(AgentEffect.Cancel.class)).containsExactly(new AgentEffect.Cancel(previous));
