@@ -35,8 +35,9 @@ public final class Link {
     /** Heartbeats without an answer after which the link counts as silent, and as broken. */
     private static final int UNANSWERED_SILENT = 3;
     private static final int UNANSWERED_BROKEN = 10;
-    /** Each heartbeat divides the number of calls by this if the member is late, or multiplies it by half. */
+    /** At each heartbeat, the number of calls shrinks if the member is late, and grows otherwise. */
     private static final int CALLS_DIVISOR = 8;
+    private static final int CALLS_FACTOR = 4;
     private static final int CALLS_MIN = 2;
 
     private final Upstream.Target address;
@@ -125,7 +126,7 @@ public final class Link {
     }
 
     private void heartbeat() {
-        callsMax = Math.clamp(isAsked ? callsMax / CALLS_DIVISOR : callsMax * CALLS_DIVISOR / 2, CALLS_MIN,
+        callsMax = Math.clamp(isAsked ? callsMax / CALLS_DIVISOR : callsMax * CALLS_FACTOR, CALLS_MIN,
                 CallWindow.CALLS_MAX);
         int missed = unanswered++;
         if (missed == UNANSWERED_SILENT || missed == UNANSWERED_BROKEN) {
@@ -133,7 +134,7 @@ public final class Link {
             tell(missed == UNANSWERED_SILENT ? Standing.SILENT : Standing.BROKEN);
         }
         if (missed >= UNANSWERED_SILENT) {
-            return; // enough questions wait for the member
+            return; // the member can still answer the earlier heartbeats
         }
         if (tunnels != null) {
             // The member pings only idle connections, and closes them if this agent is paused just then.

@@ -92,7 +92,11 @@ public final class SharedLimit {
 
     /** What all clients can use together under a limit of {@code max}. */
     public static int withReserve(int max) {
-        return max + max / RESERVE_PART;
+        return max + (int) reserve(max);
+    }
+
+    private static long reserve(long max) {
+        return max / RESERVE_PART;
     }
 
     /** Whether a client that uses {@code amount} must make way for one that would use {@code other}. */
@@ -165,7 +169,7 @@ public final class SharedLimit {
                 Group own = level.parts.get(client.get(i));
                 long wanted = more + (own == null ? 0 : own.amount);
                 for (Group rival = rival(level, wanted); rival != null; rival = rival(level, wanted)) {
-                    if (all.amount + wanted <= max + max / RESERVE_PART) {
+                    if (all.amount + wanted <= max + reserve(max)) {
                         return true;
                     }
                     Use last = rival.nextToEnd();

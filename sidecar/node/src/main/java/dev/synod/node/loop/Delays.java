@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
  * Finds out whether the disk or the processor makes this member slow, and says so for people. The member
  * itself decides nothing by it. Thread-safe.
  *
- * <p>A single long sync or pause is no finding. The operator copies the message into the status of the
+ * <p>A single long sync or pause is not reported. The operator copies the message into the status of the
  * cluster, so its figure changes only when it has doubled or halved.
  */
 public final class Delays {

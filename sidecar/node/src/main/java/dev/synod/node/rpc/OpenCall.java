@@ -41,7 +41,7 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private static final int SMALL_BYTES_MAX = 4_096;
     /** The part of the memory that is reserved for small answers. */
     private static final int RESERVE_PART = 8;
-    /** No valid release is larger, unless it has unknown fields. Only their number is limited. */
+    /** No valid release is larger, unless it has unknown fields. Smaller ones count against no memory limit. */
     private static final int RELEASE_BYTES_MAX = 1_024;
 
     private final Gate gate;
@@ -129,7 +129,9 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
 
     /** Takes a place under a limit until the call ends; returns false if there is none for it. */
     boolean takePlace(SharedLimit limit) {
-        places.add(limit.use(client, makeWay));
+        boolean keepsOrFreesLocks =
+                kind == CallKind.SESSION || kind == CallKind.CALLS || kind == CallKind.RELEASE;
+        places.add(limit.use(client, keepsOrFreesLocks ? null : makeWay));
         return places.getLast().take(1);
     }
 
