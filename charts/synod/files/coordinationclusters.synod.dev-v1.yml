@@ -1499,8 +1499,9 @@ spec:
                     default: "1s"
                     description: "Longest time without a message from the leader before\
                       \ a member starts an election, 50ms to 60s and at least five\
-                      \ heartbeats. It matters only if the leader hangs or is disconnected:\
-                      \ members notice the end of its process at once."
+                      \ heartbeats. Members notice the end of the leader's process\
+                      \ at once. A disk counts as stuck after this time, but slow\
+                      \ disks need no longer value."
                     maxLength: 20
                     type: "string"
                   heartbeat:

@@ -50,8 +50,8 @@ public record Tuning(
                 max = 20) @Default(Tuning.HEARTBEAT) String heartbeat,
         @JsonPropertyDescription("""
                 Longest time without a message from the leader before a member starts an election, 50ms to \
-                60s and at least five heartbeats. It matters only if the leader hangs or is disconnected: \
-                members notice the end of its process at once.""") @Size(
+                60s and at least five heartbeats. Members notice the end of the leader's process at once. \
+                A disk counts as stuck after this time, but slow disks need no longer value.""") @Size(
                 max = 20) @Default(Tuning.ELECTION_TIMEOUT) String electionTimeout,
         @JsonPropertyDescription("""
                 Whether a busy member polls briefly for its next event instead of sleeping. This shortens \
