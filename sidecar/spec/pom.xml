@@ -14,6 +14,11 @@
     <description>The schema and the rules of a CoordinationCluster, for the sidecar, the operator and synodctl.</description>
 
     <dependencies>
+        <!-- Checks the jobs in the annotation of a pod, as its agent does. -->
+        <dependency>
+            <groupId>dev.synod</groupId>
+            <artifactId>synod-job</artifactId>
+        </dependency>
         <!-- Nullness annotations, compile time only. -->
         <dependency>
             <groupId>org.jspecify</groupId>

@@ -7,6 +7,7 @@ import dev.synod.node.core.HostPort;
 import dev.synod.node.core.StartException;
 import dev.synod.node.front.Offers;
 import dev.synod.node.front.Sidecar;
+import dev.synod.node.job.PodJobs;
 import dev.synod.node.leader.Campaign;
 import dev.synod.node.leader.LeaderSettings;
 import dev.synod.node.leader.LeadingRoute;
@@ -43,17 +44,19 @@ public final class AgentNode implements Running {
     private final Ports ports;
     private final Agent agent;
     private final @Nullable Campaign campaign;
+    private final @Nullable PodJobs jobs;
     private final AtomicBoolean draining;
     private final AtomicBoolean ended = new AtomicBoolean();
 
     private AgentNode(Settings settings, NodeRuntime runtime, Metrics metrics, Ports ports, Agent agent,
-            @Nullable Campaign campaign, AtomicBoolean draining) {
+            @Nullable Campaign campaign, @Nullable PodJobs jobs, AtomicBoolean draining) {
         this.settings = settings;
         this.runtime = runtime;
         this.metrics = metrics;
         this.ports = ports;
         this.agent = agent;
         this.campaign = campaign;
+        this.jobs = jobs;
         this.draining = draining;
     }
 
@@ -94,8 +97,14 @@ public final class AgentNode implements Running {
                 () -> ports.areOpen() && agent.wasAnswered(),
                 () -> ports.areOpen() && agent.connected() && !draining.get(), metrics,
                 new LeadingRoute(settings, campaign, offers.probeRoutes()));
-        if (campaign != null) {
-            probes.resignBy(campaign::resign);
+        PodJobs jobs = settings.text(Setting.JOBS).isEmpty() ? null : runtime.own(ports.jobs(agent));
+        if (campaign != null || jobs != null) {
+            probes.resignBy(() -> {
+                if (jobs != null) {
+                    jobs.finish();
+                }
+                return campaign == null ? CompletableFuture.completedFuture(true) : campaign.resign();
+            });
         }
         probes.explainBy(() -> agent.connected()
                 ? "its ports are not open, or it is stopping"
@@ -105,7 +114,7 @@ public final class AgentNode implements Running {
         security.ensureSound();
         ports.opened();
         runtime.bulk().every(REFRESH, security::refresh);
-        return new AgentNode(settings, runtime, metrics, ports, agent, campaign, draining);
+        return new AgentNode(settings, runtime, metrics, ports, agent, campaign, jobs, draining);
     }
 
     /** Whether the agent is connected to a member that is ready. */
@@ -140,6 +149,9 @@ public final class AgentNode implements Running {
         if (campaign != null) {
             await(campaign.resign(), within);
         }
+        if (jobs != null) {
+            await(jobs.drain(), within.plus(jobs.finishWithin()));
+        }
         CompletableFuture<Void> told = new CompletableFuture<>();
         runtime.loop().execute(
                 () -> agent.drain(within).whenComplete((done, thrown) -> told.complete(null)));
@@ -164,6 +176,9 @@ public final class AgentNode implements Running {
         if (!ended.getAndSet(true)) {
             if (campaign != null) {
                 campaign.close(); // first, because the session may end with the agent
+            }
+            if (jobs != null) {
+                jobs.close();
             }
             CompletableFuture<Void> closed = new CompletableFuture<>();
             runtime.loop().execute(() -> {

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LoopbackMember implements AutoCloseable {
     private static final List<Setting> LISTENERS = Stream.of(Setting.values())
-            .filter(setting -> setting.kind() instanceof Kind.Address && setting != Setting.LISTEN_GATE)
+            .filter(setting -> setting.kind() instanceof Kind.Address && setting != Setting.LISTEN_GATE
+                    && setting != Setting.LISTEN_FINISH)
             .toList();
 
     private final UUID id = UUID.randomUUID();

@@ -9,6 +9,7 @@ import dev.synod.node.core.HostPort;
 import dev.synod.node.core.SharedLimit;
 import dev.synod.node.core.StartException;
 import dev.synod.node.front.Offers;
+import dev.synod.node.job.PodJobs;
 import dev.synod.node.leader.Campaign;
 import dev.synod.node.probe.Metrics;
 import dev.synod.node.probe.ProbeServer;
@@ -289,6 +290,17 @@ public final class Ports implements AutoCloseable {
             return campaign;
         } catch (IOException e) {
             throw refused(Setting.LISTEN_GATE, e);
+        }
+    }
+
+    /** Starts the jobs of this pod, and opens the port for its hooks if they need it. */
+    PodJobs jobs(ServedApi agent) throws StartException {
+        try {
+            PodJobs jobs = PodJobs.start(settings, agent, loops, address(Setting.LISTEN_FINISH));
+            jobs.address().ifPresent(address -> bound.put(Setting.LISTEN_FINISH, address));
+            return jobs;
+        } catch (IOException e) {
+            throw refused(Setting.LISTEN_FINISH, e);
         }
     }
 

@@ -99,7 +99,7 @@ public final class WholeMember implements AutoCloseable {
         return agent(Map.of());
     }
 
-    private AgentNode agent(Map<Setting, String> own) throws StartException {
+    AgentNode agent(Map<Setting, String> own) throws StartException {
         Settings settings = Cluster.settings(Path.of("unused"), "agent").with(Setting.FORM, "agent")
                 .with(Setting.MEMBERS, "127.0.0.1:" + node.ports().ofPeers());
         for (Map.Entry<Setting, String> setting : own.entrySet()) {

@@ -19,7 +19,7 @@ final class ModuleDependenciesTest {
     static final List<Rule> RULES = List.of(
             new Rule("dev.synod.api", "dev.synod.claim", "dev.synod.coordination.v1", "io.grpc",
                     "com.google.protobuf", "com.google.rpc"),
-            new Rule("dev.synod.spec"),
+            new Rule("dev.synod.spec", "dev.synod.job"),
             // Applications get all of these on their class path.
             new Rule("dev.synod.client", "dev.synod.api", "dev.synod.claim", "dev.synod.coordination.v1",
                     "io.grpc", "com.google.protobuf", "com.google.rpc"),

@@ -77,7 +77,8 @@ public final class LeaderSettings {
         }
         for (Setting own : Setting.values()) {
             boolean listens = own.kind() instanceof Kind.Address && isSet(settings, own)
-                    && !List.of(Setting.LISTEN_PEERS, Setting.LISTEN_ADMIN).contains(own);
+                    && !List.of(Setting.LISTEN_PEERS, Setting.LISTEN_ADMIN, Setting.LISTEN_FINISH)
+                            .contains(own);
             if (listens && settings.address(own).port() == settings.count(Setting.LEADER_PORT)) {
                 throw wrong(settings, Setting.LEADER_PORT,
                         "the agent itself uses this port for %s; use the port of the application"

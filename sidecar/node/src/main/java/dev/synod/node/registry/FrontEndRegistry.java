@@ -5,6 +5,7 @@ import dev.synod.node.front.FrontEnd;
 import dev.synod.node.front.grpc.GrpcFrontEnd;
 import dev.synod.node.front.http.HttpFrontEnd;
 import dev.synod.node.front.zookeeper.ZooKeeperFrontEnd;
+import dev.synod.node.job.PodJobs;
 import dev.synod.node.leader.LeaderSettings;
 import dev.synod.node.settings.Settings;
 import java.util.List;
@@ -21,6 +22,7 @@ public final class FrontEndRegistry {
     public static void check(Settings settings) throws StartException {
         settings.checkTogether();
         LeaderSettings.check(settings);
+        PodJobs.check(settings);
         for (FrontEnd front : ALL) {
             front.check(settings);
         }

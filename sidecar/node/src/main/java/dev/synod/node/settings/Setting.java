@@ -72,6 +72,13 @@ public enum Setting {
     LISTEN_GATE(Kind.Address.anywhere(), "0.0.0.0:7405", "address of the gate, only with --leader-port"),
     GATE_CONNECTIONS(new Kind.Whole(1, 16_384), "1024",
             "connections that the gate forwards at the same time; each needs up to 160 KiB of memory"),
+    JOBS(new Kind.Text(), null, """
+            jobs for which an agent sends a POST to its own pod, as in the annotation `synod.dev/jobs`, with \
+            semicolons between them; none if empty"""),
+    JOBS_NAMESPACE(new Kind.Text(), null, "namespace of --jobs; `default` if empty"),
+    LISTEN_FINISH(Kind.Address.anywhere(), "0.0.0.0:7406", """
+            address at which the preStop hooks of the pod wait for runs; only if one of --jobs has \
+            finish-within"""),
     TOKEN_FILE(new Kind.File(), null, """
             file with the bearer token that applications must send to the loopback ports; no token is \
             required if empty"""),

@@ -28,6 +28,8 @@ public final class AgentPod {
             another Synod namespace than those of the cluster: see docs/operate/ways-to-run.md""";
 
     private final Map<String, Object> pod;
+    /** Whether the last injection has left a container without a Synod namespace. */
+    private boolean lacksNamespace;
 
     private AgentPod(Map<String, Object> pod) {
         this.pod = pod;
@@ -75,7 +77,7 @@ public final class AgentPod {
         String digest = UUID.nameUUIDFromBytes((agent.source() + " " + fresh).getBytes(UTF_8)).toString();
         Optional<String> warning = write(agent, hasAgent()
                 && digest.equals(Fields.text(Fields.object(pod, "metadata", "annotations"), INJECTED)));
-        if (warning.isEmpty()) { // otherwise the next call would move containers to another Synod namespace
+        if (!lacksNamespace) { // otherwise the next call would move containers to another Synod namespace
             Fields.createdObject(Fields.createdObject(pod, "metadata"), "annotations").put(INJECTED, digest);
         }
         return warning;
@@ -138,8 +140,12 @@ public final class AgentPod {
                 "secret", Fields.of("secretName", agent.source().secret())));
         Fields.createdObject(Fields.createdObject(pod, "metadata"), "labels")
                 .put(AGENT_OF, agent.source().name());
+        var jobs = new JobsAnnotation(pod, sidecar, agent.ports());
+        jobs.erase();
         new Candidacy(pod, sidecar, agent.ports()).write(hasNamespace(sidecar, agent));
-        return withoutNamespace ? Optional.of(NO_NAMESPACE) : Optional.empty();
+        Optional<String> ofJobs = jobs.write(hasNamespace(sidecar, agent));
+        lacksNamespace = withoutNamespace;
+        return withoutNamespace ? Optional.of(NO_NAMESPACE) : ofJobs;
     }
 
     private void check(Map<String, Object> spec) throws InjectionException {

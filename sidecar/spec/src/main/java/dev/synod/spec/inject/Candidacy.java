@@ -102,15 +102,7 @@ public final class Candidacy {
 
     private void addGate() throws InjectionException {
         setVariable(POD_ADDRESS, "status.podIP");
-        Map<String, Object> hook = Fields.object(agent, "lifecycle", "preStop");
-        if (!hook.isEmpty() && !Fields.list(Fields.object(hook, "exec"), "command").contains(RESIGN)) {
-            throw new InjectionException("""
-                    with the annotation %s, the agent needs its preStop hook to resign; remove your own hook \
-                    from the container %s""".formatted(PORT, Fields.text(agent, "name")));
-        }
-        // The agent gets SIGTERM only after the application has ended, but its hook starts at once.
-        Fields.createdObject(agent, "lifecycle").put("preStop",
-                Fields.of("exec", Fields.of("command", List.of(RESIGN, Integer.toString(ports.probes())))));
+        addResignHook(agent, ports, PORT);
         boolean taken = isPortOfAgent(GATE_PORT) || applications.stream()
                 .flatMap(container -> Fields.list(container, "ports").stream())
                 .anyMatch(port -> Fields.text(port, "name").equals(GATE)
@@ -127,15 +119,38 @@ public final class Candidacy {
         }
     }
 
+    /** Gives the agent the hook that tells it that its pod stops, which this annotation needs. */
+    static void addResignHook(Map<String, Object> agent, Agent.Ports ports, String annotation)
+            throws InjectionException {
+        Map<String, Object> hook = Fields.object(agent, "lifecycle", "preStop");
+        if (!hook.isEmpty() && !Fields.list(Fields.object(hook, "exec"), "command").contains(RESIGN)) {
+            throw new InjectionException("""
+                    with the annotation %s, the agent needs its preStop hook to resign; remove your own hook \
+                    from the container %s""".formatted(annotation, Fields.text(agent, "name")));
+        }
+        // The agent gets SIGTERM only after the application has ended, but its hook starts at once.
+        Fields.createdObject(agent, "lifecycle").put("preStop",
+                Fields.of("exec", Fields.of("command", List.of(RESIGN, Integer.toString(ports.probes())))));
+    }
+
+    /** Removes that hook, and returns whether the agent had it. */
+    static boolean removeResignHook(Map<String, Object> agent) {
+        Map<String, Object> lifecycle = Fields.object(agent, "lifecycle");
+        boolean hadHook =
+                Fields.list(Fields.object(lifecycle, "preStop", "exec"), "command").contains(RESIGN);
+        if (hadHook) {
+            lifecycle.remove("preStop");
+            agent.remove("lifecycle", Map.of());
+        }
+        return hadHook;
+    }
+
     private void erase() {
         Fields.list(agent, "args").removeIf(
                 it -> ANNOTATIONS.stream().anyMatch(name -> String.valueOf(it).startsWith(flag(name))));
         Fields.list(agent, "env").removeIf(it -> Fields.text(it, "name").equals(POD_UID));
-        Map<String, Object> lifecycle = Fields.object(agent, "lifecycle");
-        if (Fields.list(Fields.object(lifecycle, "preStop", "exec"), "command").contains(RESIGN)) {
+        if (removeResignHook(agent)) {
             Fields.list(agent, "env").removeIf(it -> Fields.text(it, "name").equals(POD_ADDRESS));
-            lifecycle.remove("preStop");
-            agent.remove("lifecycle", Map.of());
         }
         for (Object container : applications) {
             if (Fields.list(container, "ports").removeIf(port -> Fields.text(port, "name").equals(GATE)

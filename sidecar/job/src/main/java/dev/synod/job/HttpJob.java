@@ -1,0 +1,146 @@
+package dev.synod.job;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A job whose work is a request of an agent to its own pod. The admission of pods and the agent read the same
+ * text, such as {@code report schedule="0 3 * * *" port=8080 path=/jobs/report}.
+ *
+ * @param line that text
+ * @param check a path that must answer before a run is taken; empty if a connection is enough
+ */
+public record HttpJob(String line, String name, JobSettings settings, int port, String path, String check,
+        long finishWithinMillis) {
+    private static final int JOBS_MAX = 16;
+    private static final int TEXT_LENGTH_MAX = 16 << 10;
+    private static final long FINISH_MILLIS_MAX = 24 * 3_600_000;
+    private static final List<String> KEYS = List.of("schedule", "port", "path", "zone", "catch-up",
+            "attempts", "retries", "time-limit", "finish-within", "check");
+    private static final Pattern FIELD =
+            Pattern.compile("\\s+([^\\s=]+)=(?:\"([^\"]*)\"|'([^']*)'|([^\\s\"']*))");
+    private static final Pattern DURATION = Pattern.compile("([0-9]{1,9})(s|m|h)");
+
+    /** Reads jobs with line breaks or semicolons between them. */
+    public static List<HttpJob> parseAll(String text) throws InvalidJobException {
+        List<String> lines =
+                text.replace(';', '\n').lines().map(String::strip).filter(it -> !it.isEmpty()).toList();
+        if (lines.isEmpty() || lines.size() > JOBS_MAX || text.length() > TEXT_LENGTH_MAX) {
+            throw new InvalidJobException(
+                    "there are %s jobs in %s characters; allowed: 1 to %s jobs in at most %s characters"
+                            .formatted(lines.size(), text.length(), JOBS_MAX, TEXT_LENGTH_MAX));
+        }
+        List<HttpJob> jobs = new ArrayList<>();
+        for (String line : lines) {
+            String name = line.split("\\s", 2)[0];
+            if (!name.matches("[A-Za-z0-9._/-]{1,181}")) { // its record fits into any namespace
+                throw new InvalidJobException("""
+                        a line begins with "%.200s"; begin it with the name of the job: 1 to 181 \
+                        characters of A-Z a-z 0-9 . _ / -""".formatted(name));
+            }
+            if (jobs.stream().anyMatch(other -> other.name.equals(name))) {
+                throw new InvalidJobException("the job %s appears twice; rename one".formatted(name));
+            }
+            try {
+                jobs.add(parse(line, name));
+            } catch (InvalidJobException e) {
+                throw new InvalidJobException("in the job %s, %s".formatted(name, e.getMessage()), e);
+            }
+        }
+        return List.copyOf(jobs);
+    }
+
+    private static HttpJob parse(String line, String name) throws InvalidJobException {
+        Map<String, String> fields = fields(line, name.length());
+        for (String key : KEYS.subList(0, 3)) {
+            if (!fields.containsKey(key)) {
+                throw new InvalidJobException("%s is missing; each job needs schedule, port and path"
+                        .formatted(key));
+            }
+        }
+        JobSettings settings = JobSettings
+                .of(fields.getOrDefault("schedule", ""), fields.getOrDefault("zone", ""),
+                        fields.containsKey("catch-up")
+                                ? millis(fields, "catch-up") / 1_000
+                                : JobSettings.DEFAULT_CATCH_UP,
+                        number(fields, "attempts", 1, JobSettings.ATTEMPTS_MAX))
+                .with(fields.containsKey("time-limit")
+                        ? millis(fields, "time-limit")
+                        : JobSettings.NO_TIME_LIMIT,
+                        number(fields, "retries", 0, JobSettings.RETRIES_MAX));
+        long finishMillis = millis(fields, "finish-within");
+        if (finishMillis > FINISH_MILLIS_MAX) {
+            throw invalid(fields, "finish-within", "at most 24h");
+        }
+        return new HttpJob(line.replaceAll("\\s+", " "), name, settings, number(fields, "port", 1, 65_535),
+                path(fields, "path"), path(fields, "check"), finishMillis);
+    }
+
+    private static Map<String, String> fields(String line, int from) throws InvalidJobException {
+        Map<String, String> fields = new TreeMap<>();
+        Matcher field = FIELD.matcher(line);
+        for (int at = from; at < line.length(); at = field.end()) {
+            if (!field.region(at, line.length()).lookingAt()) {
+                throw new InvalidJobException("""
+                        the text "%.40s" is no setting; write KEY=VALUE, with quotes around a value with \
+                        spaces, as in schedule="0 3 * * *\"""".formatted(line.substring(at).strip()));
+            }
+            String key = field.group(1);
+            if (!KEYS.contains(key)) {
+                throw new InvalidJobException("the setting \"%.40s\" is unknown; allowed: %s".formatted(key,
+                        String.join(", ", KEYS)));
+            }
+            int value = field.group(2) != null ? 2 : field.group(3) != null ? 3 : 4;
+            if (fields.put(key, field.group(value)) != null) {
+                throw new InvalidJobException("%s appears twice; remove one".formatted(key));
+            }
+        }
+        return fields;
+    }
+
+    /** Returns the lowest number if the field is missing. */
+    private static int number(Map<String, String> fields, String key, int min, int max)
+            throws InvalidJobException {
+        String text = fields.getOrDefault(key, Integer.toString(min));
+        int number = text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : -1;
+        if (number < min || number > max) {
+            throw invalid(fields, key, min + " to " + max);
+        }
+        return number;
+    }
+
+    private static long millis(Map<String, String> fields, String key) throws InvalidJobException {
+        Matcher duration = DURATION.matcher(fields.getOrDefault(key, "0s"));
+        if (!duration.matches()) {
+            throw invalid(fields, key, "a number with s, m or h, such as 90s or 5m");
+        }
+        return Long.parseLong(duration.group(1)) * switch (duration.group(2)) {
+            case "s" -> 1_000;
+            case "m" -> 60_000;
+            default -> 3_600_000;
+        };
+    }
+
+    private static String path(Map<String, String> fields, String key) throws InvalidJobException {
+        String path = fields.getOrDefault(key, "");
+        if (fields.containsKey(key) && !isPath(path)) {
+            throw invalid(fields, key,
+                    "a path such as /jobs/report, with at most 512 ASCII characters and no spaces or quotes");
+        }
+        return path;
+    }
+
+    /** Whether a text can be the value of {@code path} or {@code check}. */
+    public static boolean isPath(String text) {
+        return text.matches("/[!-~&&[^;\"']]{0,511}");
+    }
+
+    private static InvalidJobException invalid(Map<String, String> fields, String key, String allowed) {
+        return new InvalidJobException(
+                "%s is \"%.80s\"; allowed: %s".formatted(key, fields.get(key), allowed));
+    }
+}

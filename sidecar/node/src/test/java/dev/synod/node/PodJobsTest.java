@@ -1,0 +1,187 @@
+package dev.synod.node;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.synod.coordination.v1.ControlJobRequest;
+import dev.synod.coordination.v1.Job;
+import dev.synod.coordination.v1.JobAction;
+import dev.synod.coordination.v1.JobOutcome;
+import dev.synod.coordination.v1.JobRun;
+import dev.synod.coordination.v1.JobServiceGrpc;
+import dev.synod.coordination.v1.ListJobsRequest;
+import dev.synod.node.leader.ResignHook;
+import dev.synod.node.settings.Setting;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** An agent runs a job as requests to the application, which the test plays with a plain socket. */
+@Tag("whole")
+@Timeout(180)
+@Execution(ExecutionMode.CONCURRENT)
+final class PodJobsTest {
+    private static final String OK = "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n";
+
+    @TempDir Path folder;
+
+    @SuppressWarnings("NullAway.Init") // each test starts them
+    private WholeMember member;
+    @SuppressWarnings("NullAway.Init") private AgentNode agent;
+    @SuppressWarnings("NullAway.Init") private ServerSocket application;
+
+    /** A request whose head has been read. */
+    private record Request(Socket socket, List<String> head) {
+        void answer(String response) throws IOException {
+            try (socket) {
+                socket.getOutputStream().write(response.getBytes(UTF_8));
+            }
+        }
+    }
+
+    private void start(String settings) throws Exception {
+        member = new WholeMember(folder);
+        application = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+        agent = member.agent(Map.of(Setting.LISTEN_FINISH, "127.0.0.1:0", Setting.JOBS,
+                "report schedule='@every 8784h' path=/run check=/up port=%s %s"
+                        .formatted(application.getLocalPort(), settings)));
+        await().atMost(Cluster.PATIENCE).until(() -> !jobs().isEmpty());
+        control(JobAction.JOB_ACTION_TRIGGER);
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        agent.close();
+        member.close();
+        application.close();
+    }
+
+    private List<Job> jobs() {
+        return JobServiceGrpc.newBlockingStub(member.channel).listJobs(ListJobsRequest.getDefaultInstance())
+                .getJobsList();
+    }
+
+    private void control(JobAction action) {
+        JobServiceGrpc.newBlockingStub(member.channel)
+                .controlJob(ControlJobRequest.newBuilder().setName("report").setAction(action).build());
+    }
+
+    private JobRun awaitOutcome(JobOutcome outcome) {
+        return await().atMost(Cluster.PATIENCE).until(() -> jobs().getFirst().getRunsList(),
+                runs -> !runs.isEmpty() && runs.getFirst().getOutcome() == outcome).getFirst();
+    }
+
+    private Request next() throws IOException {
+        Socket socket = application.accept();
+        var in = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
+        return new Request(socket, in.lines().takeWhile(line -> !line.isEmpty()).toList());
+    }
+
+    /** Passes the checks until a run comes. */
+    private Request nextRun() throws IOException {
+        Request request = next();
+        for (; request.head.getFirst().startsWith("GET /up "); request = next()) {
+            request.answer(OK);
+        }
+        return request;
+    }
+
+    private void resign() {
+        assertThat(ResignHook.run(Integer.toString(agent.ports().ofProbes()), System.err)).isZero();
+    }
+
+    @Test
+    void aRunWaitsUntilTheApplicationIsReadyAndIsRetriedAfterAnError() throws Exception {
+        start("retries=1");
+        for (int i = 0; i < 2; i++) {
+            Request check = next();
+            assertThat(check.head.getFirst()).isEqualTo("GET /up HTTP/1.1");
+            check.answer("HTTP/1.1 503 Starting\r\n\r\n");
+        }
+
+        Request first = nextRun();
+        first.answer("HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 500 Oops\r\n\r\nno paper\nat line 2");
+        Request second = nextRun();
+        JobRun failed = jobs().getFirst().getRuns(1);
+        second.answer(OK);
+
+        assertThat(first.socket.getInetAddress().getHostAddress()).isEqualTo("127.0.0.1");
+        assertThat(first.head).startsWith("POST /run HTTP/1.1").contains("Synod-Attempt: 1",
+                "Synod-Fencing-Token: " + failed.getFencingToken(),
+                "Synod-Planned-Time: " + Instant.ofEpochSecond(failed.getPlanned().getSeconds()));
+        assertThat(failed.getError()).isEqualTo("HTTP status 500: no paper");
+        assertThat(awaitOutcome(JobOutcome.JOB_OUTCOME_SUCCEEDED).getAttempt()).isEqualTo(2);
+    }
+
+    @Test
+    void aStopClosesTheConnection() throws Exception {
+        start("");
+        Request run = nextRun();
+
+        control(JobAction.JOB_ACTION_STOP);
+
+        assertThat(run.socket.getInputStream().read()).isEqualTo(-1);
+        agent.drain();
+        awaitOutcome(JobOutcome.JOB_OUTCOME_STOPPED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Content-Length: 9\r\n\r\npart", "Transfer-Encoding: chunked\r\n\r\n1\r\na\r\n"})
+    void aResponseThatBreaksOffIsALostRun(String rest) throws Exception {
+        start("");
+
+        nextRun().answer("HTTP/1.1 200 OK\r\n" + rest);
+
+        agent.drain();
+        awaitOutcome(JobOutcome.JOB_OUTCOME_LOST);
+    }
+
+    @Test
+    void aPodThatStopsFinishesItsRunBeforeItsHookReturnsAndTakesNoOther() throws Exception {
+        start("finish-within=5m");
+        Request run = nextRun();
+        try (var hook =
+                new Socket(InetAddress.getLoopbackAddress(), agent.ports().port(Setting.LISTEN_FINISH))) {
+            hook.getOutputStream().write("GET /synod/finish HTTP/1.1\r\n\r\n".getBytes(UTF_8));
+            resign();
+            control(JobAction.JOB_ACTION_TRIGGER);
+            assertThat(hook.getInputStream().available()).isZero();
+
+            run.answer(OK);
+
+            assertThat(new String(hook.getInputStream().readAllBytes(), UTF_8)).startsWith("HTTP/1.1 204");
+        }
+        agent.drain();
+        awaitOutcome(JobOutcome.JOB_OUTCOME_SUCCEEDED);
+        assertThat(jobs().getFirst().hasTrigger()).isTrue();
+    }
+
+    @Test
+    void aRunThatDoesNotFinishInTimeIsInterruptedAndUsesUpNoAttempt() throws Exception {
+        start("finish-within=1s attempts=2");
+        Request run = nextRun();
+
+        resign();
+
+        assertThat(run.socket.getInputStream().read()).isEqualTo(-1);
+        agent.drain();
+        assertThat(awaitOutcome(JobOutcome.JOB_OUTCOME_LOST).getError()).contains("asked to stop");
+    }
+}

@@ -1,0 +1,107 @@
+package dev.synod.spec.inject;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What the annotation for jobs adds to a pod, and which values are refused. */
+final class JobsAnnotationTest {
+    private static final Agent AGENT = new Agent(new Agent.Cluster("orders", 3, 7_401, "orders-client"),
+            "sidecar:1", Agent.Ports.DEFAULT, "", Agent.Resources.NONE, List.of());
+    private static final String JOB = "report schedule=@daily port=80 path=/run";
+
+    private final Map<String, Object> app = Fields.of("name", "app");
+    private final Map<String, Object> annotations = Fields.of();
+    private final Map<String, Object> pod = Fields.of("kind", "Pod",
+            "metadata", Fields.of("annotations", annotations), "spec", Fields.of("containers", List.of(app)));
+
+    private Optional<String> admit(String jobs) throws InjectionException {
+        annotations.put("synod.dev/jobs", jobs);
+        return AgentPod.in(pod).orElseThrow().admit(AGENT);
+    }
+
+    private Object sidecar() {
+        return Fields.list(pod.get("spec"), "initContainers").getFirst();
+    }
+
+    @Test
+    void theAgentGetsTheJobsWithTheReadinessProbeOfTheirPort() throws InjectionException {
+        app.put("ports", new ArrayList<>(List.of(Fields.of("name", "http", "containerPort", 80))));
+        app.put("readinessProbe", Fields.of("httpGet", Fields.of("port", "http", "path", "/up")));
+
+        assertThat(admit(JOB + "\n other\tschedule=\"0 3 * * *\" port=81 path=/$(A)\n")).isEmpty();
+
+        assertThat(Fields.list(sidecar(), "args")).endsWith(
+                "--jobs=" + JOB + " check=/up;other schedule=\"0 3 * * *\" port=81 path=/$$(A)",
+                "--jobs-namespace=$(SYNOD_NAMESPACE)");
+        assertThat(Fields.object(sidecar(), "lifecycle")).asString().contains("synod-resign");
+        assertThat(app).doesNotContainKey("lifecycle");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aSecondCallChangesNothingAndWithoutTheAnnotationNothingRemains(boolean hasGate)
+            throws InjectionException {
+        if (hasGate) {
+            annotations.putAll(Map.of("synod.dev/election", "web", "synod.dev/leader-port", "80"));
+        }
+        admit(JOB + " finish-within=20s");
+        assertThat(Fields.object(app, "lifecycle", "preStop", "httpGet")).containsEntry("port", 7_406);
+        String once = pod.toString();
+        admit(JOB + " finish-within=20s");
+        assertThat(pod.toString()).isEqualTo(once);
+
+        annotations.remove("synod.dev/jobs");
+        AgentPod.in(pod).orElseThrow().admit(AGENT);
+
+        assertThat(pod.toString()).doesNotContain("jobs", "7406");
+        assertThat(pod.toString().contains("synod-resign")).isEqualTo(hasGate);
+    }
+
+    @Test
+    void aDoubtfulScheduleAndAHookOfTheApplicationGetWarnings() throws InjectionException {
+        assertThat(admit("a schedule='*/90 * * * *' port=80 path=/").orElseThrow()).contains("@every 90m");
+
+        app.put("lifecycle", Fields.of("preStop", Fields.of("sleep", Fields.of("seconds", 5))));
+
+        assertThat(admit(JOB + " finish-within=20s").orElseThrow()).contains("keeps its own preStop hook");
+        assertThat(app.toString()).doesNotContain("7406");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            ``                                         | allowed: 1 to 16 jobs
+            schedule=@daily                            | begin it with the name
+            a port=80 path=/                           | schedule is missing
+            a schedule=0 3 * * * port=80 path=/        | with quotes around a value
+            a schedule='0 0 3 * * ?' port=80 path=/    | leave out the seconds
+            a schedule=@daily port=http path=/         | allowed: 1 to 65535
+            a schedule=@daily port=7404 path=/         | which the agent uses
+            a schedule=@daily port=80 path=run         | such as /jobs/report
+            JOB zone=Mars                              | "Mars" is unknown
+            JOB retry=3                                | "retry" is unknown
+            JOB port=81                                | port appears twice
+            JOB time-limit=5                           | a number with s, m or h
+            JOB finish-within=30s                      | terminationGracePeriodSeconds to 35
+            JOB; JOB                                   | the job report appears twice
+            """)
+    void aWrongAnnotationIsRefusedWithItsCause(String jobs, String cause) {
+        assertThatThrownBy(() -> admit(jobs.replace("JOB", JOB))).isInstanceOf(InjectionException.class)
+                .hasMessageContaining(cause);
+    }
+
+    @Test
+    void aMisspelledAnnotationIsRefused() {
+        annotations.put("synod.dev/job", JOB);
+
+        assertThatThrownBy(() -> admit(JOB)).hasMessageContaining("use synod.dev/jobs");
+    }
+}
