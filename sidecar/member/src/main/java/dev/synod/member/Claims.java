@@ -493,7 +493,12 @@ final class Claims implements Part {
     /** Whether another call still waits for the same claim, which then keeps its place in the queue. */
     private boolean isWantedByAnother(Claim claim) {
         Calls calls = byKey.get(claim.key);
-        return calls != null && calls.claims.stream().anyMatch(other -> other != claim && !other.abandoned);
+        for (Claim other : calls == null ? List.<Claim>of() : calls.claims) {
+            if (other != claim && !other.abandoned) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Leaves the queue while the caller still waits: if the grant came first, the caller gets it. */

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * Heartbeat  Nack     acknowledge               acknowledge, advance decided   ask to be prepared
  * </pre>
  *
- * <p>A voter does not answer a Prepare while it takes a snapshot that the candidate needs. While its
- * promise waits for the disk, it answers a repeated Prepare with a HeartbeatAck, which is not a vote.
+ * <p>A voter does not answer a Prepare while it takes a snapshot that the candidate needs. While its promise
+ * waits for the disk, it answers a repeated Prepare with a HeartbeatAck, which is not a vote.
  */
 final class Acceptor {
     private final Core core;

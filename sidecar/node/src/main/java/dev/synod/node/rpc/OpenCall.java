@@ -41,7 +41,9 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private static final int SMALL_BYTES_MAX = 4_096;
     /** The part of the memory that is reserved for small answers. */
     private static final int RESERVE_PART = 8;
-    /** No valid release is larger, unless it has unknown fields. Smaller ones count against no memory limit. */
+    /**
+     * No valid release is larger, unless it has unknown fields. Smaller ones count against no memory limit.
+     */
     private static final int RELEASE_BYTES_MAX = 1_024;
 
     private final Gate gate;
