@@ -4,7 +4,7 @@ import dev.synod.paxos.Replica;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.NavigableMap;
 
 /**
  * Finds forwarded commands whose frame or answer was lost. A command without an answer may also wait for slow
@@ -21,14 +21,14 @@ import java.util.TreeMap;
 final class UnansweredForwards {
     private final MemberContext context;
     private final Replica replica;
-    private final TreeMap<Long, Proposal> forwarded;
+    private final NavigableMap<Long, Proposal> forwarded;
     /** The commands up to this number are in doubt; 0 for none. */
     private long doubtedId;
     private long awaitedIndex;
     private long lostAtNanos = Long.MAX_VALUE;
 
     /** @param forwarded the commands without an answer, by their numbers */
-    UnansweredForwards(MemberContext context, TreeMap<Long, Proposal> forwarded) {
+    UnansweredForwards(MemberContext context, NavigableMap<Long, Proposal> forwarded) {
         this.context = context;
         this.replica = context.replica;
         this.forwarded = forwarded;
