@@ -19,7 +19,7 @@ final class MixedReleasesTest {
     void comeToTheSameStateBeforeAndAfterTheLevelIsRaised() {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         PrintStream print = new PrintStream(out, true, StandardCharsets.UTF_8);
-        int status = new Main(print, print).run(List.of("--seed", "0x14", "--subject", "coordination",
+        int status = new Main(print, print).run(List.of("--seed", "0x15", "--subject", "coordination",
                 "--knobs", "members=3 oldStarts=1 levelAfter=1s safety=40s valueBytes=0 clients=3"
                         + " memberships=6 crashes=12",
                 "--trace"));
