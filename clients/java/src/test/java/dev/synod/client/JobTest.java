@@ -34,6 +34,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -124,11 +125,13 @@ final class JobTest {
 
     @Test
     void aClosingClientLetsARunFinish() throws Exception {
-        Future<Run> waiting = inThread(job.finishWithin(TTL)::awaitRun);
+        Future<Run> waiting = inThread(job.finishWithin(PATIENCE.multipliedBy(3))::awaitRun);
         long id = grant(hold(), 1);
         Run run = waiting.get(1, MINUTES);
 
-        Future<?> closing = threads.submit(client::close);
+        // The pool could use the thread of the run, for which a close does not wait.
+        var closing = new FutureTask<>(client::close, true);
+        new Thread(closing).start();
 
         assertStillOpen(closing);
         assertThat(run.isHeld()).isTrue();
