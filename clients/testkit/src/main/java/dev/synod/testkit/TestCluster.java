@@ -128,7 +128,7 @@ public final class TestCluster implements AutoCloseable {
         List<UUID> uuids = new ArrayList<>();
         List<String> names = new ArrayList<>();
         for (int i = 0; i < size; i++) {
-            TestMember member = new TestMember(this, i, settings("member-" + i, size));
+            TestMember member = new TestMember(this, i, settings("member-" + i));
             members.add(member);
             uuids.add(member.uuid());
             names.add(member.name());
@@ -145,7 +145,7 @@ public final class TestCluster implements AutoCloseable {
         awaitReady();
     }
 
-    private Settings settings(String name, int size) throws StartException {
+    private Settings settings(String name) throws StartException {
         Settings settings = LoopbackMember.settings(folder.resolve(name), name, "127.0.0.1")
                 .with(Setting.CLUSTER_NAME, "test");
         if (clients != null) {
