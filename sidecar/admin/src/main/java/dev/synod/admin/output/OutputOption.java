@@ -47,8 +47,8 @@ public final class OutputOption {
         return Output.isTerminal(command.commandLine()) ? Printable.line(text) : text;
     }
 
-    /** Replaces control characters only on a terminal. */
-    private void write(String text) {
+    /** Prints text that already has the selected format. Replaces control characters only on a terminal. */
+    public void write(String text) {
         boolean terminal = Output.isTerminal(command.commandLine());
         command.commandLine().getOut().print(terminal ? format.printable(text) : text);
         command.commandLine().getOut().flush();

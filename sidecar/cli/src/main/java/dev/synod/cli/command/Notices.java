@@ -19,6 +19,14 @@ public final class Notices {
         return message -> say(command.commandLine().getErr(), message);
     }
 
+    /** Passes on the standard error of another program, in parts of any length. */
+    public static Consumer<String> ofProgram(CommandSpec command) {
+        return text -> {
+            command.commandLine().getErr().print(Printable.text(text));
+            command.commandLine().getErr().flush();
+        };
+    }
+
     /** Prints the warnings of the client until it is closed, for example that a sidecar does not answer. */
     public static final class OfClient extends Handler implements AutoCloseable {
         private final Logger logger = Logger.getLogger("dev.synod.client");

@@ -4,14 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
-import dev.synod.admin.output.Printable;
 import dev.synod.cli.command.Notices;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.PrintWriter;
 import java.io.PushbackInputStream;
 import java.io.Reader;
 import java.lang.ProcessBuilder.Redirect;
@@ -22,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,7 +74,7 @@ record Kubectl(List<String> start) {
     }
 
     /** Runs kubectl without a time limit, passes on what it prints as text, and returns its exit status. */
-    int pass(List<String> arguments, PrintWriter out, PrintWriter err) throws InterruptedException {
+    int pass(List<String> arguments, Consumer<String> out, Consumer<String> err) throws InterruptedException {
         Process process = process(Redirect.INHERIT, arguments);
         try {
             Thread errors = Thread.ofPlatform().daemon().name("kubectl")
@@ -89,12 +88,11 @@ record Kubectl(List<String> start) {
         }
     }
 
-    private static void copy(Reader from, PrintWriter to) {
+    private static void copy(Reader from, Consumer<String> to) {
         char[] part = new char[ERROR_BYTES_MAX];
         try (from) {
             for (int length = from.read(part); length >= 0; length = from.read(part)) {
-                to.print(Printable.text(new String(part, 0, length)));
-                to.flush();
+                to.accept(new String(part, 0, length));
             }
         } catch (IOException e) {
             // The process has ended, and its exit status says how.

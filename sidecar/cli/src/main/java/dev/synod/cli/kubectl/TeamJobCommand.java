@@ -3,6 +3,7 @@ package dev.synod.cli.kubectl;
 import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.admin.output.OutputOption;
+import dev.synod.cli.command.Notices;
 import dev.synod.spec.inject.AgentPod;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -89,7 +90,7 @@ public final class TeamJobCommand implements Callable<Integer> {
             words.add("--namespace=" + synodNamespace);
         }
         words.addAll(List.of("--", name));
-        return kubectl.pass(words, spec.commandLine().getOut(), spec.commandLine().getErr());
+        return kubectl.pass(words, output::write, Notices.ofProgram(spec));
     }
 
     /** In a rollout, the newest pod stays longest, and has the newest release. */
