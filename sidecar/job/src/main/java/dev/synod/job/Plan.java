@@ -12,7 +12,7 @@ import java.util.List;
  *
  * <ol>
  *   <li>While the job is paused, nothing starts. After that, the times of the pause are skipped.
- *   <li>Of a due time and a trigger, the earlier one starts, so that neither can hold up the other for ever.
+ *   <li>If a planned time and a trigger are both due, the earlier one starts. So neither waits for ever.
  *   <li>Otherwise the newest run is repeated if that is due, or else a trigger starts.
  * </ol>
  */
