@@ -86,8 +86,7 @@ final class JobHold {
     }
 
     static long finishNanos(JobSpec spec) {
-        return TimeUnit.SECONDS.toNanos(spec.getFinishWithin().getSeconds())
-                + spec.getFinishWithin().getNanos();
+        return Times.nanos(spec.getFinishWithin());
     }
 
     /**

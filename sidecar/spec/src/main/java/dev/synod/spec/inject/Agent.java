@@ -87,6 +87,10 @@ public record Agent(Source source, String image, Ports ports, String synodNamesp
     public record Ports(int api, int http, int probes, int zookeeper) {
         /** The defaults of the sidecar. */
         public static final Ports DEFAULT = new Ports(7_400, 7_404, 7_403, 0);
+
+        boolean includes(int port) {
+            return List.of(api, http, probes, zookeeper).contains(port);
+        }
     }
 
     /**

@@ -103,7 +103,7 @@ public final class Candidacy {
     private void addGate() throws InjectionException {
         setVariable(POD_ADDRESS, "status.podIP");
         addResignHook(agent, ports, PORT);
-        boolean taken = isPortOfAgent(GATE_PORT) || applications.stream()
+        boolean taken = ports.includes(GATE_PORT) || applications.stream()
                 .flatMap(container -> Fields.list(container, "ports").stream())
                 .anyMatch(port -> Fields.text(port, "name").equals(GATE)
                         || Fields.text(port, "containerPort").equals(Integer.toString(GATE_PORT)));
@@ -184,7 +184,7 @@ public final class Candidacy {
                 "1 to 63 characters of A-Z a-z 0-9 . _ -");
         int port = value(PORT).matches("[1-9]\\d{0,4}") ? Integer.parseInt(value(PORT)) : 0;
         require(PORT, port > 0 && port <= 65_535, "the number of the application's port, 1 to 65535");
-        require(PORT, port != GATE_PORT && !isPortOfAgent(port), "a port that the agent does not use");
+        require(PORT, port != GATE_PORT && !ports.includes(port), "a port that the agent does not use");
         require(CHECK, value(CHECK).matches("/[!-~]{0,1023}"),
                 "a path such as /healthz, with at most 1024 ASCII characters and no spaces");
         require(TTL, isTtl(value(TTL)), "2s to 5m, with one of the units ms, s and m");
@@ -208,10 +208,6 @@ public final class Candidacy {
             throw new InjectionException(
                     "the annotation %s is '%s'; allowed: %s".formatted(name, value(name), allowed));
         }
-    }
-
-    private boolean isPortOfAgent(int port) {
-        return List.of(ports.api(), ports.http(), ports.probes(), ports.zookeeper()).contains(port);
     }
 
     private void setVariable(String name, String field) {

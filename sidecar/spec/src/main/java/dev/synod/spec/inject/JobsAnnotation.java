@@ -103,7 +103,7 @@ final class JobsAnnotation {
     }
 
     private void check(HttpJob job) throws InjectionException {
-        if (isPortOfAgent(job.port())) {
+        if (ports.includes(job.port())) {
             throw new InjectionException(
                     "the job %s has the port %s, which the agent uses; name the port of the application"
                             .formatted(job.name(), job.port()));
@@ -117,10 +117,6 @@ final class JobsAnnotation {
                     terminationGracePeriodSeconds to %s or more""".formatted(graceSeconds, job.name(),
                     neededSeconds));
         }
-    }
-
-    private boolean isPortOfAgent(int port) {
-        return List.of(ports.api(), ports.http(), ports.probes(), ports.zookeeper()).contains(port);
     }
 
     /** The agent cannot see whether its pod is ready, so it repeats a plain readiness probe of this port. */
@@ -144,7 +140,7 @@ final class JobsAnnotation {
      * Most servers drop their requests at TERM, which a kubelet sends only after the hook of the container.
      */
     private void delayTermination(List<HttpJob> jobs, List<String> warnings) throws InjectionException {
-        boolean taken = isPortOfAgent(FINISH_PORT) || Stream.concat(
+        boolean taken = ports.includes(FINISH_PORT) || Stream.concat(
                 jobs.stream().map(job -> Integer.toString(job.port())),
                 applications.stream().flatMap(container -> Fields.list(container, "ports").stream())
                         .map(port -> Fields.text(port, "containerPort")))
