@@ -32,6 +32,8 @@ final class PinnedSeedsTest {
                     0x6217ae3619, clients=1 safety=40s offered=2 electionTimeout=1s heartbeat=200ms \
                     delay=20ms clocks=0 sessionTtl=4s jobs=1, agents, a deaf observer stayed ready
                     0x9f39321661, offered=74, coordination, a slow handover looked like a timer
+                    0xb443040195, offered=93, coordination, a member died between two answers to one release
+                    0xb443040775, offered=81, coordination, a client asked a removed member 18 times in a row
                     """)
     void passes(String seed, String knobs, String subject, String fault) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();

@@ -127,6 +127,8 @@ public final class ConsensusOracle implements Oracle {
         MemberTrack track = track(machine);
         if (belongs(view) && track.isOf(view) && view.role() != Role.FAULTY) {
             noteDurable(track, view);
+            // The process may have answered a client in the step that it did not finish.
+            decidedAnywhere.atLeast(facts().nowNanos(), view.decided());
         }
     }
 

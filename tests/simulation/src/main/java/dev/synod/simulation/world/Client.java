@@ -21,6 +21,8 @@ final class Client {
 
     /** The probability of using another member without a reason, so that all members receive reads. */
     private static final double HOP = 0.15;
+    /** After this many attempts it always moves, or bad luck could keep it at a member that was removed. */
+    private static final int ATTEMPTS_TO_HOP = 10;
 
     private final World world;
     private final Clients clients;
@@ -123,7 +125,7 @@ final class Client {
         attempts++;
         turn++;
         waiting = true;
-        if (machine < 0 || random.chance(HOP)) {
+        if (machine < 0 || attempts > ATTEMPTS_TO_HOP || random.chance(HOP)) {
             machine = preferred == null ? clients.anyMachine(random) : clients.machineOf(preferred, random);
         }
         preferred = null;
