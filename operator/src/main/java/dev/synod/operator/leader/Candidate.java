@@ -8,8 +8,10 @@ import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodStatus;
+import java.util.EnumSet;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 /**
  * What the operator remembers of a pod.
@@ -18,9 +20,21 @@ import java.util.Objects;
  * @param address empty if it cannot be asked: it has not started, has ended, or has no agent
  * @param port the probe port of its agent
  * @param labelled whether it has the leader's label
+ * @param cost its deletion cost; empty if it has none
  */
 record Candidate(Group group, String name, String uid, String version, String address, int port,
-        boolean labelled, boolean ready, boolean terminating) {
+        boolean labelled, String cost, boolean ready, boolean terminating, Set<Feature> features) {
+    /** A ReplicaSet deletes the pods with the lowest value first. */
+    static final String COST = "controller.kubernetes.io/pod-deletion-cost";
+    /** An unusual value, so that the operator recognizes its own, and leaves those of users alone. */
+    static final String COST_OF_LEADER = "1007405";
+
+    /** What its agent has. */
+    enum Feature {
+        GATE, ROUTE,
+        /** It sees the annotation that asks for a handover. */
+        HANDOVER
+    }
 
     /**
      * The pods of which one gets the label. They are in one namespace, so that the answers of a tenant change
@@ -48,10 +62,28 @@ record Candidate(Group group, String name, String uid, String version, String ad
                         shortened(annotations.getOrDefault(Candidacy.ELECTION, ""))),
                 meta.getName(), meta.getUid(), meta.getResourceVersion(),
                 hasAgent ? Objects.requireNonNullElse(status.getPodIP(), "") : "", port,
-                "true".equals(labels.get(Candidacy.LEADER)),
+                "true".equals(labels.get(Candidacy.LEADER)), shortened(annotations.getOrDefault(COST, "")),
                 status.getConditions().stream()
                         .anyMatch(it -> "Ready".equals(it.getType()) && "True".equals(it.getStatus())),
-                pod.isMarkedForDeletion());
+                pod.isMarkedForDeletion(), features(pod));
+    }
+
+    private static Set<Feature> features(Pod pod) {
+        Set<Feature> features = EnumSet.noneOf(Feature.class);
+        if (pod.getMetadata().getAnnotations().containsKey(Candidacy.PORT)) {
+            features.add(Feature.GATE);
+        }
+        if ("true".equals(pod.getMetadata().getAnnotations().get(Candidacy.ROUTE))) {
+            features.add(Feature.ROUTE);
+        }
+        if (pod.getSpec().getVolumes().stream().anyMatch(it -> Candidacy.VOLUME.equals(it.getName()))) {
+            features.add(Feature.HANDOVER);
+        }
+        return features;
+    }
+
+    boolean has(Feature feature) {
+        return features.contains(feature);
     }
 
     /** Not empty after {@code synodctl inject --synod-namespace}, which gives the pod another election. */

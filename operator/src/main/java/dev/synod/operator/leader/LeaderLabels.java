@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.synod.operator.act.Patches;
 import dev.synod.operator.leader.Candidate.Group;
+import dev.synod.operator.leader.LeaderRule.Change;
 import dev.synod.operator.leader.LeaderRule.Problem;
 import dev.synod.operator.reconcile.Events;
 import dev.synod.operator.reconcile.ExpectedFailures;
@@ -48,6 +49,8 @@ public final class LeaderLabels implements AutoCloseable {
     /** Longer than a handover with the default TTL. */
     private static final Duration WARN_AFTER = Duration.ofSeconds(20);
     private static final Duration WARN_AGAIN = Duration.ofMinutes(10);
+    /** A new leader may be unready for a moment, and a kubelet needs time to show an annotation. */
+    private static final Duration HAND_OVER_AFTER = Duration.ofSeconds(3);
     private static final int WAITING_EVENTS_MAX = 1_000;
     private static final String ACTION = "LabelLeader";
 
@@ -73,11 +76,13 @@ public final class LeaderLabels implements AutoCloseable {
         private @Nullable CompletableFuture<Answer> open;
         private long dueNanos;
         private long warnNanos;
+        private long handOverNanos;
 
         Asked(Candidate pod, long nowNanos) {
             this.pod = pod;
             this.dueNanos = nowNanos;
             this.warnNanos = nowNanos + warnAfter.toNanos();
+            this.handOverNanos = nowNanos + HAND_OVER_AFTER.toNanos();
         }
 
         void update(Candidate current) {
@@ -94,6 +99,16 @@ public final class LeaderLabels implements AutoCloseable {
         void ask(long nowNanos) {
             open = questions.ask(pod);
             dueNanos = nowNanos + ASK_AGAIN.toNanos();
+        }
+
+        void handOverIfLasting(boolean shouldHandOver, long nowNanos) {
+            Candidate leader = pod;
+            if (!shouldHandOver) {
+                handOverNanos = nowNanos + HAND_OVER_AFTER.toNanos();
+            } else if (nowNanos - handOverNanos >= 0
+                    && startPatches(leader.group(), () -> patch(leader, () -> askToHandOver(leader)))) {
+                handOverNanos = nowNanos + HAND_OVER_AFTER.toNanos();
+            }
         }
 
         void warnIfLasting(@Nullable Problem problem, long nowNanos) {
@@ -185,49 +200,85 @@ public final class LeaderLabels implements AutoCloseable {
         Map<Candidate, Answer> answers = new HashMap<>();
         pods.forEach(each -> answers.put(each.pod, each.answer));
         LeaderRule rule = new LeaderRule(answers);
-        List<Candidate> changes = rule.changes();
-        if (!changes.isEmpty() && changing.add(group)) {
-            tasks.execute(() -> runUntilClosed(() -> {
-                pause(change(changes));
-                changing.remove(group);
-            }));
+        List<Change> changes = rule.changes();
+        if (!changes.isEmpty()) {
+            startPatches(group, () -> {
+                for (Change change : changes) {
+                    if (!patch(change.pod(), () -> change(change))) {
+                        return; // so that no second pod gets the label
+                    }
+                }
+            });
         }
-        pods.forEach(each -> each.warnIfLasting(rule.problem(each.pod).orElse(null), nowNanos));
+        for (Asked each : pods) {
+            each.handOverIfLasting(rule.shouldHandOver(each.pod), nowNanos);
+            each.warnIfLasting(rule.problem(each.pod).orElse(null), nowNanos);
+        }
         return pods.stream()
                 .filter(each -> each.open == null && nowNanos - each.dueNanos >= 0 && rule.asks(each.pod))
                 .toList();
     }
 
-    /** Stops at the first failure, so that no second pod gets the label. Returns the pause of the group. */
-    private Duration change(List<Candidate> pods) {
-        for (Candidate pod : pods) {
-            if (closed || !leads.getAsBoolean()) {
-                break;
-            }
-            try {
-                changeLabel(pod);
-            } catch (KubernetesClientException e) {
-                if (ExpectedFailures.isConflict(e)) {
-                    break;
-                }
-                warn(pod, new Problem("LabelFailed", "the operator cannot change the label %s: %s"
-                        .formatted(Candidacy.LEADER, ExpectedFailures.message(e))));
-                return AFTER_A_FAILURE;
-            }
+    /** Starts patches, unless the group has an open one. Returns whether it has started them. */
+    private boolean startPatches(Group group, Runnable requests) {
+        boolean isFree = changing.add(group);
+        if (isFree) {
+            tasks.execute(() -> runUntilClosed(() -> {
+                requests.run();
+                pause(AFTER_A_PATCH);
+                changing.remove(group);
+            }));
         }
-        return AFTER_A_PATCH;
+        return isFree;
     }
 
-    private void changeLabel(Candidate pod) {
+    /** Returns whether the patch was made. */
+    private boolean patch(Candidate pod, Runnable request) {
+        if (closed || !leads.getAsBoolean()) {
+            return false;
+        }
+        try {
+            request.run();
+            return true;
+        } catch (KubernetesClientException e) {
+            if (!ExpectedFailures.isConflict(e)) {
+                warn(pod, new Problem("LabelFailed", """
+                        the operator cannot change the label %s or an annotation: %s"""
+                        .formatted(Candidacy.LEADER, ExpectedFailures.message(e))));
+                pause(AFTER_A_FAILURE);
+            }
+            return false;
+        }
+    }
+
+    private void change(Change change) {
+        Candidate pod = change.pod();
         ObjectNode metadata = JsonNodeFactory.instance.objectNode();
-        metadata.putObject("labels").put(Candidacy.LEADER, pod.labelled() ? null : "true");
+        metadata.putObject("labels").put(Candidacy.LEADER, change.leads() ? "true" : null);
+        if (pod.cost().equals(change.leads() ? "" : Candidate.COST_OF_LEADER)) {
+            metadata.putObject("annotations").put(Candidate.COST,
+                    change.leads() ? Candidate.COST_OF_LEADER : null);
+        }
         patches.metadata(pod.reference(), metadata);
-        String note = (pod.labelled()
-                ? "the pod does not lead the election %s, and lost the label %s"
-                : "the pod leads the election %s, and got the label %s")
-                .formatted(pod.group().election(), Candidacy.LEADER);
+        if (pod.labelled() != change.leads()) {
+            note(pod, change.leads() ? "Leading" : "Standby", (change.leads()
+                    ? "the pod leads the election %s, and got the label %s"
+                    : "the pod does not lead the election %s, and lost the label %s")
+                    .formatted(pod.group().election(), Candidacy.LEADER));
+        }
+    }
+
+    private void askToHandOver(Candidate pod) {
+        ObjectNode metadata = JsonNodeFactory.instance.objectNode();
+        metadata.putObject("annotations").put(Candidacy.HANDOVER, pod.version());
+        patches.metadata(pod.reference(), metadata);
+        note(pod, "HandingOver", "the pod leads the election %s, but is not ready, so a standby takes over"
+                .formatted(pod.group().election()));
+    }
+
+    private void note(Candidate pod, String reason, String note) {
         LOG.info("{}/{}: {}", pod.group().namespace(), pod.name(), note);
-        report(() -> events.normal(pod.reference(), pod.labelled() ? "Standby" : "Leading", ACTION, note));
+        report(() -> events.normal(pod.reference(), reason, ACTION, note));
     }
 
     private void warn(Candidate pod, Problem problem) {

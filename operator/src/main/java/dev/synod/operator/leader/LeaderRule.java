@@ -1,5 +1,6 @@
 package dev.synod.operator.leader;
 
+import dev.synod.operator.leader.Candidate.Feature;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -13,16 +14,27 @@ import java.util.Optional;
  *   <li>A pod loses the label when it says no, or when another one says yes. Silence alone changes nothing,
  *   so a leader that only the operator cannot reach keeps serving.
  *   <li>The pod that says yes gets the label after all others have lost it.
+ *   <li>A pod with a route passes its clients to any leader. So it loses the label only after another pod has
+ *   got it, and the Service never lacks an endpoint.
+ *   <li>A leader that is not ready is asked to hand over if a standby is ready.
  * </ol>
  *
  * <p>It does not read the election. Clients choose their own names there, so a name does not identify a pod.
  */
 final class LeaderRule {
+    private static final String BEHIND_A_STRANGER = """
+            its agent waits behind another leader, which synodctl election show names. If the application \
+            campaigns itself, for example with synodctl election run, remove synod.dev/leader-port. \
+            Otherwise stop that leader, or choose another election""";
+
     private final Map<Candidate, Answer> answers;
     private final Optional<Candidate> leader;
 
     /** A lasting problem of a pod, as an event. */
     record Problem(String reason, String note) {}
+
+    /** A pod gets the label and the deletion cost of the leader, or loses them. */
+    record Change(Candidate pod, boolean leads) {}
 
     LeaderRule(Map<Candidate, Answer> answers) {
         this.answers = answers;
@@ -31,18 +43,33 @@ final class LeaderRule {
                 .max(Comparator.comparing(Candidate::labelled).thenComparing(Candidate::name));
     }
 
-    /** Whether to ask a pod again. Standbys are not asked while a pod leads. */
+    /** Whether to ask a pod again. Standbys are not asked while a ready pod leads. */
     boolean asks(Candidate pod) {
-        return !pod.address().isEmpty() && (leader.isEmpty() || answers.get(pod) == Answer.LEADING);
+        return !pod.address().isEmpty()
+                && (leader.filter(Candidate::ready).isEmpty() || answers.get(pod) == Answer.LEADING);
     }
 
-    /** The pods whose label must be removed or added, in this order. */
-    List<Candidate> changes() {
-        return answers.keySet().stream()
-                .filter(pod -> isLeader(pod)
-                        ? !pod.labelled()
-                        : pod.labelled() && (leader.isPresent() || answerOf(pod).isNo()))
-                .sorted(Comparator.comparing(this::isLeader)).toList();
+    /** The changes, in the order in which they must be made. */
+    List<Change> changes() {
+        return answers.keySet().stream().map(pod -> new Change(pod, isLeader(pod))).filter(this::isNeeded)
+                .sorted(Comparator.comparingInt(it -> it.leads ? 1 : it.pod.has(Feature.ROUTE) ? 2 : 0))
+                .toList();
+    }
+
+    private boolean isNeeded(Change change) {
+        Candidate pod = change.pod;
+        if (change.leads) {
+            return !pod.labelled() || pod.cost().isEmpty();
+        }
+        return (pod.labelled() || pod.cost().equals(Candidate.COST_OF_LEADER))
+                && (leader.isPresent() || answerOf(pod).isNo() && !pod.has(Feature.ROUTE));
+    }
+
+    /** Whether to ask a pod to hand over. A pod that stops does so by itself. */
+    boolean shouldHandOver(Candidate pod) {
+        return isLeader(pod) && !pod.ready() && !pod.terminating() && pod.has(Feature.HANDOVER)
+                && answers.keySet().stream()
+                        .anyMatch(it -> it.ready() && !it.terminating() && answerOf(it) == Answer.STANDBY);
     }
 
     /** Why the Service does not work, as far as this pod shows it. */
@@ -64,14 +91,17 @@ final class LeaderRule {
                     cluster, and that NetworkPolicies and the service mesh let the operator reach this port"""
                     .formatted(pod.port());
             case STRANGER -> "another pod answers at the address of this pod. Delete this pod";
-            case STANDBY -> """
+            case STANDBY -> pod.has(Feature.GATE) ? BEHIND_A_STRANGER : """
                     this pod does not lead. Check with synodctl election show that it campaigns, in the \
                     Synod namespace of its agent or of synod.dev/election-namespace, and that no other \
                     application uses this election""";
             case UNHEALTHY -> """
                     the application fails the check of its agent. It must listen on the address of the pod, \
-                    on the port in synod.dev/leader-port""";
-            case UNAVAILABLE -> "the agent cannot campaign. The log of the container synod has the reason";
+                    not only on loopback, on each port in synod.dev/leader-port. The log of the container \
+                    synod has the failure""";
+            case UNAVAILABLE -> """
+                    the agent cannot campaign. It needs a quorum, and the rights hold and read for the \
+                    election. The log of the container synod has the reason""";
         };
         return cause.isEmpty()
                 ? Optional.empty()

@@ -164,6 +164,9 @@ final class LeaderLabelsOnApiServerTest {
 
         b.says = Says.YES;
         awaitLabelled(billing, "b");
+        assertThat(client.pods().inNamespace(billing).list().getItems())
+                .filteredOn(pod -> pod.getMetadata().getAnnotations().containsKey(Candidate.COST))
+                .map(pod -> pod.getMetadata().getName()).containsExactly("b");
         b.says = Says.NO;
         awaitLabelled(billing);
     }

@@ -2,23 +2,29 @@ package dev.synod.operator.leader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The decisions about a group. Its pods are a, b and c, and a star marks those with the label. */
+/** The decisions about a group. Its pods are a, b and c, and marks follow their answers. */
 final class LeaderRuleTest {
     private static final Candidate.Group GROUP = new Candidate.Group("billing", "shared", "", "web");
 
+    /** A star marks the label, > a route, and ? a pod that is not ready. */
     private static Map<Candidate, Answer> group(String text) {
         Map<Candidate, Answer> answers = new LinkedHashMap<>();
         for (String word : text.split(" ", -1)) {
             String name = Character.toString('a' + answers.size());
-            answers.put(new Candidate(GROUP, name, name, "1", "pod", 7_403, word.endsWith("*"), true, false),
-                    Answer.valueOf(word.replace("*", "")));
+            boolean labelled = word.contains("*");
+            answers.put(new Candidate(GROUP, name, name, "1", "pod", 7_403, labelled,
+                    labelled ? Candidate.COST_OF_LEADER : "", !word.contains("?"), false,
+                    word.contains(">") ? EnumSet.allOf(Candidate.Feature.class) : Set.of()),
+                    Answer.valueOf(word.replaceAll("\\W", "")));
         }
         return answers;
     }
@@ -37,11 +43,14 @@ final class LeaderRuleTest {
             NONE* LEADING* STANDBY,     -a,    b
             LEADING* LEADING,           '',    a b
             LEADING* LEADING*,          -a,    a b
+            UNHEALTHY*> STANDBY>,       '',    a b
+            STANDBY*> LEADING>,         +b -a, b
+            LEADING*? STANDBY,          '',    a b
             """)
     void labelsFollowTheAnswersAndSilenceAloneChangesNothing(String text, String changes, String asked) {
         Map<Candidate, Answer> group = group(text);
         LeaderRule rule = new LeaderRule(group);
-        assertThat(rule.changes().stream().map(pod -> (pod.labelled() ? "-" : "+") + pod.name())
+        assertThat(rule.changes().stream().map(it -> (it.leads() ? "+" : "-") + it.pod().name())
                 .collect(Collectors.joining(" "))).isEqualTo(changes);
         assertThat(group.keySet().stream().filter(rule::asks).map(Candidate::name)
                 .collect(Collectors.joining(" "))).isEqualTo(asked);
@@ -52,6 +61,7 @@ final class LeaderRuleTest {
             SILENT STANDBY,   does not answer on port 7403
             STRANGER,         another pod answers
             STANDBY STANDBY,  no other application uses this election
+            STANDBY>,         remove synod.dev/leader-port
             UNHEALTHY,        fails the check
             UNAVAILABLE,      cannot campaign
             """)
@@ -59,6 +69,20 @@ final class LeaderRuleTest {
         Map<Candidate, Answer> group = group(text);
         assertThat(new LeaderRule(group).problem(group.keySet().iterator().next()))
                 .hasValueSatisfying(problem -> assertThat(problem.note()).contains(note));
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            LEADING*>? STANDBY>,   true
+            LEADING*> STANDBY>,    false
+            LEADING*>? STANDBY>?,  false
+            LEADING*>? UNHEALTHY>, false
+            LEADING*? STANDBY,     false
+            """)
+    void aLeaderThatIsNotReadyHandsOverToAReadyStandby(String text, boolean handsOver) {
+        Map<Candidate, Answer> group = group(text);
+        assertThat(new LeaderRule(group).shouldHandOver(group.keySet().iterator().next()))
+                .isEqualTo(handsOver);
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,8 +53,9 @@ final class QuestionsTest {
             try (ServerSocket agent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
                 Thread.startVirtualThread(() -> answer(agent, headers));
                 return questions.ask(new Candidate(new Candidate.Group("billing", "shared", "", "web"), "a",
-                        "a", "1", agent.getInetAddress().getHostAddress(), agent.getLocalPort(), false, true,
-                        false)).join();
+                        "a", "1", agent.getInetAddress().getHostAddress(), agent.getLocalPort(), false, "",
+                        true,
+                        false, Set.of())).join();
             }
         }
 

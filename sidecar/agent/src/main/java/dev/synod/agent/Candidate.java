@@ -8,9 +8,10 @@ import dev.synod.member.Moment;
  * <ol>
  *   <li>The agent joins the election with a new session after two successful checks of the application.
  *   <li>The gate forwards while the agent has the grant and a guarantee.
- *   <li>The agent leaves after three failed checks, when it resigns, and when it loses the session, the grant
- *   or the guarantee of the grant. A loss is final, because a later guarantee may overtake the notice that
- *   the grant was taken away.
+ *   <li>The agent wants to leave after three failed checks, when the server has stopped, and when it is asked
+ *   to. A leader first drains: its gate takes no new connection, and running requests may end.
+ *   <li>The agent leaves at once when it loses the session, the grant or the guarantee of the grant. A loss
+ *   is final, because a later guarantee may overtake the notice that the grant was taken away.
  *   <li>After it has left, it joins again only after another check, which limits the rate of its attempts.
  * </ol>
  *
@@ -27,6 +28,8 @@ public final class Candidate {
         NONE,
         /** Open a session, and campaign. */
         JOIN,
+        /** Let the connections of the gate end, and then call {@link #drained}. */
+        DRAIN,
         /** Close all connections of the gate, then close the session, and then call {@link #left}. */
         LEAVE
     }
@@ -54,7 +57,7 @@ public final class Candidate {
     }
 
     private enum Stage {
-        OUTSIDE, JOINED, LEAVING
+        OUTSIDE, JOINED, DRAINING, DRAINED, LEAVING
     }
 
     private final long marginNanos;
@@ -64,6 +67,8 @@ public final class Candidate {
     private int contraryChecks;
     private boolean isHealthy;
     private boolean wasChecked;
+    private boolean isEligible = true;
+    private boolean handsOver;
     private boolean hasResigned;
     private boolean isGranted;
     private boolean isLeading;
@@ -82,6 +87,22 @@ public final class Candidate {
             isHealthy = succeeded;
             contraryChecks = 0;
         }
+    }
+
+    /** The server has stopped or restarted. It may have lost its state, so the next one begins anew. */
+    public void serverChanged() {
+        isHealthy = false;
+        contraryChecks = 0;
+    }
+
+    /** Whether the pod may be a candidate at all. */
+    public void eligible(boolean isAllowed) {
+        isEligible = isAllowed;
+    }
+
+    /** If the agent leads, it leaves, and then joins at the end of the queue. */
+    public void handOver() {
+        handsOver = isLeading;
     }
 
     /** The pod is stopping, so the agent leaves and never joins again. */
@@ -105,15 +126,23 @@ public final class Candidate {
         isLost = true;
     }
 
+    /** The step {@link Step#DRAIN} is complete. */
+    public void drained() {
+        if (stage == Stage.DRAINING) {
+            stage = Stage.DRAINED;
+        }
+    }
+
     /** The step {@link Step#LEAVE} is complete. */
     public void left() {
         stage = Stage.OUTSIDE;
         wasChecked = false;
+        handsOver = false;
     }
 
     /** Returns the next step. The gate must get the new {@link #permit} before the step begins. */
     public Step advance(Moment now) {
-        boolean wantsToLead = isHealthy && !hasResigned;
+        boolean wantsToLead = isHealthy && isEligible && !handsOver && !hasResigned;
         if (stage == Stage.OUTSIDE && wantsToLead && wasChecked) {
             stage = Stage.JOINED;
             guarantee = Permit.NONE;
@@ -121,13 +150,17 @@ public final class Candidate {
             isLost = false;
             return Step.JOIN;
         }
-        if (stage != Stage.JOINED) {
+        if (stage == Stage.OUTSIDE || stage == Stage.LEAVING) {
             return Step.NONE;
         }
-        if (!wantsToLead || isLost || isLeading && !guarantee.allows(now)) {
+        if (isLost || stage == Stage.DRAINED || (isLeading ? !guarantee.allows(now) : !wantsToLead)) {
             stage = Stage.LEAVING;
             isLeading = false;
             return Step.LEAVE;
+        }
+        if (!wantsToLead && stage == Stage.JOINED) {
+            stage = Stage.DRAINING;
+            return Step.DRAIN;
         }
         isLeading = isGranted && guarantee.allows(now);
         return Step.NONE;
@@ -136,6 +169,11 @@ public final class Candidate {
     /** Until when the gate may forward. */
     public Permit permit() {
         return isLeading ? guarantee : Permit.NONE;
+    }
+
+    /** Whether the gate takes new connections, while it has a permit. */
+    public boolean admits() {
+        return isLeading && stage == Stage.JOINED;
     }
 
     /** Whether the agent has no session and is not closing one. */

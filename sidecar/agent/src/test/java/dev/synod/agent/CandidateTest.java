@@ -90,11 +90,49 @@ final class CandidateTest {
         assertThat(candidate.standing(at(1))).isEqualTo(Standing.STANDBY);
     }
 
+    private void drain() {
+        assertThat(candidate.advance(at(1))).isEqualTo(Step.DRAIN);
+        assertThat(check(true, true)).as("a drain is not called off").isEqualTo(Step.NONE);
+        assertThat(candidate.admits()).isFalse();
+        assertThat(candidate.permit().allows(at(1))).isTrue();
+        candidate.drained();
+        assertThat(candidate.advance(at(1))).isEqualTo(Step.LEAVE);
+        assertThat(candidate.permit().allows(at(1))).isFalse();
+    }
+
+    @Test
+    void theEndOfTheGuaranteeEndsADrain() {
+        lead();
+        candidate.resign();
+        assertThat(candidate.advance(at(1))).isEqualTo(Step.DRAIN);
+
+        assertThat(candidate.advance(at(9))).isEqualTo(Step.LEAVE);
+    }
+
+    @Test
+    void aRestartedServerHandsOverWithoutAFailedCheck() {
+        lead();
+        candidate.serverChanged();
+        drain();
+    }
+
+    @Test
+    void afterAHandoverItJoinsAgain() {
+        lead();
+        candidate.handOver();
+        drain();
+        candidate.left();
+
+        assertThat(check(true)).isEqualTo(Step.JOIN);
+        candidate.handOver();
+        assertThat(check(true)).as("a standby has nothing to hand over").isEqualTo(Step.NONE);
+    }
+
     @Test
     void aResignationIsFinal() {
         lead();
         candidate.resign();
-        assertThat(candidate.advance(at(1))).isEqualTo(Step.LEAVE);
+        drain();
         assertThat(candidate.standing(at(1))).isEqualTo(Standing.RESIGNED);
         candidate.left();
 

@@ -92,7 +92,8 @@ public final class AgentNode implements Running {
         FrontEndRegistry.ALL.forEach(front -> front.atAgent(sidecar, agent.upstream()));
         agent.bindTo(metrics.registry());
         metrics.ofCertificate(security::chain);
-        Campaign campaign = LeaderSettings.hasGate(settings) ? runtime.own(ports.gate(agent, metrics)) : null;
+        Campaign campaign =
+                LeaderSettings.hasGate(settings) ? runtime.own(ports.gate(agent, security, metrics)) : null;
         var probes = new Probes(runtime.probes().next(), runtime.loop(),
                 () -> ports.areOpen() && agent.wasAnswered(),
                 () -> ports.areOpen() && agent.connected() && !draining.get(), metrics,
@@ -147,7 +148,7 @@ public final class AgentNode implements Running {
         }
         Duration within = settings.duration(Setting.DRAIN_TIMEOUT);
         if (campaign != null) {
-            await(campaign.resign(), within);
+            await(campaign.stop(), within.plus(campaign.stopTimeMax()));
         }
         if (jobs != null) {
             await(jobs.drain(), within.plus(jobs.finishWithin()));

@@ -11,6 +11,7 @@ import dev.synod.node.core.StartException;
 import dev.synod.node.front.Offers;
 import dev.synod.node.job.PodJobs;
 import dev.synod.node.leader.Campaign;
+import dev.synod.node.leader.GatePorts;
 import dev.synod.node.probe.Metrics;
 import dev.synod.node.probe.ProbeServer;
 import dev.synod.node.rpc.CallLimits;
@@ -281,16 +282,22 @@ public final class Ports implements AutoCloseable {
         }
     }
 
-    /** Opens the port of the gate. The caller closes it with the campaign. */
-    Campaign gate(ServedApi agent, Metrics metrics) throws StartException {
-        try {
-            Campaign campaign = Campaign.start(settings, agent, loops.next(), address(Setting.LISTEN_GATE),
-                    metrics.registry());
-            bound.put(Setting.LISTEN_GATE, campaign.address());
-            return campaign;
-        } catch (IOException e) {
-            throw refused(Setting.LISTEN_GATE, e);
-        }
+    /** Opens the ports of the gate and the route. The caller closes them with the campaign. */
+    Campaign gate(ServedApi agent, PeerSecurity security, Metrics metrics) throws StartException {
+        Campaign campaign =
+                Campaign.start(settings, agent, loops.next(), security, new GatePorts.Addresses() {
+                    @Override
+                    public InetSocketAddress of(Setting setting) throws StartException {
+                        return address(setting);
+                    }
+
+                    @Override
+                    public StartException refused(Setting setting, int port, IOException cause) {
+                        return Ports.this.refused(setting, port, cause);
+                    }
+                }, metrics.registry());
+        bound.putAll(campaign.addresses());
+        return campaign;
     }
 
     /** Starts the jobs of this pod, and opens the port for its hooks if they need it. */
@@ -392,13 +399,16 @@ public final class Ports implements AutoCloseable {
     }
 
     private StartException refused(Setting setting, Throwable cause) {
+        return refused(setting, settings.address(setting).port(), cause);
+    }
+
+    private StartException refused(Setting setting, int port, Throwable cause) {
         String why = cause.getCause() instanceof IOException bind ? bind.getMessage() : cause.getMessage();
         HostPort wanted = settings.address(setting);
         return new StartException(ExitCode.UNAVAILABLE, """
                 port %s of %s %s (%s) cannot be opened: %s. Probably another process uses it; find it with \
                 `ss -ltnp 'sport = :%s'`. Stop it, or choose another port"""
-                .formatted(wanted.port(), setting.flag(), wanted, setting.description(), why,
-                        wanted.port()),
+                .formatted(port, setting.flag(), wanted, setting.description(), why, port),
                 cause);
     }
 

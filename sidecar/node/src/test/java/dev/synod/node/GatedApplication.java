@@ -27,22 +27,35 @@ final class GatedApplication implements AutoCloseable {
     final AtomicLong flooded = new AtomicLong();
     volatile int status = 200;
     private final String name;
-    private final ServerSocket server;
+    private ServerSocket server;
+    private Thread accepting;
 
     GatedApplication(String name, String address) throws IOException {
         this.name = name;
         this.server = new ServerSocket(0, 1_024, InetAddress.ofLiteral(address));
-        Thread.startVirtualThread(this::accept);
+        start(server);
+    }
+
+    private void start(ServerSocket port) {
+        accepting = Thread.startVirtualThread(() -> accept(port));
+    }
+
+    /** Listens on a new socket at once, as a new process would. */
+    void restart() throws IOException, InterruptedException {
+        server.close();
+        accepting.join();
+        server = new ServerSocket(server.getLocalPort(), 1_024, server.getInetAddress());
+        start(server);
     }
 
     int port() {
         return server.getLocalPort();
     }
 
-    private void accept() {
+    private void accept(ServerSocket port) {
         try {
             while (true) {
-                Socket socket = server.accept();
+                Socket socket = port.accept();
                 Thread.startVirtualThread(() -> serve(socket));
             }
         } catch (IOException e) {

@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
@@ -52,6 +53,9 @@ final class LeaderGateTest {
     private static final String LOOPBACK = "127.0.0.1";
     private static final String ELECTION = "billing/web";
     private static final Map<Setting, String> SHORT_TTL = Map.of(Setting.LEADER_TTL, "3s");
+    private static final Map<Setting, String> ROUTE = Map.of(Setting.LEADER_ROUTE, "true",
+            Setting.LISTEN_ROUTE, LOOPBACK + ":0", Setting.LISTEN_LINK, LOOPBACK + ":0",
+            Setting.LEADER_DRAIN, "1m");
 
     @TempDir Path folder;
 
@@ -64,6 +68,10 @@ final class LeaderGateTest {
         InetSocketAddress gate() {
             return new InetSocketAddress(InetAddress.ofLiteral(LOOPBACK),
                     agent.ports().port(Setting.LISTEN_GATE));
+        }
+
+        InetSocketAddress route() {
+            return new InetSocketAddress(gate().getAddress(), agent.ports().port(Setting.LISTEN_ROUTE));
         }
     }
 
@@ -121,7 +129,11 @@ final class LeaderGateTest {
 
     /** Starts a pod that joins the election after the others, and leads if they have failed. */
     private Pod successor(int member) throws Exception {
-        Pod pod = pod("b", member, Map.of());
+        return successor(member, Map.of());
+    }
+
+    private Pod successor(int member, Map<Setting, String> more) throws Exception {
+        Pod pod = pod("b", member, more);
         await().untilAsserted(() -> assertThat(leading(pod.agent)).containsPattern("standby|\"leading\"}"));
         return pod;
     }
@@ -206,6 +218,75 @@ final class LeaderGateTest {
         HoldLines application = own(new HoldLines(a.agent.ports().ofHttp())).open("a");
         application.hold(1, "'lock':'last-work'");
         application.granted(1);
+    }
+
+    @Test
+    void everyRouteLeadsToTheLeaderAndAHandoverLosesNoRequest() throws Exception {
+        startCluster(1, Map.of());
+        Pod a = leader(ROUTE);
+        Pod b = successor(0, ROUTE);
+        Socket direct = connect(a.route());
+        Socket passedOn = connect(b.route());
+        assertThat(ask(direct, "1")).isEqualTo("a");
+        assertThat(ask(passedOn, "2")).isEqualTo("a");
+        direct.getOutputStream().write('3');
+
+        var hook = CompletableFuture
+                .supplyAsync(() -> ResignHook.run(Integer.toString(a.agent.ports().ofProbes()), System.err));
+
+        assertThat(passedOn.getInputStream().read()).as("an idle connection ends").isEqualTo(-1);
+        Socket waiting = connect(a.route());
+        send(waiting, "4");
+        assertThat(ask(direct, "")).as("a running request ends").isEqualTo("a");
+        assertThat(waiting.getInputStream().read()).isEqualTo('b');
+        assertThat(hook.get()).isZero();
+        assertThat(a.application.lines).containsExactly("1", "2", "3");
+        assertThat(b.application.lines).containsExactly("4");
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aServerThatRestartsAtOnceLosesTheLeadership() throws Exception {
+        startCluster(1, Map.of());
+        Pod a = leader(ROUTE);
+        Pod b = successor(0, ROUTE);
+
+        a.application.restart();
+
+        awaitState(b, "leading");
+        assertThat(ask(connect(a.route()), "hello")).isEqualTo("b");
+        awaitState(a, "standby");
+    }
+
+    @Test
+    void theFilesOfThePodDecideWhetherItCampaignsAndWhenItHandsOver() throws Exception {
+        startCluster(1, Map.of());
+        Path files = Files.createDirectory(folder.resolve("pod"));
+        Files.writeString(files.resolve("candidate"), "");
+        Files.writeString(files.resolve("handover"), "earlier");
+        Pod a = pod("a", 0, Map.of(Setting.POD_FILES, files.toString()));
+        awaitState(a, "unavailable");
+        Files.writeString(files.resolve("candidate"), "true");
+        awaitState(a, "leading");
+        Pod b = successor(0);
+
+        Files.writeString(files.resolve("handover"), "now");
+
+        awaitState(b, "leading");
+        awaitState(a, "standby");
+    }
+
+    @Test
+    void aRouteWithoutTheRightToReadDoesNotCampaign() throws Exception {
+        Path rules = Files.writeString(folder.resolve("rules"), "agent:default hold default/billing/\n");
+        startCluster(1, Map.of(Setting.ACCESS_FILE, rules.toString()));
+        Pod a = pod("a", 0, ROUTE);
+        awaitState(a, "unavailable");
+
+        Files.writeString(rules, "agent:default read,hold default/billing/\n");
+
+        awaitState(a, "leading");
+        assertThat(ask(connect(successor(0, ROUTE).route()), "hello")).isEqualTo("a");
     }
 
     @Test
@@ -358,8 +439,8 @@ final class LeaderGateTest {
         await().pollInterval(Duration.ofMillis(300)).until(() -> a.application.clients.get() == readers
                 && before.getAndSet(a.application.flooded.get()) == before.get());
 
-        // This includes the buffers of the test itself.
-        assertThat(a.application.flooded.get() / readers).isBetween(1L, 256L << 10);
+        // This includes the buffers of the test itself, and the spare memory of the gate.
+        assertThat(a.application.flooded.get()).isBetween(1L, readers * (256L << 10) + (24 << 20));
         assertThat(ask(connect(a.gate()), "hello")).isEqualTo("a");
         HoldLines other = own(new HoldLines(a.agent.ports().ofHttp())).open("other");
         assertThat(other.ping()).isPositive();

@@ -64,6 +64,8 @@ final class MetricsDocumentTest {
                             .with(Setting.MEMBERS, "127.0.0.1:" + member.ports().ofPeers())
                             .with(Setting.ELECTION, "web").with(Setting.POD_UID, "uid")
                             .with(Setting.LISTEN_GATE, "127.0.0.1:0").with(Setting.POD_ADDRESS, "127.0.0.1")
+                            .with(Setting.LEADER_ROUTE, "true").with(Setting.LISTEN_ROUTE, "127.0.0.1:0")
+                            .with(Setting.LISTEN_LINK, "127.0.0.1:0")
                             .with(Setting.LEADER_PORT, Integer.toString(member.ports().ofProbes())),
                     (code, text, cause) -> {})) {
                 return scrape(http, member) + scrape(http, agent);

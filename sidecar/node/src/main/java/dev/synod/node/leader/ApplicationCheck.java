@@ -8,11 +8,16 @@ import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the application every second, as a kubelet does: by a TCP connection, or by an HTTP request. */
+/**
+ * Checks the application every second: it must listen on all its ports, and answer an HTTP request if there
+ * is a path. A connection that leaves without a word disturbs servers; MariaDB blocks its address after 100.
+ * So the check connects only to a port without a visible socket, which may be redirected.
+ */
 final class ApplicationCheck {
     /** The time between two checks, and the limit for each. */
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -20,13 +25,15 @@ final class ApplicationCheck {
     private static final int ANSWER_BYTES_MAX = 16 << 10;
     private static final int STATUS_BYTES = "HTTP/1.1 200".length();
 
-    private final InetSocketAddress application;
+    private final List<InetSocketAddress> application;
+    private final ServerSockets sockets;
     private final String path;
     private final byte[] answer = new byte[ANSWER_BYTES_MAX];
 
-    /** Creates the check of this path; an empty one means that a connection is enough. */
-    ApplicationCheck(InetSocketAddress application, String path) {
+    /** @param path empty for no request */
+    ApplicationCheck(List<InetSocketAddress> application, ServerSockets sockets, String path) {
         this.application = application;
+        this.sockets = sockets;
         this.path = path;
     }
 
@@ -50,9 +57,25 @@ final class ApplicationCheck {
     /** Why the application fails a check that must end at this time; null if it passes. */
     @Nullable
     String problem(long endNanos) {
-        var host = new HostPort(application.getAddress().getHostAddress(), application.getPort());
+        ServerSockets.Seen seen = sockets.look();
+        for (int i = 0; i < application.size(); i++) {
+            InetSocketAddress address = application.get(i);
+            boolean listens = !seen.inodes().get(i).isEmpty();
+            String asked = i == 0 ? path : "";
+            String problem = listens && asked.isEmpty() ? null : problem(address, asked, endNanos);
+            if (problem != null) {
+                return !listens && seen.elsewhere().contains(address.getPort())
+                        ? problem + "; it listens only on another address, so let it listen on 0.0.0.0"
+                        : problem;
+            }
+        }
+        return null;
+    }
+
+    private @Nullable String problem(InetSocketAddress address, String path, long endNanos) {
+        var host = new HostPort(address.getAddress().getHostAddress(), address.getPort());
         try (var socket = new Socket(Proxy.NO_PROXY)) {
-            socket.connect(application, millisUntil(endNanos));
+            socket.connect(address, millisUntil(endNanos));
             if (path.isEmpty()) {
                 return null;
             }

@@ -4,17 +4,21 @@ import dev.synod.agent.Candidate;
 import dev.synod.agent.Candidate.Permit;
 import dev.synod.agent.Candidate.Standing;
 import dev.synod.member.Moment;
+import dev.synod.node.core.StartException;
 import dev.synod.node.rpc.LocalClient;
-import dev.synod.node.rpc.OpenFiles;
 import dev.synod.node.rpc.ServedApi;
 import dev.synod.node.rpc.Uncaught;
 import dev.synod.node.settings.Setting;
 import dev.synod.node.settings.Settings;
+import dev.synod.node.tls.PeerSecurity;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
@@ -33,90 +37,165 @@ public final class Campaign implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Campaign.class);
     /** How long a stopping pod waits until the cluster has confirmed its resignation. */
     private static final Duration RESIGN_TIME_MAX = Duration.ofSeconds(3);
-    /** As long as Linux waits for a client after a server has closed. */
-    private static final Duration HALF_CLOSED_TIME = Duration.ofMinutes(1);
+    /** How long the route of a stopping pod takes connections at least, until kube-proxy sends no more. */
+    private static final Duration ENDPOINT_TIME = Duration.ofSeconds(3);
     private static final long PING_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
     private static final int PINGS_PER_TTL = 10;
-    /** Each connection has two sockets, and half of the open files remain for the API. */
-    private static final int OPEN_FILES_PART = 4;
 
     private final Settings settings;
     private final LocalClient client;
     private final ScheduledExecutorService loop;
     private final Candidate candidate;
-    private final TcpGate gate;
+    private final ServerSockets sockets;
+    private final GatePorts ports;
+    private final @Nullable LeaderWatch watch;
     private final Thread gateThread;
     private final Thread checkThread;
     private final CompletableFuture<Boolean> resigned = new CompletableFuture<>();
+    /** Completes when no new clients are expected. */
+    private final CompletableFuture<Boolean> unlisted = new CompletableFuture<>();
     private volatile Permit permit = Permit.NONE;
+    /** The fencing token while the gate takes new connections, otherwise 0. */
+    private volatile long admittingToken;
+    /** The generation of the application's sockets that the candidate knows. */
+    private volatile long server;
     private volatile boolean isClosed;
     private @Nullable CampaignStream stream;
+    private @Nullable PodFiles pod;
     // Only changes are logged.
     private boolean wasLeading;
     private boolean wasPassing = true;
+    private boolean wereFilesRead = true;
     private String lastLoss = "";
 
-    private Campaign(Settings settings, ServedApi api, ScheduledExecutorService loop,
-            InetSocketAddress address) throws IOException {
+    private Campaign(Settings settings, ServedApi api, ScheduledExecutorService loop, PeerSecurity security,
+            GatePorts.Addresses addresses, MeterRegistry registry) throws StartException {
         this.settings = settings;
         this.client = LocalClient.ofThisProcess(api);
         this.loop = loop;
         this.candidate = new Candidate(settings.duration(Setting.LEADER_TTL).toNanos());
-        this.gate = new TcpGate(address, LeaderSettings.application(settings),
-                OpenFiles.connections(settings.count(Setting.GATE_CONNECTIONS), OPEN_FILES_PART),
-                HALF_CLOSED_TIME, () -> permit.allows(now()));
-        var check = new ApplicationCheck(LeaderSettings.application(settings),
-                settings.text(Setting.LEADER_CHECK));
+        this.sockets = new ServerSockets(Path.of("/proc/net"), LeaderSettings.application(settings));
+        this.ports = new GatePorts(settings, addresses, new ForGate(), registry);
+        this.watch = settings.flag(Setting.LEADER_ROUTE)
+                ? new LeaderWatch(this, client, ports, security, settings)
+                : null;
         Thread.Builder threads = Thread.ofPlatform().daemon();
-        this.gateThread = threads.name(settings.memberName() + "-gate").unstarted(gate::run);
-        this.checkThread = threads.name(settings.memberName() + "-check")
-                .unstarted(() -> check.repeat(problem -> after(0, () -> checked(problem))));
+        this.gateThread = threads.name(settings.memberName() + "-gate").unstarted(ports.loop()::run);
+        this.checkThread = threads.name(settings.memberName() + "-check").unstarted(this::check);
     }
 
     /**
-     * Opens the gate at this address, and begins to check the application.
+     * Opens the ports, and begins to check the application.
      *
      * @param loop the event loop of {@code api}
-     * @throws IOException if the port cannot be opened
+     * @throws StartException if a port cannot be opened
      */
     public static Campaign start(Settings settings, ServedApi api, ScheduledExecutorService loop,
-            InetSocketAddress address, MeterRegistry registry) throws IOException {
-        var campaign = new Campaign(settings, api, loop, address);
-        campaign.gate.bindTo(registry);
+            PeerSecurity security, GatePorts.Addresses addresses, MeterRegistry registry)
+            throws StartException {
+        var campaign = new Campaign(settings, api, loop, security, addresses, registry);
+        Gauge.builder("synod.gate.leading", campaign, it -> it.permit.allows(now()) ? 1 : 0)
+                .description("agents with a gate: 1 while the gate forwards").register(registry);
         campaign.gateThread.start();
         campaign.checkThread.start();
         campaign.after(0, campaign::tick);
+        if (campaign.watch != null) {
+            campaign.after(0, campaign.watch::start);
+        }
         return campaign;
     }
 
-    /** The address of the gate. */
-    public InetSocketAddress address() {
-        return gate.address();
+    /** For each setting of the gate and the route, the address of its first port. */
+    public Map<Setting, InetSocketAddress> addresses() {
+        return ports.bound();
     }
 
     /**
-     * Resets the connections of the gate, leaves the election, and never joins it again.
+     * Drains the gate, leaves the election, and never joins it again. The route continues.
      *
-     * @return whether the agent has left the election; false after a few seconds without an answer
+     * @return whether the agent has left the election; false a few seconds after the time for the drain
      */
     public CompletableFuture<Boolean> resign() {
         after(0, () -> {
             candidate.resign();
             advance();
         });
-        return resigned.copy().completeOnTimeout(false, RESIGN_TIME_MAX.toNanos(), TimeUnit.NANOSECONDS);
+        unlisted.completeOnTimeout(true, watch == null ? 0 : ENDPOINT_TIME.toNanos(), TimeUnit.NANOSECONDS);
+        return resigned.copy().completeOnTimeout(false,
+                LeaderSettings.drain(settings).plus(RESIGN_TIME_MAX).toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    /** Closes the gate without resigning. */
+    /** Resigns, and then drains the route. It completes within {@link #stopTimeMax}. */
+    public CompletableFuture<Void> stop() {
+        return resign().thenCompose(left -> unlisted)
+                .thenCompose(ready -> ports.drainRoute(LeaderSettings.drain(settings)));
+    }
+
+    /** The longest time of {@link #stop}. */
+    public Duration stopTimeMax() {
+        return LeaderSettings.drain(settings).multipliedBy(2).plus(RESIGN_TIME_MAX);
+    }
+
+    /** Closes the gate and the route without resigning. */
     @Override
     public void close() {
         isClosed = true;
-        gate.stop();
+        ports.loop().stop();
         checkThread.interrupt();
         try {
             gateThread.join(RESIGN_TIME_MAX.toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    private final class ForGate implements TcpGate.Leadership {
+        @Override
+        public boolean mayForward() {
+            return permit.allows(now());
+        }
+
+        @Override
+        public long token() {
+            long token = admittingToken;
+            return mayForward() ? token : 0;
+        }
+
+        @Override
+        public boolean isSameServer() {
+            long generation = sockets.look().generation();
+            if (generation == server) {
+                return true;
+            }
+            after(0, () -> sawServer(generation));
+            return false;
+        }
+    }
+
+    /** Runs on the thread of the check. */
+    private void check() {
+        new ApplicationCheck(LeaderSettings.application(settings), sockets,
+                settings.text(Setting.LEADER_CHECK)).repeat(problem -> {
+                    long generation = sockets.look().generation();
+                    readPodFiles();
+                    after(0, () -> {
+                        sawServer(generation);
+                        checked(problem);
+                    });
+                });
+    }
+
+    /** The kubelet replaces the files, so a read can fail. The previous content then stays in force. */
+    private void readPodFiles() {
+        try {
+            PodFiles files = PodFiles.read(settings.path(Setting.POD_FILES));
+            after(0, () -> sawPod(files));
+            wereFilesRead = true;
+        } catch (IOException e) {
+            if (wereFilesRead) {
+                LOG.warn("the agent cannot read {}: {}", Setting.POD_FILES.flag(), e.toString());
+            }
+            wereFilesRead = false;
         }
     }
 
@@ -156,6 +235,29 @@ public final class Campaign implements AutoCloseable {
                 this::tick);
     }
 
+    private void sawServer(long generation) {
+        if (generation <= server) {
+            return;
+        }
+        if (wasLeading) {
+            LOG.warn("the server of this pod has stopped or restarted, so the pod hands over");
+        }
+        candidate.serverChanged();
+        advance();
+        server = generation; // only now, when the gate takes no more connections
+    }
+
+    private void sawPod(PodFiles files) {
+        if (!files.isCandidate() && (pod == null || pod.isCandidate())) {
+            LOG.warn("this pod does not campaign, because it lacks the label synod.dev/candidate");
+        }
+        if (pod != null && !files.handover().equals(pod.handover()) && !files.handover().isEmpty()) {
+            LOG.info("the annotation synod.dev/handover has changed, so this pod hands over if it leads");
+            candidate.handOver();
+        }
+        pod = files;
+    }
+
     private void checked(@Nullable String problem) {
         if (problem != null && wasPassing) {
             // The agent starts before the application, so a failure is normal at first.
@@ -179,13 +281,24 @@ public final class Campaign implements AutoCloseable {
     }
 
     void advance() {
+        // A leader whose route cannot observe the election could not announce itself to the others.
+        candidate.eligible(pod != null && pod.isCandidate() && (watch == null || watch.wasAnswered()));
         Candidate.Step step = candidate.advance(now());
         permit = candidate.permit();
+        admittingToken = stream != null && candidate.admits() ? stream.token() : 0;
         report(standing());
         switch (step) {
             case JOIN -> join();
+            case DRAIN -> Uncaught.then(ports.gate().drain(LeaderSettings.drain(settings)),
+                    done -> after(0, () -> {
+                        candidate.drained();
+                        advance();
+                    }));
             case LEAVE -> leave(Objects.requireNonNull(stream, "the candidate has joined"));
             case NONE -> {}
+        }
+        if (watch != null) {
+            watch.advance(stream);
         }
     }
 
@@ -193,6 +306,7 @@ public final class Campaign implements AutoCloseable {
         if (standing == Standing.LEADING && !wasLeading) {
             lastLoss = "";
             LOG.info("this pod leads {}, and its gate is open", settings.text(Setting.ELECTION));
+            ports.loop().execute(ports.loop()::lookSoon); // clients of the route may be waiting
         } else if (standing != Standing.LEADING && wasLeading) {
             LOG.info("this pod no longer leads {}, and its gate is closed: {}",
                     settings.text(Setting.ELECTION), standing.name().toLowerCase(Locale.ROOT));
@@ -210,7 +324,7 @@ public final class Campaign implements AutoCloseable {
 
     private void leave(CampaignStream ending) {
         stream = null;
-        Uncaught.then(gate.resetAll(), reset -> after(0, () -> ending.close(() -> {
+        Uncaught.then(ports.gate().drain(Duration.ZERO), reset -> after(0, () -> ending.close(() -> {
             candidate.left();
             advance();
         })));

@@ -31,6 +31,8 @@ final class CampaignStream implements LocalStream.Receiver<HoldResponse> {
     private long sequence;
     /** The key of the session; 0 until it is open. */
     private long session;
+    /** 0 until the session is elected. */
+    private long token;
 
     CampaignStream(Campaign campaign, Candidate candidate, LocalClient client) {
         this.campaign = campaign;
@@ -49,6 +51,14 @@ final class CampaignStream implements LocalStream.Receiver<HoldResponse> {
                 .setHold(HoldRequest.Hold.newBuilder().setId(1).setElection(settings.text(Setting.ELECTION)))
                 .build());
         stream.start();
+    }
+
+    long session() {
+        return session;
+    }
+
+    long token() {
+        return token;
     }
 
     void ping() {
@@ -86,7 +96,10 @@ final class CampaignStream implements LocalStream.Receiver<HoldResponse> {
                             Campaign.now());
                 }
             }
-            case GRANTED -> candidate.granted();
+            case GRANTED -> {
+                token = message.getGranted().getFencingToken();
+                candidate.granted();
+            }
             case ENDED -> campaign.lost(message.getEnded().getReason(), message.getEnded().getMessage());
             default -> {} // about other kinds of holds
         }

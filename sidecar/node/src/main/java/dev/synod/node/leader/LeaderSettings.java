@@ -5,15 +5,19 @@ import dev.synod.node.core.StartException;
 import dev.synod.node.settings.Kind;
 import dev.synod.node.settings.Setting;
 import dev.synod.node.settings.Settings;
+import dev.synod.spec.inject.LeaderPorts;
 import dev.synod.state.Reply;
 import dev.synod.state.Validity;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 
 /** Checks and reads the settings of an agent whose pod is a candidate. */
 public final class LeaderSettings {
+    private static final int PORT_MAX = 65_535;
     private static final int PATH_LENGTH_MAX = 1_024;
+    private static final Duration DRAIN_WITH_ROUTE = Duration.ofSeconds(3);
 
     private LeaderSettings() {}
 
@@ -33,10 +37,19 @@ public final class LeaderSettings {
                 : "default";
     }
 
-    /** The address to which the gate and the check connect. */
-    static InetSocketAddress application(Settings settings) {
-        return new InetSocketAddress(InetAddress.ofLiteral(settings.text(Setting.POD_ADDRESS)),
-                settings.count(Setting.LEADER_PORT));
+    /** The addresses to which the gate connects. */
+    static List<InetSocketAddress> application(Settings settings) {
+        InetAddress pod = InetAddress.ofLiteral(settings.text(Setting.POD_ADDRESS));
+        return Kind.PortList.parse(settings.text(Setting.LEADER_PORT)).stream()
+                .map(port -> new InetSocketAddress(pod, port)).toList();
+    }
+
+    /** Without a route, new clients are refused during a drain, so there is none unless it is asked for. */
+    static Duration drain(Settings settings) {
+        if (isSet(settings, Setting.LEADER_DRAIN)) {
+            return settings.duration(Setting.LEADER_DRAIN);
+        }
+        return settings.flag(Setting.LEADER_ROUTE) ? DRAIN_WITH_ROUTE : Duration.ZERO;
     }
 
     /**
@@ -46,6 +59,10 @@ public final class LeaderSettings {
      */
     public static void check(Settings settings) throws StartException {
         needs(settings, Setting.LEADER_CHECK, Setting.LEADER_PORT);
+        needs(settings, Setting.LEADER_DRAIN, Setting.LEADER_PORT);
+        if (settings.flag(Setting.LEADER_ROUTE)) {
+            needs(settings, Setting.LEADER_ROUTE, Setting.LEADER_PORT);
+        }
         needs(settings, Setting.LEADER_PORT, Setting.ELECTION);
         if (!hasElection(settings)) {
             return;
@@ -69,20 +86,24 @@ public final class LeaderSettings {
 
     private static void checkGate(Settings settings) throws StartException {
         needs(settings, Setting.LEADER_PORT, Setting.POD_ADDRESS);
-        InetAddress pod = application(settings).getAddress();
+        List<InetSocketAddress> application = application(settings);
+        InetAddress pod = application.getFirst().getAddress();
         if (pod.isAnyLocalAddress() || pod.isLoopbackAddress() && !settings.flag(Setting.INSECURE_PEERS)) {
             throw wrong(settings, Setting.POD_ADDRESS, """
                     the gate would lead clients to loopback, which applications trust; use the address of \
                     the pod""");
         }
         for (Setting own : Setting.values()) {
-            boolean listens = own.kind() instanceof Kind.Address && isSet(settings, own)
-                    && !List.of(Setting.LISTEN_PEERS, Setting.LISTEN_ADMIN, Setting.LISTEN_FINISH)
-                            .contains(own);
-            if (listens && settings.address(own).port() == settings.count(Setting.LEADER_PORT)) {
-                throw wrong(settings, Setting.LEADER_PORT,
-                        "the agent itself uses this port for %s; use the port of the application"
-                                .formatted(own.flag()));
+            for (int i = 0; i < portsOf(own, settings); i++) {
+                int port = LeaderPorts.number(settings.address(own).port(), i);
+                if (port > PORT_MAX) {
+                    throw wrong(settings, own, "each further --leader-port adds 10; use a lower port");
+                }
+                if (application.contains(new InetSocketAddress(pod, port))) {
+                    throw wrong(settings, Setting.LEADER_PORT,
+                            "the agent itself uses this port for %s; use the port of the application"
+                                    .formatted(own.flag()));
+                }
             }
         }
         String path = settings.text(Setting.LEADER_CHECK);
@@ -91,6 +112,18 @@ public final class LeaderSettings {
                     "use a path such as /healthz, with at most %s ASCII characters and no spaces"
                             .formatted(PATH_LENGTH_MAX));
         }
+    }
+
+    /** How many ports an agent with a gate opens for a setting. */
+    private static int portsOf(Setting setting, Settings settings) {
+        int route = settings.flag(Setting.LEADER_ROUTE) ? 1 : 0;
+        return switch (setting) {
+            case LISTEN_PEERS, LISTEN_ADMIN, LISTEN_FINISH -> 0;
+            case LISTEN_GATE -> application(settings).size();
+            case LISTEN_ROUTE -> route * application(settings).size();
+            case LISTEN_LINK -> route;
+            default -> setting.kind() instanceof Kind.Address && isSet(settings, setting) ? 1 : 0;
+        };
     }
 
     private static boolean isSet(Settings settings, Setting setting) {

@@ -34,7 +34,7 @@ public final class ResignHook {
         }
         try (var socket = new Socket(Proxy.NO_PROXY)) {
             socket.connect(new InetSocketAddress(agent.host(), agent.port()), TIMEOUT_MILLIS);
-            socket.setSoTimeout(TIMEOUT_MILLIS);
+            // The agent answers after its drain. The grace period of the pod limits this wait.
             socket.getOutputStream().write(
                     "POST /v1/resign HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"
                             .getBytes(US_ASCII));

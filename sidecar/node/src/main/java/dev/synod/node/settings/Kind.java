@@ -5,8 +5,10 @@ import io.netty.util.NetUtil;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The type of a {@link Setting}: its allowed values, and how they are written. */
@@ -88,6 +90,36 @@ public sealed interface Kind {
 
         long parse(String text) {
             return amount(text, PLAIN);
+        }
+    }
+
+    /** Different TCP ports, with commas between them. */
+    record PortList(int countMax) implements Kind {
+        private static final Whole PORT = new Whole(1, 65_535);
+
+        @Override
+        public String allowed() {
+            return "%s; up to %s different ones, with commas between them".formatted(PORT.allowed(),
+                    countMax);
+        }
+
+        @Override
+        public @Nullable String wrong(String text) {
+            for (String port : text.split(",", -1)) {
+                if (PORT.wrong(port) != null) {
+                    return PORT.wrong(port);
+                }
+            }
+            List<Integer> ports = parse(text);
+            if (ports.size() > countMax) {
+                return "there are too many";
+            }
+            return Set.copyOf(ports).size() < ports.size() ? "it names a port twice" : null;
+        }
+
+        /** The ports in a valid text. */
+        public static List<Integer> parse(String text) {
+            return Stream.of(text.split(",", -1)).map(Integer::valueOf).toList();
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.synod.node.settings;
 
 import dev.synod.spec.SidecarMemory;
+import dev.synod.spec.inject.LeaderPorts;
 import dev.synod.state.Limits;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -61,17 +62,30 @@ public enum Setting {
             election for which an agent reports at /v1/leading on the probe port whether its pod leads; \
             none if empty"""),
     ELECTION_NAMESPACE(new Kind.Text(), null, "namespace of --election; `default` if empty"),
-    LEADER_PORT(new Kind.Whole(1, 65_535), null, """
-            port of the application at --pod-address. The agent campaigns in --election, and its gate \
-            forwards to this port while it leads; if empty, the application campaigns itself"""),
+    POD_FILES(new Kind.File(), null, """
+            folder in which the downward API shows the label synod.dev/candidate as `candidate`, and the \
+            annotation synod.dev/handover as `handover`; the agent campaigns only with that label"""),
+    LEADER_PORT(new Kind.PortList(LeaderPorts.COUNT_MAX), null, """
+            ports of the application at --pod-address. The agent campaigns in --election, and its gate \
+            forwards to these ports while it leads; if empty, the application campaigns itself"""),
     LEADER_CHECK(new Kind.Text(), null, """
-            path that the agent requests at --leader-port every second, and that must answer with 200 to \
-            399; a TCP connection is enough if empty"""),
+            path that the agent requests at the first --leader-port every second, and that must answer with \
+            200 to 399; if empty, it is enough that the application listens"""),
+    LEADER_ROUTE(new Kind.Flag(), "false",
+            "open the route, which passes connections to the leader in any pod; only with --leader-port"),
+    LEADER_DRAIN(new Kind.Span(0, 300_000), null, """
+            time in which running requests may end before a planned handover; if empty, 3s with \
+            --leader-route, and otherwise none"""),
     LEADER_TTL(new Kind.Span(2_000, 300_000), "10s",
             "TTL of the session with which the agent campaigns: the wait after it has failed"),
-    LISTEN_GATE(Kind.Address.anywhere(), "0.0.0.0:7405", "address of the gate, only with --leader-port"),
+    LISTEN_GATE(Kind.Address.anywhere(), "0.0.0.0:7405",
+            "address of the gate, only with --leader-port; the port for each further one is greater by 10"),
+    LISTEN_ROUTE(Kind.Address.anywhere(), "0.0.0.0:7407",
+            "address of the route, only with --leader-route; the port for each further one is greater by 10"),
+    LISTEN_LINK(Kind.Address.anywhere(), "0.0.0.0:7408",
+            "address at which the routes of other pods reach the gate, only with --leader-route"),
     GATE_CONNECTIONS(new Kind.Whole(1, 16_384), "1024",
-            "connections that the gate forwards at the same time; each needs up to 160 KiB of memory"),
+            "connections of the gate and the route at the same time; each needs up to 160 KiB of memory"),
     JOBS(new Kind.Text(), null, """
             jobs for which an agent sends a POST to its own pod, as in the annotation `synod.dev/jobs`, with \
             semicolons between them; none if empty"""),

@@ -182,8 +182,7 @@ public record CertificateFiles(Path certificate, Path key, Path authorities) {
         PublicKey known = loaded.chain()[0].getPublicKey();
         PrivateKey secret = loaded.key();
         try {
-            Signature signature = Signature.getInstance(
-                    secret.getAlgorithm().equals("RSA") ? "SHA256withRSA" : "SHA256withECDSA");
+            Signature signature = TeamSignature.algorithm(secret);
             byte[] text = {1, 2, 3};
             signature.initSign(secret);
             signature.update(text);

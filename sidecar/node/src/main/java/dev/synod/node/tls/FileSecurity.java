@@ -242,6 +242,16 @@ final class FileSecurity implements PeerSecurity {
     }
 
     @Override
+    public byte[] sign(byte[] text) throws GeneralSecurityException {
+        return TeamSignature.sign(text, loaded);
+    }
+
+    @Override
+    public void verifyTeam(byte[] text, byte[] signature) throws GeneralSecurityException {
+        TeamSignature.verify(text, signature, loaded);
+    }
+
+    @Override
     public String request() {
         return request;
     }

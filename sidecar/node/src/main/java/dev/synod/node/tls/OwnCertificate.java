@@ -112,7 +112,8 @@ final class OwnCertificate {
         return Stream.of(own.chain()).anyMatch(each -> now.isAfter(each.getNotAfter().toInstant()));
     }
 
-    private static @Nullable String wrong(X509Certificate[] chain, X509Certificate[] authorities) {
+    /** Why the authorities do not vouch for a chain; null if they do. */
+    static @Nullable String wrong(X509Certificate[] chain, X509Certificate[] authorities) {
         try {
             Set<TrustAnchor> anchors = Stream.of(authorities)
                     .map(authority -> new TrustAnchor(authority, null)).collect(Collectors.toSet());

@@ -7,6 +7,7 @@ import io.grpc.StatusException;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -106,6 +107,14 @@ public interface PeerSecurity {
     default List<X509Certificate> chain() {
         return List.of();
     }
+
+    /** Signs a text with the certificate of the files; without TLS, the result is empty. */
+    default byte[] sign(byte[] text) throws GeneralSecurityException {
+        return new byte[0];
+    }
+
+    /** Throws unless a process with the same role and client name has {@linkplain #sign signed} the text. */
+    default void verifyTeam(byte[] text, byte[] signature) throws GeneralSecurityException {}
 
     /** The request in PEM for this member's own certificate; empty if there is none, or not yet. */
     default String request() {

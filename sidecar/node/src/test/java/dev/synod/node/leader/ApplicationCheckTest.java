@@ -9,6 +9,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +38,8 @@ final class ApplicationCheckTest {
     }
 
     private @Nullable String problem(String path, long millis) {
-        return new ApplicationCheck(address, path)
+        return new ApplicationCheck(List.of(address), new ServerSockets(Path.of("none"), List.of(address)),
+                path)
                 .problem(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis));
     }
 

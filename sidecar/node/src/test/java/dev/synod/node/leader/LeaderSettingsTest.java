@@ -42,6 +42,9 @@ final class LeaderSettingsTest {
             --leader-port=http        | 1 to 65535
             --leader-port=7405        | uses this port for --listen-gate
             --leader-port=7403        | uses this port for --listen-probes
+            --leader-port=80,7415     | uses this port for --listen-gate
+            --leader-port=80,80       | it names a port twice
+            --leader-port=80,         | its format is wrong
             --leader-check=healthz    | use a path such as /healthz
             --leader-check=/a b       | use a path such as /healthz
             --leader-ttl=1s           | outside the allowed range
@@ -52,8 +55,13 @@ final class LeaderSettingsTest {
     }
 
     @Test
+    void anApplicationMayUseThePortsOfARouteThatItDoesNotHave() throws StartException {
+        assertThat(LeaderSettings.application(with("--leader-port=7407,7408"))).hasSize(2);
+    }
+
+    @Test
     void thePodMayHaveAnAddressOfIpv6() throws StartException {
-        assertThat(LeaderSettings.application(with("--pod-address=fd00::1")))
+        assertThat(LeaderSettings.application(with("--pod-address=fd00::1")).getFirst())
                 .hasToString("/[fd00:0:0:0:0:0:0:1]:8080");
     }
 

@@ -3,20 +3,14 @@ package dev.synod.node.leader;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.synod.node.PortBlock;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -24,51 +18,32 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
 final class TcpGateTest {
-    private static final int PATIENCE_MILLIS = 60_000;
-
-    private final AtomicBoolean leads = new AtomicBoolean(true);
-    private final List<Socket> sockets = new ArrayList<>();
-    @AutoClose private PortBlock block;
-    private ServerSocket application;
-    private TcpGate gate;
-    private Thread thread;
+    @AutoClose private TestPod pod;
 
     @BeforeEach
     void start() throws IOException {
-        block = PortBlock.reserve();
-        application = new ServerSocket(block.ports().getFirst(), 10, InetAddress.getLoopbackAddress());
-        application.setSoTimeout(PATIENCE_MILLIS);
-        open(Duration.ofHours(1));
-    }
-
-    private void open(Duration sweep) throws IOException {
-        gate = new TcpGate(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                (InetSocketAddress) application.getLocalSocketAddress(), 2, sweep, leads::get);
-        thread = Thread.ofPlatform().start(gate::run);
-    }
-
-    @AfterEach
-    void stop() throws Exception {
-        gate.stop();
-        thread.join();
-        application.close();
-        for (Socket socket : sockets) {
-            socket.close();
-        }
-    }
-
-    private Socket own(Socket socket) throws IOException {
-        sockets.add(socket);
-        socket.setSoTimeout(PATIENCE_MILLIS);
-        return socket;
+        pod = new TestPod(2, TestPod.LONG, TestPod.LONG);
     }
 
     private Socket connect() throws IOException {
-        return own(new Socket(gate.address().getAddress(), gate.address().getPort()));
+        return pod.connectToGate();
     }
 
     private Socket accept() throws IOException {
-        return own(application.accept());
+        return pod.accept(0);
+    }
+
+    /** As the campaign does it. */
+    private CompletableFuture<Void> drain(Duration within) {
+        pod.token = 0;
+        return pod.gate.drain(within);
+    }
+
+    private static void exchange(Socket client, Socket server) throws IOException {
+        client.getOutputStream().write(1);
+        assertThat(server.getInputStream().read()).isEqualTo(1);
+        server.getOutputStream().write(2);
+        assertThat(client.getInputStream().read()).isEqualTo(2);
     }
 
     private static void assertReset(Socket socket) {
@@ -113,10 +88,11 @@ final class TcpGateTest {
     }
 
     @Test
-    void aClientIsResetIfTheApplicationDoesNotListen() throws Exception {
-        application.close();
+    void aServerThatHasRestartedGetsNoByte() throws Exception {
+        pod.isSameServer = false;
 
         assertRefused();
+        assertReset(accept());
     }
 
     @Test
@@ -132,9 +108,8 @@ final class TcpGateTest {
 
     @Test
     void aSilentClientLosesItsPlaceOnlyAfterTheApplicationHasEnded() throws Exception {
-        gate.stop();
-        thread.join();
-        open(Duration.ofMillis(1));
+        pod.close();
+        pod = new TestPod(2, Duration.ofMillis(1), TestPod.LONG);
         Socket idle = connect();
         Socket idleServer = accept();
         Socket client = connect();
@@ -152,13 +127,13 @@ final class TcpGateTest {
     @Test
     void nothingIsForwardedInEitherDirectionAfterTheGuarantee() throws Exception {
         for (boolean fromClient : List.of(true, false)) {
-            leads.set(true);
+            pod.hasGuarantee = true;
             Socket client = connect();
             Socket server = accept();
             client.getOutputStream().write(1);
             assertThat(server.getInputStream().read()).isEqualTo(1);
 
-            leads.set(false);
+            pod.hasGuarantee = false;
             try {
                 (fromClient ? client : server).getOutputStream().write(2);
             } catch (SocketException e) {
@@ -175,7 +150,7 @@ final class TcpGateTest {
         Socket client = connect();
         Socket server = accept();
 
-        leads.set(false);
+        pod.hasGuarantee = false;
 
         assertReset(client);
         assertReset(server);
@@ -186,9 +161,93 @@ final class TcpGateTest {
         Socket client = connect();
         Socket server = accept();
 
-        gate.resetAll().get();
+        exchange(client, server);
+
+        drain(Duration.ZERO).get();
 
         assertReset(client);
         assertReset(server);
+    }
+
+    @Test
+    void aDrainWaitsForAnAnswerAndThenClosesInTheOrdinaryWay() throws Exception {
+        Socket client = connect();
+        Socket server = accept();
+        for (int i = 0; i < 5; i++) {
+            exchange(client, server);
+        }
+        client.getOutputStream().write(3);
+        assertThat(server.getInputStream().read()).isEqualTo(3);
+        Socket idle = connect();
+        exchange(idle, accept());
+
+        CompletableFuture<Void> drained = drain(TestPod.LONG);
+
+        assertRefused();
+        assertThat(idle.getInputStream().read()).isEqualTo(-1);
+        assertThat(drained).isNotDone();
+        server.getOutputStream().write(new byte[3]);
+        assertThat(client.getInputStream().readAllBytes()).hasSize(3);
+        assertThat(server.getInputStream().read()).isEqualTo(-1);
+        drained.get();
+    }
+
+    @Test
+    void anAnswerOfSeveralReadsInADrainArrivesWhole() throws Exception {
+        Socket client = connect();
+        Socket server = accept();
+        for (int i = 0; i < 5; i++) {
+            exchange(client, server);
+        }
+        client.getOutputStream().write(3);
+        assertThat(server.getInputStream().read()).isEqualTo(3);
+
+        CompletableFuture<Void> drained = drain(TestPod.LONG);
+
+        byte[] bytes = new byte[24 << 10];
+        new Random(1).nextBytes(bytes);
+        server.getOutputStream().write(bytes);
+        assertThat(client.getInputStream().readAllBytes()).isEqualTo(bytes);
+        drained.get();
+    }
+
+    @Test
+    void aRequestThatOutlastsTheDrainOrTheGuaranteeIsReset() throws Exception {
+        for (Duration within : List.of(Duration.ofMillis(50), TestPod.LONG)) {
+            pod.token = 1;
+            Socket client = connect();
+            Socket server = accept();
+            client.getOutputStream().write(1);
+            assertThat(server.getInputStream().read()).isEqualTo(1);
+
+            CompletableFuture<Void> drained = drain(within);
+            pod.hasGuarantee = !within.equals(TestPod.LONG);
+
+            assertReset(client);
+            drained.get();
+        }
+    }
+
+    @Test
+    void aDownloadBorrowsMemoryUntilTheClientHasTakenIt() throws Exception {
+        Socket client = connect();
+        Socket server = accept();
+        server.getOutputStream().write(new byte[64 << 10]);
+        assertThat(client.getInputStream().readNBytes(64 << 10)).hasSize(64 << 10);
+        assertThat(pod.loop.spareMemory().availablePermits()).isLessThan(GateLoop.SPARE_BYTES);
+
+        assertPasses(server, client);
+
+        assertThat(pod.loop.spareMemory().availablePermits()).isEqualTo(GateLoop.SPARE_BYTES);
+    }
+
+    @Test
+    void withoutSpareMemoryADownloadStillArrives() throws Exception {
+        pod.loop.spareMemory().drainPermits();
+        Socket client = connect();
+
+        assertPasses(accept(), client);
+
+        assertThat(pod.loop.spareMemory().availablePermits()).isZero();
     }
 }

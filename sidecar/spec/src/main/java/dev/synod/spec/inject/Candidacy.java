@@ -1,11 +1,12 @@
 package dev.synod.spec.inject;
 
-import java.time.Duration;
-import java.time.temporal.ChronoUnit;
+import dev.synod.spec.schema.Quantities;
+import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Makes a pod with the annotation {@value #ELECTION} a candidate for the label {@value #LEADER}. */
 public final class Candidacy {
@@ -17,23 +18,38 @@ public final class Candidacy {
     public static final String CANDIDATE = "synod.dev/candidate";
     /** The label that the operator gives to the pod that leads. Its value is {@code true}. */
     public static final String LEADER = "synod.dev/leader";
+    /** The annotation whose every new value lets a leader with a gate hand over. */
+    public static final String HANDOVER = "synod.dev/handover";
+    /** The annotation with the ports of the application, which gives the agent a gate. */
+    public static final String PORT = "synod.dev/leader-port";
+    /** The annotation that gives the agent a route, if it is {@code true}. */
+    public static final String ROUTE = "synod.dev/leader-route";
+    /** The volume in which the agent sees {@link #CANDIDATE} and {@link #HANDOVER}. */
+    public static final String VOLUME = "synod-pod";
 
-    private static final String PORT = "synod.dev/leader-port";
     private static final String CHECK = "synod.dev/leader-check";
     private static final String TTL = "synod.dev/leader-ttl";
-    /** Each is also a flag of the agent, without the prefix. */
-    private static final List<String> ANNOTATIONS = List.of(ELECTION, NAMESPACE, PORT, CHECK, TTL);
+    private static final String DRAIN = "synod.dev/leader-drain";
+    private static final String CONNECTIONS = "synod.dev/leader-connections";
+    private static final List<String> ANNOTATIONS =
+            List.of(ELECTION, NAMESPACE, PORT, CHECK, TTL, ROUTE, DRAIN, CONNECTIONS);
     private static final String PREFIX = "synod.dev/";
 
-    private static final String GATE = "synod-leader";
-    private static final int GATE_PORT = 7_405;
+    private static final String POD_FILES = "SYNOD_POD_FILES";
+    private static final String FOLDER = "/etc/synod/pod";
     private static final String POD_UID = "SYNOD_POD_UID";
     private static final String POD_ADDRESS = "SYNOD_POD_ADDRESS";
     private static final String RESIGN = "/usr/bin/synod-resign";
+    private static final int DEFAULT_CONNECTIONS = 1_024;
+    private static final long CONNECTION_KIB = 160;
+    /** The agent itself, and the spare memory of its gate. */
+    private static final long OTHER_MIB = 96;
+    private static final long TIME_MILLIS_MAX = 300_000;
     private static final Pattern TIME = Pattern.compile("(\\d{1,6})(ms|s|m)");
 
     private final Map<String, Object> labels;
     private final Map<String, Object> annotations;
+    private final Map<String, Object> spec;
     private final List<Object> applications;
     private final Map<String, Object> agent;
     private final Agent.Ports ports;
@@ -42,7 +58,8 @@ public final class Candidacy {
     Candidacy(Map<String, Object> pod, Map<String, Object> agent, Agent.Ports ports) {
         this.labels = Fields.createdObject(Fields.createdObject(pod, "metadata"), "labels");
         this.annotations = Fields.object(pod, "metadata", "annotations");
-        this.applications = Fields.list(pod.get("spec"), "containers");
+        this.spec = Fields.object(pod, "spec");
+        this.applications = Fields.list(spec, "containers");
         this.agent = agent;
         this.ports = ports;
     }
@@ -69,6 +86,7 @@ public final class Candidacy {
                     template, and use it only in the selector of the Service""".formatted(LEADER));
         }
         checkValues();
+        checkRoom();
         labels.put(CANDIDATE, "true");
         List<Object> arguments = Fields.createdList(agent, "args");
         // Flags, because an agent of an earlier release refuses to start with them, but ignores variables.
@@ -103,20 +121,46 @@ public final class Candidacy {
     private void addGate() throws InjectionException {
         setVariable(POD_ADDRESS, "status.podIP");
         addResignHook(agent, ports, PORT);
-        boolean taken = ports.includes(GATE_PORT) || applications.stream()
-                .flatMap(container -> Fields.list(container, "ports").stream())
-                .anyMatch(port -> Fields.text(port, "name").equals(GATE)
-                        || Fields.text(port, "containerPort").equals(Integer.toString(GATE_PORT)));
-        if (taken) {
-            throw new InjectionException("""
-                    with the annotation %s, the agent needs port %d and the port name %s; change the port \
-                    that uses one of them""".formatted(PORT, GATE_PORT, GATE));
+        // A variable, which agents of earlier releases ignore.
+        Fields.put(Fields.createdList(agent, "env"), Fields.of("name", POD_FILES, "value", FOLDER));
+        Fields.put(Fields.createdList(agent, "volumeMounts"),
+                Fields.of("name", VOLUME, "mountPath", FOLDER, "readOnly", true));
+        Fields.put(Fields.createdList(spec, "volumes"),
+                Fields.of("name", VOLUME, "downwardAPI", Fields.of("items",
+                        List.of(file("candidate", "labels", CANDIDATE),
+                                file("handover", "annotations", HANDOVER)))));
+        for (Map.Entry<String, Integer> own : ownPorts().entrySet()) {
+            boolean taken = ports.includes(own.getValue()) || applications.stream()
+                    .flatMap(container -> Fields.list(container, "ports").stream())
+                    .anyMatch(port -> Fields.text(port, "name").equals(own.getKey())
+                            || Fields.text(port, "containerPort").equals(own.getValue().toString()));
+            if (taken) {
+                throw new InjectionException("""
+                        with the annotation %s, the agent needs port %d and the port name %s; change the \
+                        port that uses one of them""".formatted(PORT, own.getValue(), own.getKey()));
+            }
+            // Not on the agent: before Kubernetes 1.33, a Service does not find the ports of a native sidecar.
+            if (!applications.isEmpty()) {
+                Fields.createdList(Fields.object(applications.getFirst()), "ports")
+                        .add(Fields.of("name", own.getKey(), "containerPort", own.getValue()));
+            }
         }
-        // Not on the agent: before Kubernetes 1.33, a Service does not find the ports of a native sidecar.
-        if (!applications.isEmpty()) {
-            Fields.createdList(Fields.object(applications.getFirst()), "ports")
-                    .add(Fields.of("name", GATE, "containerPort", GATE_PORT));
-        }
+    }
+
+    private static Map<String, Object> file(String path, String kind, String name) {
+        return Fields.of("path", path,
+                "fieldRef", Fields.of("fieldPath", "metadata.%s['%s']".formatted(kind, name)));
+    }
+
+    private Map<String, Integer> ownPorts() {
+        return LeaderPorts.named(applicationPorts().size(), value(ROUTE).equals("true"));
+    }
+
+    /** Empty if the annotation is invalid. */
+    private List<Integer> applicationPorts() {
+        return value(PORT).matches("[1-9]\\d{0,4}(,[1-9]\\d{0,4}){0," + (LeaderPorts.COUNT_MAX - 1) + "}")
+                ? Stream.of(value(PORT).split(",", -1)).map(Integer::valueOf).toList()
+                : List.of();
     }
 
     /** Gives the agent the hook that tells it that its pod stops, which this annotation needs. */
@@ -146,15 +190,22 @@ public final class Candidacy {
     }
 
     private void erase() {
-        Fields.list(agent, "args").removeIf(
-                it -> ANNOTATIONS.stream().anyMatch(name -> String.valueOf(it).startsWith(flag(name))));
+        // Before there was an annotation for the connections, users set this flag themselves.
+        Fields.list(agent, "args").removeIf(it -> ANNOTATIONS.stream().anyMatch(
+                name -> String.valueOf(it).startsWith(flag(name))
+                        && (has(name) || !name.equals(CONNECTIONS))));
         Fields.list(agent, "env").removeIf(it -> Fields.text(it, "name").equals(POD_UID));
         if (removeResignHook(agent)) {
             Fields.list(agent, "env").removeIf(it -> Fields.text(it, "name").equals(POD_ADDRESS));
         }
+        if (Fields.list(agent, "env").removeIf(it -> Fields.text(it, "name").equals(POD_FILES))) {
+            Fields.list(agent, "volumeMounts").removeIf(it -> Fields.text(it, "name").equals(VOLUME));
+            Fields.list(spec, "volumes").removeIf(it -> Fields.text(it, "name").equals(VOLUME));
+        }
+        Map<String, Integer> own = LeaderPorts.named(LeaderPorts.COUNT_MAX, true);
         for (Object container : applications) {
-            if (Fields.list(container, "ports").removeIf(port -> Fields.text(port, "name").equals(GATE)
-                    && Fields.text(port, "containerPort").equals(Integer.toString(GATE_PORT)))) {
+            if (Fields.list(container, "ports").removeIf(port -> Fields.text(port, "containerPort")
+                    .equals(String.valueOf(own.get(Fields.text(port, "name")))))) {
                 Fields.object(container).remove("ports", List.of());
             }
         }
@@ -169,7 +220,7 @@ public final class Candidacy {
                 throw new InjectionException("the annotation %s is unknown; allowed: %s"
                         .formatted(name, String.join(", ", ANNOTATIONS)));
             }
-            String needed = name.equals(CHECK) || name.equals(TTL) ? PORT : ELECTION;
+            String needed = List.of(ELECTION, NAMESPACE, PORT).contains(name) ? ELECTION : PORT;
             if (!has(needed)) {
                 throw new InjectionException(
                         "the annotation %s has no effect without %s; add it".formatted(name, needed));
@@ -182,25 +233,56 @@ public final class Candidacy {
                 "1 to 192 characters of A-Z a-z 0-9 . _ / -");
         require(NAMESPACE, value(NAMESPACE).matches("[A-Za-z0-9._-]{1,63}"),
                 "1 to 63 characters of A-Z a-z 0-9 . _ -");
-        int port = value(PORT).matches("[1-9]\\d{0,4}") ? Integer.parseInt(value(PORT)) : 0;
-        require(PORT, port > 0 && port <= 65_535, "the number of the application's port, 1 to 65535");
-        require(PORT, port != GATE_PORT && !ports.includes(port), "a port that the agent does not use");
+        List<Integer> served = applicationPorts();
+        require(PORT,
+                !served.isEmpty() && served.stream().distinct().filter(port -> port <= 65_535)
+                        .count() == served.size(),
+                "the number of the application's port, 1 to 65535, or up to 8 of them, such as 8080,9090");
+        require(PORT,
+                served.stream().noneMatch(port -> ownPorts().containsValue(port) || ports.includes(port)),
+                "a port that the agent does not use");
         require(CHECK, value(CHECK).matches("/[!-~]{0,1023}"),
                 "a path such as /healthz, with at most 1024 ASCII characters and no spaces");
-        require(TTL, isTtl(value(TTL)), "2s to 5m, with one of the units ms, s and m");
+        require(TTL, millis(TTL) >= 2_000 && millis(TTL) <= TIME_MILLIS_MAX,
+                "2s to 5m, with one of the units ms, s and m");
+        require(ROUTE, value(ROUTE).matches("true|false"), "true or false");
+        require(DRAIN, millis(DRAIN) >= 0 && millis(DRAIN) <= TIME_MILLIS_MAX,
+                "0s to 5m, with one of the units ms, s and m");
+        require(CONNECTIONS, connections() >= 1 && connections() <= 16_384, "1 to 16384");
     }
 
-    private static boolean isTtl(String text) {
-        Matcher time = TIME.matcher(text);
-        if (!time.matches()) {
-            return false;
+    /** The pod must have the time for its drain, and the agent the memory for its connections. */
+    private void checkRoom() throws InjectionException {
+        long graceSeconds = JobsAnnotation.graceSeconds(spec);
+        if (millis(DRAIN) / 1_000 >= graceSeconds && millis(DRAIN) > 0) {
+            throw new InjectionException("""
+                    the pod is killed after %s s, which is too early for %s; raise \
+                    terminationGracePeriodSeconds""".formatted(graceSeconds, DRAIN));
         }
-        Duration ttl = Duration.of(Long.parseLong(time.group(1)), switch (time.group(2)) {
-            case "ms" -> ChronoUnit.MILLIS;
-            case "s" -> ChronoUnit.SECONDS;
-            default -> ChronoUnit.MINUTES;
-        });
-        return ttl.toSeconds() >= 2 && ttl.compareTo(Duration.ofMinutes(5)) <= 0;
+        long neededMib = OTHER_MIB + Math.ceilDiv(connections() * CONNECTION_KIB, 1_024);
+        String limit = Fields.text(Fields.object(agent, "resources", "limits"), "memory");
+        if (connections() > DEFAULT_CONNECTIONS && Quantities.amount(limit)
+                .filter(bytes -> bytes.compareTo(BigDecimal.valueOf(neededMib << 20)) < 0).isPresent()) {
+            throw new InjectionException("""
+                    %s connections can need more than the memory limit of the agent, %s; set the annotation \
+                    synod.dev/agent-memory-limit to %sMi or more""".formatted(connections(), limit,
+                    neededMib));
+        }
+    }
+
+    /** 0 if the annotation is missing or invalid. */
+    private int connections() {
+        return value(CONNECTIONS).matches("\\d{1,5}") ? Integer.parseInt(value(CONNECTIONS)) : 0;
+    }
+
+    /** Negative if the annotation is missing or invalid. */
+    private long millis(String annotation) {
+        Matcher time = TIME.matcher(value(annotation));
+        return !time.matches() ? -1 : Long.parseLong(time.group(1)) * switch (time.group(2)) {
+            case "ms" -> 1;
+            case "s" -> 1_000;
+            default -> 60_000;
+        };
     }
 
     private void require(String name, boolean isValid, String allowed) throws InjectionException {
@@ -224,6 +306,8 @@ public final class Candidacy {
     }
 
     private static String flag(String annotation) {
-        return "--" + annotation.substring(PREFIX.length()) + "=";
+        return annotation.equals(CONNECTIONS)
+                ? "--gate-connections="
+                : "--" + annotation.substring(PREFIX.length()) + "=";
     }
 }

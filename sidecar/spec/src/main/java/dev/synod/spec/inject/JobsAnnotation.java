@@ -108,8 +108,7 @@ final class JobsAnnotation {
                     "the job %s has the port %s, which the agent uses; name the port of the application"
                             .formatted(job.name(), job.port()));
         }
-        String grace = Fields.text(spec, "terminationGracePeriodSeconds");
-        long graceSeconds = grace.matches("[0-9]{1,18}") ? Long.parseLong(grace) : DEFAULT_GRACE_SECONDS;
+        long graceSeconds = graceSeconds(spec);
         long neededSeconds = job.finishWithinMillis() / 1_000 + REST_SECONDS;
         if (job.finishWithinMillis() > 0 && graceSeconds < neededSeconds) {
             throw new InjectionException("""
@@ -117,6 +116,12 @@ final class JobsAnnotation {
                     terminationGracePeriodSeconds to %s or more""".formatted(graceSeconds, job.name(),
                     neededSeconds));
         }
+    }
+
+    /** The time after which a deleted pod with this spec is killed. */
+    static long graceSeconds(Map<String, Object> spec) {
+        String grace = Fields.text(spec, "terminationGracePeriodSeconds");
+        return grace.matches("[0-9]{1,18}") ? Long.parseLong(grace) : DEFAULT_GRACE_SECONDS;
     }
 
     /** The agent cannot see whether its pod is ready, so it repeats a plain readiness probe of this port. */

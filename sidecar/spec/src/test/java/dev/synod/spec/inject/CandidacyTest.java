@@ -66,6 +66,30 @@ final class CandidacyTest {
     }
 
     @Test
+    void eachPortGetsAGateAndARouteAndTheAgentSeesItsPod() throws InjectionException {
+        annotate("election=web;leader-port=80,81;leader-route=true;leader-drain=20s;leader-connections=2000");
+        annotate("agent-memory-limit=409Mi");
+        inject(AGENT);
+        assertThat(Fields.list(sidecar(), "args")).contains("--leader-port=80,81", "--leader-route=true",
+                "--leader-drain=20s", "--gate-connections=2000");
+        assertThat(Fields.list(app, "ports"))
+                .map(port -> Fields.text(port, "name") + " " + Fields.text(port, "containerPort"))
+                .containsExactly("synod-leader 7405", "synod-route 7407", "synod-link 7408",
+                        "synod-leader-2 7415", "synod-route-2 7417");
+        assertThat(Fields.named(Fields.list(pod.get("spec"), "volumes"), "synod-pod")).asString()
+                .contains("labels['synod.dev/candidate']", "annotations['synod.dev/handover']");
+    }
+
+    @Test
+    void aFlagForTheConnectionsThatTheUserHasSetStays() throws InjectionException {
+        annotate("election=web;leader-port=80");
+        inject(AGENT);
+        Fields.list(sidecar(), "args").add("--gate-connections=2000");
+        inject(AGENT);
+        assertThat(Fields.list(sidecar(), "args")).contains("--gate-connections=2000");
+    }
+
+    @Test
     void anAgentWithAnotherHookIsRefused() throws InjectionException {
         AgentPod.in(pod).orElseThrow().admit(AGENT);
         sidecar().put("lifecycle", Fields.of("preStop", Fields.of("sleep", Fields.of("seconds", 5))));
@@ -87,7 +111,7 @@ final class CandidacyTest {
     void withoutTheAnnotationsThePodBecomesWhatItWasBefore() throws InjectionException {
         inject(AGENT);
         String plain = pod.toString();
-        annotate("election=web;leader-port=80;leader-check=/");
+        annotate("election=web;leader-port=80,81;leader-check=/;leader-route=true;leader-drain=1s");
         inject(AGENT);
         annotations.clear();
         inject(AGENT);
@@ -153,6 +177,15 @@ final class CandidacyTest {
             election=a;leader-port=80;leader-ttl=10     | synod.dev/leader-ttl is '10'
             election=a;leader-port=80;leader-ttl=1999ms | 2s to 5m
             election=a;leader-port=80;leader-ttl=301s   | 2s to 5m
+            election=a;leader-port=80,80                | such as 8080,9090
+            election=a;leader-port=1,2,3,4,5,6,7,8,9    | up to 8
+            election=a;leader-port=80,7415              | a port that the agent does not use
+            election=a;leader-port=80;leader-route=yes  | true or false
+            election=a;leader-port=80;leader-drain=1h   | 0s to 5m
+            election=a;leader-port=80;leader-drain=30s  | raise terminationGracePeriodSeconds
+            election=a;leader-port=8;leader-connections=0    | 1 to 16384
+            election=a;leader-port=8;leader-connections=2000 | agent-memory-limit to 409Mi
+            election=a;leader-route=true                | no effect without synod.dev/leader-port
             leader-port=80                              | no effect without synod.dev/election
             election=a;leader-check=/                   | no effect without synod.dev/leader-port
             election=a;leader-prot=80                   | synod.dev/leader-prot is unknown

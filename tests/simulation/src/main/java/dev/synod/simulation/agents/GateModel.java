@@ -6,13 +6,15 @@ import dev.synod.member.Moment;
 /**
  * A gate with the production {@link Candidate}, which follows the campaigns of a {@link Worker}. Its checks
  * succeed while the worker wants to lead. It has no timers, so it learns nothing while its pod is paused or
- * isolated, and its permit must end by itself.
+ * isolated, and its permit must end by itself. It drains during every second leadership, until the worker
+ * resigns.
  */
 final class GateModel {
     private static final int CHECKS = 3;
 
     private final Application application;
     private final Candidate candidate;
+    private boolean drains;
 
     GateModel(Application application) {
         this.application = application;
@@ -24,21 +26,32 @@ final class GateModel {
         for (int i = 0; i < CHECKS; i++) {
             candidate.checked(wanted);
         }
-        if (candidate.advance(now()) == Candidate.Step.LEAVE) {
-            candidate.left();
-        }
+        advance();
+        candidate.drained();
+        advance();
         guaranteed();
     }
 
     void granted() {
         candidate.granted();
         guaranteed();
+        drains = !drains;
+        if (drains) {
+            candidate.handOver();
+            guaranteed();
+        }
     }
 
     /** Passes on the present guarantee of the application. */
     void guaranteed() {
         candidate.guaranteed(now(), application.reliesForNanos(), now());
-        if (!candidate.isOutside() && candidate.advance(now()) == Candidate.Step.LEAVE) {
+        if (!candidate.isOutside()) {
+            advance();
+        }
+    }
+
+    private void advance() {
+        if (candidate.advance(now()) == Candidate.Step.LEAVE) {
             candidate.left();
         }
     }

@@ -1,0 +1,23 @@
+package dev.synod.node.leader;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the downward API shows of this pod. Only those who may change the pod can change it, whereas every pod
+ * can reach the agent's probe port.
+ *
+ * @param isCandidate whether it has the label {@code synod.dev/candidate}, which a debug copy lacks
+ * @param handover the annotation {@code synod.dev/handover}; each new value asks a leader to hand over
+ */
+record PodFiles(boolean isCandidate, String handover) {
+    /** @param folder null for an agent without these files, which always campaigns */
+    static PodFiles read(@Nullable Path folder) throws IOException {
+        return folder == null
+                ? new PodFiles(true, "")
+                : new PodFiles(!Files.readString(folder.resolve("candidate")).isBlank(),
+                        Files.readString(folder.resolve("handover")));
+    }
+}

@@ -1,0 +1,156 @@
+package dev.synod.node.leader;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(120)
+final class RouteTest {
+    @AutoClose private TestPod leader;
+    @AutoClose private TestPod standby;
+
+    @BeforeEach
+    void start() throws IOException {
+        leader = new TestPod(10, TestPod.LONG, TestPod.LONG);
+        standby = new TestPod(2, TestPod.LONG, TestPod.LONG);
+        standby.token = 0;
+    }
+
+    private Socket request(int port, int content) throws IOException {
+        Socket client = standby.connectToRoute(port);
+        client.getOutputStream().write(content);
+        return client;
+    }
+
+    private static void answer(Socket server, int content, Socket client) throws IOException {
+        assertThat(server.getInputStream().read()).isEqualTo(content);
+        server.getOutputStream().write(content + 1);
+        assertThat(client.getInputStream().read()).isEqualTo(content + 1);
+    }
+
+    private static void assertReset(Socket socket) {
+        assertThatThrownBy(() -> socket.getInputStream().read()).isInstanceOf(SocketException.class);
+    }
+
+    @Test
+    void clientsWaitForALeaderAndReachTheirOwnPorts() throws Exception {
+        Socket first = request(0, 10);
+        Socket second = request(1, 20);
+        assertThatThrownBy(() -> standby.connectToRoute(0).getInputStream().read()).as("one too many")
+                .isInstanceOf(SocketException.class);
+
+        standby.follow(leader.announcement(1));
+
+        answer(leader.accept(0), 10, first);
+        answer(leader.accept(1), 20, second);
+    }
+
+    @Test
+    void aServerThatSpeaksFirstIsHeard() throws Exception {
+        standby.follow(leader.announcement(1));
+        Socket client = standby.connectToRoute(0);
+
+        leader.accept(0).getOutputStream().write(7);
+
+        assertThat(client.getInputStream().read()).isEqualTo(7);
+    }
+
+    @Test
+    void aClientThatOneGateRefusesLosesNothingAtTheNext() throws Exception {
+        leader.isSameServer = false;
+        standby.follow(leader.announcement(1));
+        Socket client = request(0, 10);
+        assertReset(leader.accept(0));
+
+        standby.token = 2;
+
+        answer(standby.accept(0), 10, client);
+    }
+
+    @Test
+    void aProgramAtTheAddressOfADeadLeaderGetsNoByteOfAClient() throws Exception {
+        try (var stranger = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
+            standby.follow(new Announcement(1, (InetSocketAddress) stranger.getLocalSocketAddress(),
+                    leader.link.key()));
+            Socket client = request(0, 10);
+            try (Socket link = stranger.accept()) {
+                byte[] greeting = link.getInputStream().readNBytes(Link.GREETING_BYTES);
+                link.getOutputStream().write(new Link().proof(Link.Greeting.parse(greeting)));
+                assertReset(link);
+            }
+
+            leader.token = 2;
+            standby.follow(leader.announcement(2));
+
+            answer(leader.accept(0), 10, client);
+        }
+    }
+
+    @Test
+    void aGateRefusesLinksForAnotherLeadershipAnotherPortOrAnotherProtocol() throws Exception {
+        var other = new Link();
+        for (byte[] greeting : new byte[][] {other.greeting(2, 0).bytes(), other.greeting(1, 2).bytes(),
+            new byte[Link.GREETING_BYTES]}) {
+            Socket link = leader.connect(leader.linkAddress);
+            link.getOutputStream().write(greeting);
+            assertReset(link);
+        }
+    }
+
+    @Test
+    void aStandbyNeverPassesOnALink() throws Exception {
+        standby.follow(leader.announcement(1));
+        Socket link = standby.connect(standby.linkAddress);
+
+        link.getOutputStream().write(new Link().greeting(1, 0).bytes());
+
+        assertReset(link);
+    }
+
+    @Test
+    void aClientIsResetIfNoLeaderComes() throws Exception {
+        standby.close();
+        standby = new TestPod(2, TestPod.LONG, Duration.ofMillis(50));
+        standby.token = 0;
+
+        assertThatThrownBy(() -> request(0, 10).getInputStream().read()).isInstanceOf(SocketException.class);
+    }
+
+    @Test
+    void aRequestToAFormerLeaderThatStaysSilentIsReset() throws Exception {
+        standby.follow(leader.announcement(1));
+        Socket client = request(0, 10);
+        assertThat(leader.accept(0).getInputStream().read()).isEqualTo(10);
+
+        standby.follow(leader.announcement(2));
+
+        assertReset(client);
+    }
+
+    @Test
+    void aStandbyThatStopsLetsItsRequestsEnd() throws Exception {
+        standby.follow(leader.announcement(1));
+        Socket client = request(0, 10);
+        Socket server = leader.accept(0);
+        assertThat(server.getInputStream().read()).isEqualTo(10);
+        var drained = new CompletableFuture<Void>();
+
+        standby.loop.execute(() -> standby.route.drain(TestPod.LONG, drained));
+
+        server.getOutputStream().write(11);
+        assertThat(client.getInputStream().readAllBytes()).containsExactly(11);
+        drained.get();
+    }
+}
