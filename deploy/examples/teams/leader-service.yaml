@@ -12,9 +12,10 @@ spec:
   selector:
     app: web
     synod.dev/leader: "true"
+  publishNotReadyAddresses: true # the previous leader passes clients on until the label has moved
   ports:
     - port: 80
-      targetPort: synod-leader # the gate; 8080 would bypass it
+      targetPort: synod-route # 8080 would bypass the agent
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -35,6 +36,7 @@ spec:
       annotations:
         synod.dev/election: billing/web
         synod.dev/leader-port: "8080"
+        synod.dev/leader-route: "true"
         synod.dev/leader-check: /healthz
     spec:
       securityContext:
@@ -45,6 +47,9 @@ spec:
         - name: app
           image: nginxinc/nginx-unprivileged:1.28
           command: [nginx, -c, /config/nginx.conf]
+          lifecycle:
+            preStop: # longer than the drain of 3 s
+              exec: {command: [sleep, "5"]}
           volumeMounts:
             - {name: config, mountPath: /config}
             - {name: tmp, mountPath: /tmp}

@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -25,8 +26,8 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * Compares the latency of an agent's gate with that of HAProxy, and measures its memory when all its buffers
- * are full. {@code bench/run --gate} starts this in a separate network namespace, where all ports are free.
+ * Compares the latency and the rate of an agent's gate with those of HAProxy, and measures its memory when all
+ * its buffers are full. {@code bench/run --gate} starts this in a separate network namespace, where all ports are free.
  */
 public final class GateBenchmark {
     private static final String HOST = "127.0.0.1";
@@ -34,6 +35,13 @@ public final class GateBenchmark {
     private static final int DIRECT = 8_080;
     private static final int HAPROXY = 8_081;
     private static final int GATE = 7_405;
+    /** The second port of the application sends without an end. These follow the three ports above. */
+    private static final int DOWNLOAD_OFFSET = 10;
+    private static final Duration DOWNLOAD_TIME = Duration.ofSeconds(2);
+    private static final Duration ROUND_TRIP = Duration.ofMillis(20);
+    private static final int DOWNLOAD_ROUNDS = 3;
+    private static final double RATE_RATIO_MIN = 0.5;
+    private static final int GOALS = 4;
     private static final int ROUNDS = 9;
     private static final int EXCHANGES = 5_000;
     private static final int MESSAGE_BYTES = 256;
@@ -55,7 +63,7 @@ public final class GateBenchmark {
     public static void main(String[] arguments) {
         try {
             int failed = run(Path.of(arguments[0]), Distribution.in(arguments[1]), arguments[2]);
-            System.out.printf(Locale.ROOT, "%n%d passed, %d failed%n", 2 - failed, failed);
+            System.out.printf(Locale.ROOT, "%n%d passed, %d failed%n", GOALS - failed, failed);
             System.exit(Integer.signum(failed));
         } catch (Exception e) {
             Main.brokeOff("bench/run --gate", e);
@@ -66,20 +74,26 @@ public final class GateBenchmark {
     private static int run(Path work, Distribution synod, String program) throws Exception {
         Process haproxy = startHaproxy(work, program);
         try (var application = new ServerSocket();
+                var source = new ServerSocket(DIRECT + DOWNLOAD_OFFSET);
                 var member =
                         new SidecarProcess(synod, work.resolve("member"), new Credentials.None(), List.of());
                 var agent = new SidecarProcess(synod, work.resolve("agent"), new Credentials.None(),
                         List.of("--form=agent", "--members=" + member.peerAddress(), "--election=bench",
-                                "--pod-uid=bench", "--pod-address=" + HOST, "--leader-port=" + DIRECT))) {
+                                "--pod-uid=bench", "--pod-address=" + HOST,
+                                "--leader-port=" + DIRECT + "," + (DIRECT + DOWNLOAD_OFFSET)))) {
             application.setReceiveBufferSize(SOCKET_BYTES);
             application.bind(new InetSocketAddress(LOOPBACK, DIRECT), CONNECTIONS);
-            Thread.ofPlatform().daemon().start(() -> serve(application));
+            Thread.ofPlatform().daemon().start(() -> serve(application, GateBenchmark::echo));
+            Thread.ofPlatform().daemon().start(() -> serve(source, GateBenchmark::pour));
             member.start(new Distribution.Start.Shipped());
             SidecarProcess.formCluster(List.of(member));
             agent.start(new Distribution.Start.Shipped());
             Await.until("the gate and HAProxy to forward", Duration.ofMillis(100),
                     () -> answers(GATE) && answers(HAPROXY));
-            return (latency() ? 0 : 1) + (memory(agent) ? 0 : 1);
+            DelayedLink.start(ROUND_TRIP);
+            return Collections.frequency(List.of(latency(), download(LOOPBACK, "on loopback"),
+                    download(DelayedLink.FAR, "with a round trip of " + ROUND_TRIP.toMillis() + " ms"),
+                    memory(agent)), false);
         } finally {
             haproxy.destroyForcibly();
         }
@@ -90,28 +104,46 @@ public final class GateBenchmark {
         Path configuration = Files.writeString(folder.resolve("haproxy.cfg"), """
                 global
                     maxconn 100
-                listen application
+                defaults
                     mode tcp
                     timeout connect 5s
                     timeout client 1m
                     timeout server 1m
-                    bind %s:%s
-                    server application %s:%s
-                """.formatted(HOST, HAPROXY, HOST, DIRECT));
+                listen application
+                    bind %1$s:%2$s
+                    server application %1$s:%3$s
+                listen download
+                    bind :%4$s
+                    server application %1$s:%5$s
+                """.formatted(HOST, HAPROXY, DIRECT, HAPROXY + DOWNLOAD_OFFSET, DIRECT + DOWNLOAD_OFFSET));
         return new ProcessBuilder(program, "-db", "-f", configuration.toString()).redirectErrorStream(true)
                 .redirectOutput(folder.resolve("log").toFile()).start();
     }
 
-    /** Returns all bytes to their sender. */
-    private static void serve(ServerSocket application) {
+    private interface Conversation {
+        void hold(Socket socket) throws IOException;
+    }
+
+    private static void echo(Socket socket) throws IOException {
+        socket.setSendBufferSize(SOCKET_BYTES);
+        socket.getInputStream().transferTo(socket.getOutputStream());
+    }
+
+    private static void pour(Socket socket) throws IOException {
+        byte[] bytes = new byte[128 << 10];
+        while (true) {
+            socket.getOutputStream().write(bytes);
+        }
+    }
+
+    private static void serve(ServerSocket application, Conversation conversation) {
         try {
             while (true) {
                 Socket socket = application.accept();
                 Thread.ofPlatform().daemon().start(() -> {
                     try (socket) {
                         socket.setTcpNoDelay(true);
-                        socket.setSendBufferSize(SOCKET_BYTES);
-                        socket.getInputStream().transferTo(socket.getOutputStream());
+                        conversation.hold(socket);
                     } catch (IOException e) {
                         // The client has reset its connection.
                     }
@@ -169,6 +201,36 @@ public final class GateBenchmark {
         System.out.printf(Locale.ROOT, "HAProxy adds %.1f us, and the gate %.1f us: %s; goal: %.0f.%n",
                 Ratio.median(haproxy.values()), Ratio.median(gate.values()), ratio, RATIO_MAX);
         return ratio.median() > 0 && ratio.median() <= RATIO_MAX;
+    }
+
+    private static boolean download(InetAddress host, String where) throws IOException {
+        Map<Integer, Double> direct = new TreeMap<>();
+        Map<Integer, Double> haproxy = new TreeMap<>();
+        Map<Integer, Double> gate = new TreeMap<>();
+        for (int round = 0; round < DOWNLOAD_ROUNDS; round++) {
+            direct.put(round, megabytesPerSecond(host, DIRECT));
+            haproxy.put(round, megabytesPerSecond(host, HAPROXY));
+            gate.put(round, megabytesPerSecond(host, GATE));
+        }
+        Ratio ratio = Ratio.of(gate, haproxy, true);
+        System.out.printf(Locale.ROOT,
+                "One download %s: %.0f MB/s directly, %.0f through HAProxy, %.0f through the gate: %s; goal: %.1f.%n",
+                where, Ratio.median(direct.values()), Ratio.median(haproxy.values()),
+                Ratio.median(gate.values()), ratio, RATE_RATIO_MIN);
+        return ratio.median() >= RATE_RATIO_MIN;
+    }
+
+    private static double megabytesPerSecond(InetAddress host, int port) throws IOException {
+        byte[] bytes = new byte[128 << 10];
+        long total = 0;
+        long began = System.nanoTime();
+        try (var socket = new Socket(host, port + DOWNLOAD_OFFSET)) {
+            socket.setSoTimeout(Math.toIntExact(Await.TIMEOUT.toMillis()));
+            while (System.nanoTime() - began < DOWNLOAD_TIME.toNanos()) {
+                total += socket.getInputStream().readNBytes(bytes, 0, bytes.length);
+            }
+        }
+        return total * 1e3 / (System.nanoTime() - began);
     }
 
     /** Clients write and never read, until the buffers of both directions are full. */

@@ -58,9 +58,9 @@ public final class WebExample {
                 () -> terminal.run(KUBECTL + "get pods -o wide -L synod.dev/leader").out());
     }
 
-    /** Kills nginx in a pod. */
-    public void killServer(String pod) {
-        new PodProcesses(stage.client(), "billing", stage.access()).kill(pod, ClusterUnderTest.APP);
+    /** Prepares to kill the server in a pod of billing, which then works without the API server. */
+    public Runnable killer(String pod) {
+        return new PodProcesses(stage.client(), "billing", stage.access()).killer(pod, ClusterUnderTest.APP);
     }
 
     /** Saves what explains a failure. */

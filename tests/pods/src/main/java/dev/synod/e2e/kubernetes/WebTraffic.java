@@ -11,7 +11,10 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -28,17 +31,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Clients of the Service of a {@link WebExample}. Each keeps its connection as long as it works, as a pool
- * does. Each request contains the time at which it was sent, so the log of nginx also shows the requests that
- * arrived but whose answers did not.
+ * Two clients of the Service of a {@link WebExample} that never retry. One opens a connection for each request.
+ * The other keeps its connection until the server has closed it, as a pool does. Each request contains the time
+ * at which it was sent, so the log of nginx also shows the requests that arrived but whose answers did not.
  */
 public final class WebTraffic implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
-    private static final int CLIENTS = 4;
     private static final Duration PAUSE = Duration.ofMillis(50);
     /** A node without power sends no error. */
-    private static final int CONNECT_MILLIS = 300;
-    private static final int ANSWER_MILLIS = 3_000;
+    private static final int CONNECT_MILLIS = 2_000;
+    private static final int ANSWER_MILLIS = 20_000;
     private static final Pattern LOGGED = Pattern.compile("GET /\\?sent=(-?\\d+) ");
 
     private final Map<String, Pod> pods = new HashMap<>();
@@ -48,8 +50,9 @@ public final class WebTraffic implements AutoCloseable {
     /** For each pod, the time at which the latest request in its log was sent. */
     private final Map<String, Long> logged = new ConcurrentHashMap<>();
     private final Set<String> ended = ConcurrentHashMap.newKeySet();
-    private volatile String failure = "none";
+    private final Queue<String> failures = new ConcurrentLinkedQueue<>();
     private volatile boolean closed;
+    private long measuredFromNanos;
 
     /** @param reused whether its connection was used before */
     private record Answer(String pod, long sentNanos, long receivedNanos, boolean reused) {}
@@ -62,8 +65,8 @@ public final class WebTraffic implements AutoCloseable {
             logs.add(log);
             Thread.ofPlatform().daemon().start(() -> read(pod.getMetadata().getName(), log));
         }
-        for (int i = 0; i < CLIENTS; i++) {
-            Thread.ofPlatform().daemon().start(() -> call(service));
+        for (boolean keeps : List.of(true, false)) {
+            Thread.ofPlatform().daemon().start(() -> call(service, keeps));
         }
     }
 
@@ -77,34 +80,48 @@ public final class WebTraffic implements AutoCloseable {
                 }
             }
         } catch (IOException e) {
-            failure = "the log of " + pod + ": " + e;
+            // The pod is gone, or the clients were closed.
         }
         ended.add(pod);
     }
 
-    private void call(String service) {
+    private void call(String service, boolean keeps) {
         while (!closed) {
+            long sent = System.nanoTime();
             try (Connection connection = new Connection()) {
                 connection.open(service, 80);
-                for (boolean reused = false; !closed; reused = true) {
-                    long sent = System.nanoTime();
-                    String pod = connection.get("/?sent=" + sent);
+                boolean reused = false;
+                do {
+                    sent = reused ? System.nanoTime() : sent;
+                    String pod = connection.get("/?sent=" + System.nanoTime());
                     answers.add(new Answer(pod, sent, System.nanoTime(), reused));
                     LockSupport.parkNanos(PAUSE.toNanos());
-                }
+                    reused = true;
+                } while (keeps && !closed && connection.isOpen());
             } catch (IOException e) {
-                failure = e.toString();
+                failures.add("%s, %s: %s".formatted(Instant.now(), keeps ? "kept" : "new", e));
                 LockSupport.parkNanos(PAUSE.toNanos());
             }
         }
     }
 
     private static final class Connection implements AutoCloseable {
-        private final Socket socket = new Socket();
+        private final SocketChannel channel = SocketChannel.open();
+        private final Socket socket = channel.socket();
+
+        Connection() throws IOException {}
 
         void open(String address, int port) throws IOException {
             socket.connect(new InetSocketAddress(address, port), CONNECT_MILLIS);
             socket.setSoTimeout(ANSWER_MILLIS);
+        }
+
+        /** What a pool checks before it uses a connection. A reset counts as a failure. */
+        boolean isOpen() throws IOException {
+            channel.configureBlocking(false);
+            boolean isOpen = channel.read(ByteBuffer.allocate(1)) == 0;
+            channel.configureBlocking(true);
+            return isOpen;
         }
 
         /** Returns the body, which is one line. */
@@ -135,9 +152,11 @@ public final class WebTraffic implements AutoCloseable {
                 .distinct().toList();
     }
 
-    /** Waits until the clients use open connections to a first leader, and returns it. */
+    /** Waits until the clients use open connections to a first leader, and returns it. Figures begin then. */
     public String awaitLeader() {
         await("answers through the Service", () -> answers.stream().filter(Answer::reused).count() > 20);
+        failures.clear();
+        measuredFromNanos = System.nanoTime();
         return leaders().getLast();
     }
 
@@ -153,26 +172,13 @@ public final class WebTraffic implements AutoCloseable {
     }
 
     private void await(String what, Supplier<Boolean> condition) {
-        Waiting.until(what, PATIENCE, condition::get, () -> "%d answers of %s; last failure: %s\n%s"
-                .formatted(answers.size(), leaders(), failure, state.get()));
+        Waiting.until(what, PATIENCE, condition::get, () -> "%d answers of %s; failures: %s\n%s"
+                .formatted(answers.size(), leaders(), failures.stream().limit(5).toList(), state.get()));
     }
 
-    /** Whether a pod existed when the clients started. */
-    public boolean knows(String pod) {
-        return pods.containsKey(pod);
-    }
-
-    /** The node of such a pod. */
+    /** The node of a pod that existed when the clients started. */
     public String nodeOf(String pod) {
         return Objects.requireNonNull(pods.get(pod)).getSpec().getNodeName();
-    }
-
-    /** Whether nginx in such a pod answers on its own port. */
-    public boolean stillRuns(String pod) throws IOException {
-        try (Connection direct = new Connection()) {
-            direct.open(Objects.requireNonNull(pods.get(pod)).getStatus().getPodIP(), 8_080);
-            return direct.get("/").equals(pod);
-        }
     }
 
     /**
@@ -197,6 +203,17 @@ public final class WebTraffic implements AutoCloseable {
         }
         assertThat(gaps).as("handovers").isNotEmpty();
         return gaps;
+    }
+
+    /** The requests that have failed. */
+    public List<String> failures() {
+        return List.copyOf(failures);
+    }
+
+    /** The longest time that a successful request took, with its connection. */
+    public Duration longestWait() {
+        return Duration.ofNanos(answers.stream().filter(it -> it.sentNanos() - measuredFromNanos > 0)
+                .mapToLong(it -> it.receivedNanos() - it.sentNanos()).max().orElseThrow());
     }
 
     private List<Answer> of(String pod) {

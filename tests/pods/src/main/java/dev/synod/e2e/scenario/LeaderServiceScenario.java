@@ -4,17 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.e2e.kubernetes.AddedNodes;
 import dev.synod.e2e.kubernetes.InstalledScenario;
+import dev.synod.e2e.kubernetes.OwnCluster;
 import dev.synod.e2e.kubernetes.Scenario;
 import dev.synod.e2e.kubernetes.Stage;
 import dev.synod.e2e.kubernetes.Waiting;
 import dev.synod.e2e.kubernetes.WebExample;
 import dev.synod.e2e.kubernetes.WebTraffic;
 import io.fabric8.kubernetes.api.model.PodSpec;
-import io.fabric8.kubernetes.client.dsl.PodResource;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -27,15 +30,18 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
- * An unchanged nginx on three nodes serves clients with open connections through the leader's Service. The
- * three nodes also have the voters, and the operator runs on the first node.
+ * An unchanged nginx on three nodes serves clients that never retry through the leader's Service. The three
+ * nodes also have the voters. The operator and the {@link Databases} run on the first node.
  */
 @Tag(Scenario.LONG)
 @EnabledIfSystemProperty(named = "synod.e2e.own", matches = "true")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class LeaderServiceScenario extends InstalledScenario {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
-    private static final int ROLLOUTS = 3;
+    private static final int HANDOVERS = 10;
+    /** MariaDB would have blocked a check that connects after 100 s. */
+    private static final Duration STANDBY_TIME = Duration.ofMinutes(5);
+    private static final String KUBECTL = "kubectl -n billing ";
     private static final String POD = AddedNodes.PLACEMENT + """
             topologySpreadConstraints:
               - maxSkew: 1
@@ -47,21 +53,25 @@ final class LeaderServiceScenario extends InstalledScenario {
 
     private AddedNodes nodes;
     private WebExample web;
+    private Databases databases;
+    private Instant standbysSince;
 
     @BeforeAll
     void install() throws IOException {
         nodes = new AddedNodes(client());
         web = new WebExample(stage(), terminal());
+        databases = new Databases(terminal());
         nodes.add("sidecar", "workload", "nginx");
         type(INSTALL);
         createClusterAndBinding(
                 "scheduling:\n" + (AddedNodes.PLACEMENT + "spread: {nodes: Required}").indent(2));
+        databases.create();
+        databases.awaitAnswer(databases.leader("redis"), "redis-cli -h redis set written-before 1", "OK");
+        standbysSince = Instant.now();
         PodSpec placed = Serialization.unmarshal(POD, PodSpec.class);
         web.create(spec -> spec.getTemplate().setSpec(spec.getTemplate().getSpec().edit()
                 .withNodeSelector(placed.getNodeSelector()).withTolerations(placed.getTolerations())
-                .withTopologySpreadConstraints(placed.getTopologySpreadConstraints())
-                .withTerminationGracePeriodSeconds(45L).editFirstContainer().withNewLifecycle()
-                .withNewPreStop().withNewSleep(30L).endPreStop().endLifecycle().endContainer().build()));
+                .withTopologySpreadConstraints(placed.getTopologySpreadConstraints()).build()));
     }
 
     @AfterEach
@@ -73,58 +83,149 @@ final class LeaderServiceScenario extends InstalledScenario {
     void removeTheNodes() {
         shared().watchVoters(0);
         web.delete();
+        databases.delete();
         shared().resource().delete();
         nodes.close();
     }
 
+    /** Runs an action that removes the leader. There must be one handover, and no request may fail. */
+    private Duration handOver(Consumer<String> action) throws IOException {
+        try (WebTraffic traffic = web.traffic()) {
+            String leader = traffic.awaitLeader();
+            action.accept(leader);
+            traffic.awaitSuccessor(leader);
+            web.awaitRollout();
+            traffic.awaitEnd(leader);
+            Waiting.until("the end of the old pods", PATIENCE,
+                    () -> type(KUBECTL + "get pods -l app=web -o name").lines().count() == 3, this::pods);
+            assertThat(traffic.leaders()).as("the leaders").hasSize(2);
+            traffic.judge();
+            assertThat(traffic.failures()).isEmpty();
+            return traffic.longestWait();
+        }
+    }
+
+    private void handOverRepeatedly(Consumer<String> action) throws IOException {
+        List<Duration> waits = new ArrayList<>();
+        while (waits.size() < HANDOVERS) {
+            waits.add(handOver(action));
+        }
+        figure("longest wait in each, in ms",
+                waits.stream().map(Duration::toMillis).sorted().toList().toString());
+    }
+
+    private void rollOut() {
+        type(KUBECTL + "rollout restart deployment/web");
+    }
+
     @Test
     @Order(1)
-    void aRolloutHandsOverWhileTheOldApplicationIsStillInItsHook() throws IOException {
-        for (int rollout = 1; rollout <= ROLLOUTS; rollout++) {
-            try (WebTraffic traffic = web.traffic()) {
-                String leader = traffic.awaitLeader();
-                type("kubectl -n billing rollout restart deployment/web");
-                while (traffic.knows(leader)) {
-                    String next = traffic.awaitSuccessor(leader);
-                    assertThat(traffic.stillRuns(leader)).as("nginx in " + leader).isTrue();
-                    leader = next;
-                }
-                web.awaitRollout();
-                traffic.leaders().stream().filter(traffic::knows).forEach(traffic::awaitEnd);
-                List<Duration> gaps = traffic.judge();
-                for (int i = 0; i < gaps.size(); i++) {
-                    figure("gap %d of rollout %d".formatted(i + 1, rollout), gaps.get(i));
-                }
-            }
-        }
+    void eachRolloutHasOneHandoverAndFailsNoRequest() throws IOException {
+        handOverRepeatedly(leader -> rollOut());
     }
 
     @Test
     @Order(2)
-    void theApplicationOfTheLeaderCrashes() throws IOException {
-        // The first restart of a container is so fast that the pod stays the leader. The second one is late.
-        web.pods().forEach(pod -> crash(pod.getMetadata().getName(), () -> {}));
-        try (WebTraffic traffic = web.traffic()) {
-            String leader = traffic.awaitLeader();
-            crash(leader, () -> traffic.awaitSuccessor(leader));
-            traffic.judge().forEach(gap -> figure("gap", gap));
-        }
-    }
-
-    /** Kills nginx, and returns when it runs again. */
-    private void crash(String name, Runnable meanwhile) {
-        PodResource pod = client().pods().inNamespace("billing").withName(name);
-        int restarts = pod.require().getStatus().getContainerStatuses().getFirst().getRestartCount();
-        web.killServer(name);
-        meanwhile.run();
-        Waiting.until("the restart of nginx in " + name, PATIENCE,
-                () -> pod.require().getStatus().getContainerStatuses().stream()
-                        .anyMatch(it -> it.getRestartCount() > restarts && it.getReady()),
-                this::pods);
+    void databasesServeAfterFiveMinutesAsStandbys() {
+        Waiting.until("five minutes", STANDBY_TIME.multipliedBy(2),
+                () -> Instant.now().isAfter(standbysSince.plus(STANDBY_TIME)), () -> "the standbys wait");
+        Databases.ALL.forEach(databases::assertStandbyServes);
+        type(KUBECTL + "delete deployment mariadb postgres");
     }
 
     @Test
     @Order(3)
+    void redisKeepsItsDataWhenTheLeaderRestartsOrIsNotReady() {
+        type(KUBECTL + "rollout status deployment/redis --timeout=4m");
+        String first = databases.leader("redis");
+        databases.awaitAnswer(first, "redis-cli -h redis set a 1", "OK");
+        databases.pods("redis", "!synod.dev/leader")
+                .forEach(replica -> databases.awaitAnswer(replica, "redis-cli get a", "1"));
+
+        web.killer(first).run(); // the kubelet restarts it at once, without data
+        String second = databases.awaitLeaderOtherThan("redis", first);
+        databases.awaitAnswer(first, "redis-cli get a", "1");
+
+        databases.awaitAnswer(second, "redis-cli client pause 600000 all", "OK");
+        String third = databases.awaitLeaderOtherThan("redis", second);
+        databases.awaitAnswer(third, "redis-cli -h redis del a", "1");
+        assertThat(type(KUBECTL + "events --for pod/" + second)).contains("HandingOver");
+        databases.delete();
+    }
+
+    @Test
+    @Order(4)
+    void anEvictionOfTheLeaderFailsNoRequest() throws IOException {
+        handOverRepeatedly(
+                leader -> assertThat(client().pods().inNamespace("billing").withName(leader).evict())
+                        .isTrue());
+    }
+
+    @Test
+    @Order(5)
+    void aDebugCopyDoesNotCampaign() {
+        String pod = web.pods().getFirst().getMetadata().getName();
+        type(KUBECTL + "debug %s --copy-to=copy --set-image=app=synod.e2e/nginx:1".formatted(pod));
+        Waiting.until("the warning of the copy", PATIENCE,
+                () -> run(KUBECTL + "logs copy -c synod").out().contains("lacks the label"), this::pods);
+        type(KUBECTL + "wait --for=condition=Ready pod/copy --timeout=3m");
+        assertThat(type(KUBECTL + "exec copy -c synod -- synodctl election show billing/web")).contains(pod)
+                .doesNotContain("copy");
+        type(KUBECTL + "delete pod copy");
+    }
+
+    @Test
+    @Order(6)
+    void theServerOfTheLeaderCrashes() throws IOException {
+        crash(() -> {});
+    }
+
+    @Test
+    @Order(7)
+    void theServerOfTheLeaderCrashesWithoutAnApiServer() throws IOException {
+        try {
+            crash(() -> OwnCluster.stop("kube-apiserver"));
+        } finally {
+            OwnCluster.up();
+        }
+    }
+
+    private void crash(Runnable before) throws IOException {
+        web.awaitRollout();
+        try (WebTraffic traffic = web.traffic()) {
+            String leader = traffic.awaitLeader();
+            Runnable kill = web.killer(leader);
+            before.run();
+            kill.run();
+            traffic.awaitSuccessor(leader);
+            traffic.judge().forEach(gap -> figure("gap", gap));
+            figure("failed requests", Integer.toString(traffic.failures().size()));
+        }
+    }
+
+    @Test
+    @Order(8)
+    void aServiceWithoutTheLabelFailsNoRequestInARollout() throws IOException {
+        String patch = KUBECTL + """
+                patch service web -p '{"spec": {"publishNotReadyAddresses": %s, \
+                "selector": {"synod.dev/leader": %s}}}'""";
+        // The operator sets the deletion cost, which leaves one handover.
+        type(KUBECTL + "wait --for=condition=Ready pods -l app=web --timeout=3m");
+        try (WebTraffic traffic = web.traffic()) {
+            type(KUBECTL + """
+                    wait --for='jsonpath={.metadata.labels.synod\\.dev/leader}=true' --timeout=3m pod/"""
+                    + traffic.awaitLeader());
+        }
+        type(patch.formatted(false, "null"));
+        try {
+            figure("longest wait", handOver(leader -> rollOut()));
+        } finally {
+            type(patch.formatted(true, "\"true\""));
+        }
+    }
+
+    @Test
+    @Order(9)
     void anApplicationThatCampaignsItselfGetsTheLabel() {
         type(withInput("kubectl apply -f -", """
                 apiVersion: apps/v1
@@ -166,7 +267,7 @@ final class LeaderServiceScenario extends InstalledScenario {
     }
 
     @Test
-    @Order(4)
+    @Order(10)
     void theNodeOfTheLeaderLosesPower() throws IOException {
         try (WebTraffic traffic = web.traffic()) {
             String leader = traffic.awaitLeader();

@@ -192,6 +192,7 @@ final class ManyTeamsScenario extends InstalledScenario {
             traffic.awaitSuccessor(leader);
             traffic.awaitEnd(leader);
             traffic.judge().forEach(gap -> figure("gap", gap));
+            assertThat(traffic.failures()).isEmpty();
         } finally {
             web.leaveTraces("ManyTeamsScenario.web");
             web.delete();
