@@ -79,10 +79,20 @@ tags_of() {
 verify() { "$cosign" "$1" --key "$work/cosign.pub" --insecure-ignore-tlog "${@:2}"; }
 
 is_signed() {
-    local repository
+    local repository each image
     for repository in "$1"/synod{,/operator,/sidecar}; do verify verify "$repository:$version"; done
-    verify verify-attestation --type cyclonedx "$1/synod/sidecar:$version" | jq -r '.payload | @base64d' |
-        jq -r '.predicate.components[].name' | grep -x ca-certificates
+    for each in amd64 arm64; do
+        image=$("$crane" digest --full-ref --platform "linux/$each" "$1/synod/sidecar:$version")
+        verify verify-attestation --type cyclonedx "$image" | jq -r '.payload | @base64d' |
+            jq -r '.predicate.components[].name' | grep -x ca-certificates
+    done
+}
+
+# This registry cannot make tags immutable, but its log shows whether one was overwritten.
+writes_each_tag_once() {
+    grep -oE '"PUT /v2/team/[^ ]*/manifests/[^ :]* ' "$work/registry-0/log" | sort >"$work/written"
+    grep '\.att' "$work/written"
+    diff "$work/written" <(uniq "$work/written")
 }
 
 has_both_architectures() {
@@ -226,6 +236,7 @@ check_publication() {
     it "the checksums of the published folder are signed" has_signed_checksums
     it "the chart, the manifests and the examples name the images by registry and digest" names_the_images
     it "a repeated publication changes nothing" repeats
+    it "no tag is overwritten, so the registry may have immutable tags" writes_each_tag_once
     cp -R "$work/published/examples" "$work/" || true
     it "other bytes under a published version are refused" keeps_a_version
     it "folders that are damaged or do not belong together are refused" refuses_wrong_folders

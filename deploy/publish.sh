@@ -129,15 +129,20 @@ push_chart() {
 }
 
 sign_images() {
-    local program image list attached
+    local program tar architecture image list attached
     echo "$public_key" >"$new/cosign.pub"
     for program in operator sidecar; do
         image=$registry/synod/$program@${digests[$program]}
         run "signing synod/$program" "$cosign" sign "${signing[@]}" --key "$key" --recursive "$image"
-        # cosign adds no second signature, but it would attach a list again.
-        attached=$("$cosign" verify-attestation --key "$new/cosign.pub" --insecure-ignore-tlog --type cyclonedx \
-            "$image" 2>/dev/null) || true
-        for list in "$new"/*.cdx.json; do
+        # Each list goes to the image of its architecture. A second list on the index would overwrite the tag of the
+        # first, which registries with immutable tags refuse.
+        for tar in "$new/images/$program"-*.tar; do
+            architecture=${tar##*-} architecture=${architecture%.tar}
+            list=$new/synod-$version-linux-$architecture.cdx.json
+            image=$registry/synod/$program@$("$crane" digest --tarball "$tar")
+            # cosign adds no second signature, but it would attach a list again.
+            attached=$("$cosign" verify-attestation --key "$new/cosign.pub" --insecure-ignore-tlog --type cyclonedx \
+                "$image" 2>/dev/null) || true
             jq -se --slurpfile list "$list" 'any(.payload | @base64d | fromjson | .predicate == $list[0])' \
                 <<<"$attached" >/dev/null ||
                 run "attaching ${list##*/}" "$cosign" attest "${signing[@]}" --key "$key" --type cyclonedx \
