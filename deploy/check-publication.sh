@@ -107,9 +107,13 @@ has_both_architectures() {
 
 has_signed_checksums() {
     cd "$work/published" || return
+    verify verify-blob --signature SHA256SUMS.sig SHA256SUMS
     verify verify-blob --bundle SHA256SUMS.bundle SHA256SUMS
     sha256sum --check --quiet SHA256SUMS
-    refuses 'invalid signature' verify verify-blob --bundle SHA256SUMS.bundle "$release/SHA256SUMS"
+    refuses 'invalid signature' verify verify-blob --signature SHA256SUMS.sig "$release/SHA256SUMS"
+    "$cosign" generate-key-pair --output-key-prefix "$work/another"
+    refuses 'invalid signature' "$cosign" verify-blob --key "$work/another.pub" --insecure-ignore-tlog \
+        --signature SHA256SUMS.sig SHA256SUMS
 }
 
 # Prints the images of Synod that the input names.

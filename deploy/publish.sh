@@ -163,4 +163,7 @@ publish() {
     run "signing the chart" "$cosign" sign "${signing[@]}" --key "$key" "$registry/synod@${digests[chart]}"
     run "signing the checksums" "$cosign" sign-blob "${signing[@]}" --key "$key" --bundle "$new/SHA256SUMS.bundle" \
         "$new/SHA256SUMS"
+    # Users verify the signature alone. Up to version 3.1.2, cosign prefers a key in a bundle to that of --key
+    # (GHSA-fx35-mq7g-6g98).
+    jq -er .base64Signature "$new/SHA256SUMS.bundle" >"$new/SHA256SUMS.sig"
 }
