@@ -20,17 +20,17 @@ jobs:
     steps:
       - if: vars.REGISTRY_HOST == ''
         run: echo "::error::Set the variable REGISTRY_HOST of this repository; see docs/internals/release.md" && exit 1
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v5
         with:
           distribution: temurin
           java-version: "25"
       - name: Update the packages that are copied into the images
         run: sudo apt-get update && sudo apt-get install --yes ca-certificates libc6 libgcc-s1
       - run: deploy/release --version "${GITHUB_REF_NAME#v}" --into "$RUNNER_TEMP/release"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.runner }}
           path: ${{ runner.temp }}/release
@@ -45,13 +45,13 @@ jobs:
       contents: write
       packages: write
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           persist-credentials: false
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           path: ${{ runner.temp }}/builds
-      - uses: actions/setup-go@v5
+      - uses: actions/setup-go@v6
         with:
           go-version: "1.26"
           cache: false
