@@ -80,8 +80,10 @@ jobs:
           name=synod-${GITHUB_REF_NAME#v}
           mv published "$name"
           tar -czf "$name-all.tar.gz" "$name"
-          options=(--verify-tag --notes-file "$name/README.md")
+          # An immutable release accepts files only while it is a draft, so it is published last.
+          options=(--draft --verify-tag --notes-file "$name/README.md")
           [[ $GITHUB_REF_NAME != *-* ]] || options+=(--prerelease)
           gh release view "$GITHUB_REF_NAME" >/dev/null || gh release create "$GITHUB_REF_NAME" "${options[@]}"
           find "$name-all.tar.gz" "$name" "$name"/{python,node} -maxdepth 1 -type f ! -name '*.md' \
             -exec gh release upload --clobber "$GITHUB_REF_NAME" {} +
+          gh release edit "$GITHUB_REF_NAME" --draft=false
