@@ -12,6 +12,14 @@ namespaces. "helm upgrade --reuse-values" keeps the values of a release that did
 {{- include "synod.fullname" . }}-inject-{{ .Release.Namespace }}
 {{- end }}
 
+{{/*
+Without this annotation, AKS changes namespaceSelector and becomes its owner, so that the next server-side apply fails.
+The webhooks ignore the pods of AKS anyway, because these lack the label.
+*/}}
+{{- define "synod.webhook.annotations" -}}
+admissions.enforcer/disabled: "true"
+{{- end }}
+
 {{- define "synod.webhook.pods" -}}
 rules:
   - {operations: [CREATE], apiGroups: [""], apiVersions: [v1], resources: [pods], scope: Namespaced}

@@ -26,6 +26,8 @@ apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingWebhookConfiguration
 metadata:
   name: {{ $name }}
+  annotations:
+    {{- include "synod.webhook.annotations" . | nindent 4 }}
   labels:
     {{- include "synod.labels" . | nindent 4 }}
 webhooks:
@@ -59,6 +61,8 @@ apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingWebhookConfiguration
 metadata:
   name: 0-{{ $name }}
+  annotations:
+    {{- include "synod.webhook.annotations" . | nindent 4 }}
   labels:
     {{- include "synod.labels" . | nindent 4 }}
 webhooks:

@@ -58,6 +58,13 @@ final class WebhookTest {
     }
 
     @Test
+    void aksIsAskedNotToChangeTheSelectors() {
+        assertThat(Chart.rendered().all(MutatingWebhookConfiguration.class)).hasSize(2)
+                .allSatisfy(it -> assertThat(it.getMetadata().getAnnotations())
+                        .containsEntry("admissions.enforcer/disabled", "true"));
+    }
+
+    @Test
     void thePodsOfTheOperatorCannotDependOnIt() {
         assertThat(Chart.template("synod", "--set", "podLabels.synod\\.dev/inject=orders").err())
                 .contains("podLabels contains synod.dev/inject");
