@@ -224,12 +224,21 @@ final class InjectCommandTest {
     }
 
     @Test
+    void theAgentCanInheritTheSeccompProfileOfItsPod() throws IOException {
+        String injected = inject(annotated("synod.dev/agent-seccomp: RuntimeDefault")).out();
+        assertThat(injected).contains("seccompProfile");
+        assertThat(inject(injected.replace("seccomp: RuntimeDefault", "seccomp: inherit")).out())
+                .contains("readOnlyRootFilesystem").doesNotContain("seccompProfile");
+    }
+
+    @Test
     void aPodThatCannotHaveAnAgentIsRefusedWithTheReason() throws IOException {
         Map<String, String> reasons = Map.of(
                 POD + "  hostNetwork: true\n", "a pod with hostNetwork cannot have an agent",
                 POD.replace("name: other", "name: synod"), "rename your container",
                 POD + "  volumes: [{name: synod-tls}]\n", "rename your volume",
                 annotated("synod.dev/wait: leader"), "is 'leader'; allowed: member or none",
+                annotated("synod.dev/agent-seccomp: none"), "is 'none'; allowed: RuntimeDefault or inherit",
                 annotated("synod.dev/agent-cpu: '1'"), "synod.dev/agent-cpu is unknown",
                 annotated("synod.dev/agent-memory-limit: 1GB"), "is '1GB'; allowed: a quantity",
                 annotated("synod.dev/agent-memory-limit: '256'"), "allowed: 64Mi or more",

@@ -49,8 +49,12 @@ final class AgentContainer {
         annotations.resize(Fields.createdObject(container, "resources"), agent.resources());
         Map<String, Object> security = Fields.createdObject(container, "securityContext");
         security.putAll(Fields.of("runAsNonRoot", true, "allowPrivilegeEscalation", false,
-                "readOnlyRootFilesystem", true, "capabilities", Fields.of("drop", List.of("ALL")),
-                "seccompProfile", Fields.of("type", "RuntimeDefault")));
+                "readOnlyRootFilesystem", true, "capabilities", Fields.of("drop", List.of("ALL"))));
+        if (annotations.setsSeccompProfile()) {
+            security.put("seccompProfile", Fields.of("type", "RuntimeDefault"));
+        } else {
+            security.remove("seccompProfile");
+        }
         if (root) { // only then, because OpenShift refuses a user that it did not choose
             security.putIfAbsent("runAsUser", USER);
             security.putIfAbsent("runAsGroup", USER);

@@ -12,8 +12,9 @@ final class PodAnnotations {
     private static final String WAIT = "synod.dev/wait";
     private static final String START_AFTER = "synod.dev/start-after";
     private static final String AGENT = "synod.dev/agent-";
-    private static final List<String> QUANTITIES = List.of(AGENT + "cpu-request", AGENT + "cpu-limit",
-            AGENT + "memory-request", AGENT + "memory-limit");
+    private static final String SECCOMP = AGENT + "seccomp";
+    private static final List<String> OF_AGENT = List.of(AGENT + "cpu-request", AGENT + "cpu-limit",
+            AGENT + "memory-request", AGENT + "memory-limit", SECCOMP);
     private static final BigDecimal MEMORY_MIN = BigDecimal.valueOf(64 << 20);
 
     private final Map<String, Object> annotations;
@@ -21,9 +22,9 @@ final class PodAnnotations {
     PodAnnotations(Map<String, Object> pod) throws InjectionException {
         annotations = Fields.object(pod, "metadata", "annotations");
         for (String name : annotations.keySet()) {
-            if (name.startsWith(AGENT) && !QUANTITIES.contains(name)) {
+            if (name.startsWith(AGENT) && !OF_AGENT.contains(name)) {
                 throw new InjectionException("the annotation %s is unknown; allowed: %s"
-                        .formatted(name, String.join(", ", QUANTITIES)));
+                        .formatted(name, String.join(", ", OF_AGENT)));
             }
         }
     }
@@ -36,6 +37,17 @@ final class PodAnnotations {
                     "the annotation %s is '%s'; allowed: member or none".formatted(WAIT, wait));
         }
         return wait.equals("member");
+    }
+
+    /** Whether the agent names a seccomp profile. The constraint anyuid of OpenShift forbids every one. */
+    boolean setsSeccompProfile() throws InjectionException {
+        String profile =
+                annotations.containsKey(SECCOMP) ? Fields.text(annotations, SECCOMP) : "RuntimeDefault";
+        if (!profile.equals("RuntimeDefault") && !profile.equals("inherit")) {
+            throw new InjectionException("the annotation %s is '%s'; allowed: RuntimeDefault or inherit"
+                    .formatted(SECCOMP, profile));
+        }
+        return profile.equals("RuntimeDefault");
     }
 
     /** Names of init containers that start before the agent. A later webhook may still add them. */
