@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -66,6 +67,19 @@ final class PagesTest {
             }
         }
         assertThat(broken).isEmpty();
+    }
+
+    /** After an installation from a registry, the nodes neither have nor pull such an image. */
+    @Test
+    void noCommandOfTheManualNamesAnImageWithoutItsRegistry() throws IOException {
+        Pattern image = Pattern.compile("(?<![\\w/])synod/(sidecar|operator):\\d");
+        for (Path page : files()) {
+            if (page.startsWith(TREE.resolve("docs/use")) || page.startsWith(TREE.resolve("docs/operate"))) {
+                assertThat(FENCED.matcher(Files.readString(page)).results().map(MatchResult::group))
+                        .as("commands in %s", TREE.relativize(page))
+                        .noneMatch(image.asPredicate());
+            }
+        }
     }
 
     private static boolean leadsSomewhere(Path page, String target) throws IOException {
