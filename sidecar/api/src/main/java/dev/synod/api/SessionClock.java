@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Measures how long the locks and leaderships of one session are guaranteed. The Java client counts with it
- * what its sidecar guarantees, and an agent what its member guarantees. Members follow the same rules.
+ * what its sidecar guarantees. Members and agents follow the same rules with a class of their own.
  *
  * <ol>
  *   <li>A guarantee counts from when the answered heartbeat was <em>sent</em>, and not from when the answer

@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The heap that a member needs when each part is at its limit. A heap of this size is enough for any load: at
- * its own limit, each part refuses requests, waits or drops data, and no part uses the memory of another.
- * {@code docs/use/limits.md} shows the table.
+ * its own limit, each part refuses requests, waits or drops data. Some parts may borrow memory that another
+ * does not use. {@code docs/use/limits.md} shows the table.
  */
 public final class MemoryBudget {
     private static final Logger LOG = LoggerFactory.getLogger(MemoryBudget.class);
