@@ -72,7 +72,7 @@
                             </path>
                             <path>
                                 <from>${synod.layers}/aot</from>
-                                <into>${synod.home}</into>
+                                <into>/</into>
                             </path>
                         </paths>
                         <permissions>
@@ -82,6 +82,10 @@
                             </permission>
                             <permission>
                                 <file>${synod.home}/runtime/lib/jspawnhelper</file>
+                                <mode>755</mode>
+                            </permission>
+                            <permission>
+                                <file>${synod.home}/bin/*</file>
                                 <mode>755</mode>
                             </permission>
                             <permission>
