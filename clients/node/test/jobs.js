@@ -157,3 +157,10 @@ test("a run finishes after SIGTERM, with a client that still works", async () =>
     });`), { code: 143 });
   assert.equal((await call("JobService/ListJobs", { prefix: "report" })).jobs[0].runs[0].outcome, "JOB_OUTCOME_SUCCEEDED");
 });
+
+test("a process that exits during a run says so", async () => {
+  await assert.rejects(runProgram("module", `
+    import { Client } from "@synod/client";
+    await new Client().runDue("report", "${YEARLY}", {}, () => process.exit(3));`),
+  { code: 3, stderr: /exits during a run of the job "report"/ });
+});

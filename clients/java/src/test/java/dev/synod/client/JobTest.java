@@ -39,6 +39,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Jobs against a sidecar that answers only {@code open} and {@code ping} by itself. */
@@ -95,6 +96,43 @@ final class JobTest {
         long waiting = hold();
         started.close();
         confirm(waiting, JOB_OUTCOME_NOT_STARTED);
+    }
+
+    /** Its run ends only after the JVM has begun to exit. */
+    static final class Terminated {
+        private Terminated() {}
+
+        public static void main(String[] arguments) throws Exception {
+            var exiting = new CountDownLatch(1);
+            Runtime.getRuntime().addShutdownHook(new Thread(exiting::countDown));
+            Coordination.builder().endpoint(arguments[0]).ttl(TTL).callTimeout(PATIENCE)
+                    .connectTimeout(PATIENCE).connectLazily().job("report", "@daily").finishWithin(TTL)
+                    .start(run -> {
+                        System.out.println("running");
+                        exiting.await();
+                    });
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aRunFinishesAfterSigterm() throws Exception {
+        Process process = new ProcessBuilder(ProcessHandle.current().info().command().orElseThrow(),
+                "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"),
+                Terminated.class.getName(), "127.0.0.1:" + server.getPort())
+                .redirectError(ProcessBuilder.Redirect.DISCARD).start();
+        try {
+            confirm(hold(), JOB_OUTCOME_NOT_STARTED);
+            long run = grant(hold(), 1);
+            assertThat(process.inputReader().readLine()).isEqualTo("running");
+
+            process.toHandle().destroy();
+
+            confirm(run, JOB_OUTCOME_SUCCEEDED);
+            assertThat(process.waitFor(1, MINUTES)).isTrue();
+        } finally {
+            process.destroyForcibly();
+        }
     }
 
     @Test
