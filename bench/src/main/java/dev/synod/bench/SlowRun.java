@@ -1,7 +1,7 @@
 package dev.synod.bench;
 
 import dev.synod.bench.cluster.Client;
-import dev.synod.bench.cluster.Client.Standing;
+import dev.synod.bench.cluster.Client.SessionHealth;
 import dev.synod.bench.cluster.Cluster;
 import dev.synod.bench.cluster.SynodCluster;
 import dev.synod.launcher.Await;
@@ -108,7 +108,7 @@ final class SlowRun {
             Await.until("a write of " + cluster.name(), WRITE_INTERVAL,
                     () -> writes.stream().anyMatch(write -> write.beganNanos() > ended));
             Thread.sleep(AFTER);
-            List<Standing> standings = holders.stream().map(Client::worstStanding).toList();
+            List<SessionHealth> standings = holders.stream().map(Client::worstStanding).toList();
             return result(standings, term(survivors) - term, List.copyOf(writes), began, length)
                     .with(members.election());
         } finally {
@@ -139,7 +139,7 @@ final class SlowRun {
     }
 
     /** The figures for the time of this length after {@code fromNanos}. */
-    static Result result(List<Standing> standings, long elections, List<Write> writes, long fromNanos,
+    static Result result(List<SessionHealth> standings, long elections, List<Write> writes, long fromNanos,
             Duration length) {
         long untilNanos = fromNanos + length.toNanos();
         long written = writes.stream()
@@ -147,8 +147,8 @@ final class SlowRun {
                 .filter(write -> write.endedNanos() - write.beganNanos() <= WRITE_DEADLINE.toNanos()).count();
         List<Long> answers = LongStream.concat(LongStream.of(fromNanos, untilNanos),
                 writes.stream().mapToLong(Write::endedNanos).filter(at -> at < untilNanos)).boxed().toList();
-        return new Result(standings.stream().filter(Standing.LOST::equals).count(),
-                standings.stream().filter(Standing.STEADY::equals).count(), elections,
+        return new Result(standings.stream().filter(SessionHealth.LOST::equals).count(),
+                standings.stream().filter(SessionHealth.STEADY::equals).count(), elections,
                 Math.min(1, (double) written / length.dividedBy(WRITE_INTERVAL)),
                 Outage.longestGap(answers, fromNanos) / 1e9, "");
     }

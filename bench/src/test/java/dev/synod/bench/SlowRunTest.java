@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.bench.SlowRun.Result;
 import dev.synod.bench.SlowRun.Write;
-import dev.synod.bench.cluster.Client.Standing;
+import dev.synod.bench.cluster.Client.SessionHealth;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -13,7 +13,7 @@ final class SlowRunTest {
     private static final long SECOND = 1_000_000_000;
 
     /** 200 writes begin between the seconds 100 and 120. */
-    private static Result of(List<Standing> standings, Write... writes) {
+    private static Result of(List<SessionHealth> standings, Write... writes) {
         return SlowRun.result(standings, 0, List.of(writes), 100 * SECOND, Duration.ofSeconds(20));
     }
 
@@ -34,7 +34,7 @@ final class SlowRunTest {
 
     @Test
     void aSessionInDoubtIsNeitherLostNorSteady() {
-        Result result = of(List.of(Standing.LOST, Standing.DOUBTED, Standing.STEADY, Standing.STEADY));
+        Result result = of(List.of(SessionHealth.LOST, SessionHealth.DOUBTED, SessionHealth.STEADY, SessionHealth.STEADY));
         assertThat(result.lost()).isEqualTo(1);
         assertThat(result.steady()).isEqualTo(2);
     }

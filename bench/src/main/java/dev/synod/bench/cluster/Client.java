@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 /** The connection of an application to one member. Thread-safe. */
 public interface Client extends AutoCloseable {
     /** The states of a session, from good to bad. */
-    enum Standing {
+    enum SessionHealth {
         STEADY,
         /** The client has warned its application, but still holds its locks. */
         DOUBTED,
@@ -36,7 +36,7 @@ public interface Client extends AutoCloseable {
     void hold(String name) throws Exception;
 
     /** The worst state of its session so far. */
-    default Standing worstStanding() {
+    default SessionHealth worstStanding() {
         throw new UnsupportedOperationException("this client has no session");
     }
 

@@ -129,8 +129,8 @@ final class EtcdClient implements Client {
     }
 
     @Override
-    public Standing worstStanding() {
-        return leases.hasLostOne() ? Standing.LOST : Standing.STEADY;
+    public SessionHealth worstStanding() {
+        return leases.hasLostOne() ? SessionHealth.LOST : SessionHealth.STEADY;
     }
 
     /** LockResponse: key 2, which UnlockRequest takes as 1. */

@@ -271,7 +271,7 @@ public final class SynodCluster implements Cluster {
     private static final class Application implements Client {
         private final Coordination coordination;
         private final AtomicBoolean listens = new AtomicBoolean();
-        private volatile Standing worst = Standing.STEADY;
+        private volatile SessionHealth worst = SessionHealth.STEADY;
 
         Application(Coordination coordination) {
             this.coordination = coordination;
@@ -309,18 +309,18 @@ public final class SynodCluster implements Cluster {
 
         @Override
         public void hold(String lock) throws InterruptedException {
-            coordination.lock(lock).acquire(PATIENCE).onLost(_ -> note(Standing.LOST)).ensureHeld();
+            coordination.lock(lock).acquire(PATIENCE).onLost(_ -> note(SessionHealth.LOST)).ensureHeld();
             if (!listens.getAndSet(true)) {
-                coordination.session().onState(_ -> note(Standing.DOUBTED)); // any change leaves ACTIVE first
+                coordination.session().onState(_ -> note(SessionHealth.DOUBTED)); // any change leaves ACTIVE first
             }
         }
 
-        private synchronized void note(Standing standing) {
-            worst = worst == Standing.LOST ? worst : standing;
+        private synchronized void note(SessionHealth standing) {
+            worst = worst == SessionHealth.LOST ? worst : standing;
         }
 
         @Override
-        public Standing worstStanding() {
+        public SessionHealth worstStanding() {
             return worst;
         }
 

@@ -23,7 +23,7 @@ final class ZooKeeperClient implements Client {
     private final CuratorFramework curator;
     private final boolean syncs;
     private final Map<String, InterProcessMutex> locks = new ConcurrentHashMap<>();
-    private volatile Standing worst = Standing.STEADY;
+    private volatile SessionHealth worst = SessionHealth.STEADY;
 
     /** @param syncs whether reads include all writes that were acknowledged before */
     ZooKeeperClient(String address, boolean syncs) throws InterruptedException {
@@ -31,8 +31,8 @@ final class ZooKeeperClient implements Client {
         curator = CuratorFrameworkFactory.newClient(address, SESSION_MILLIS,
                 (int) TimeUnit.SECONDS.toMillis(CONNECT_SECONDS), new RetryNTimes(100, 100));
         curator.getConnectionStateListenable().addListener((_, state) -> {
-            if (!state.isConnected() && worst != Standing.LOST) {
-                worst = state == ConnectionState.LOST ? Standing.LOST : Standing.DOUBTED;
+            if (!state.isConnected() && worst != SessionHealth.LOST) {
+                worst = state == ConnectionState.LOST ? SessionHealth.LOST : SessionHealth.DOUBTED;
             }
         });
         curator.start();
@@ -105,7 +105,7 @@ final class ZooKeeperClient implements Client {
     }
 
     @Override
-    public Standing worstStanding() {
+    public SessionHealth worstStanding() {
         return worst;
     }
 

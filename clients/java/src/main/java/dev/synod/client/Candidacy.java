@@ -29,7 +29,7 @@ public final class Candidacy implements AutoCloseable {
     private final Value value;
     private final LeadershipListener listener;
     private final Callbacks.Queue queue;
-    private final Standing standing = new Standing();
+    private final ListenerAdapter standing = new ListenerAdapter();
     private final Claim claim;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private volatile CompletableFuture<Leadership> elected = new CompletableFuture<>();
@@ -149,7 +149,7 @@ public final class Candidacy implements AutoCloseable {
     }
 
     /** Turns the events of the claim and of the session into calls of the listener. Runs on the loop. */
-    private final class Standing implements Owned, ClaimOwner {
+    private final class ListenerAdapter implements Owned, ClaimOwner {
         private @Nullable Leadership current;
         /**
          * The token of the grant; 0 for none. The listener learns of it only while the session is guaranteed.
@@ -183,7 +183,7 @@ public final class Candidacy implements AutoCloseable {
             if (owner == this) {
                 entered = true;
                 claim.request(Claim.UNLIMITED);
-            } else if (owner instanceof Standing previous && previous.resigning) {
+            } else if (owner instanceof ListenerAdapter previous && previous.resigning) {
                 previous.afterEnd(this::enter);
             } else {
                 over(new IllegalStateException("""

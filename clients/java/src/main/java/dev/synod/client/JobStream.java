@@ -46,8 +46,8 @@ final class JobStream extends ClientCall.Listener<HoldResponse> {
     private final ManagedChannel connection;
     private final ClientCall<HoldRequest, HoldResponse> call;
     private final SessionClock clock;
-    private final Map<Long, JobHold> holds = new ConcurrentHashMap<>();
-    private volatile Session.Standing standing;
+    private final Map<Long, RunRequest> holds = new ConcurrentHashMap<>();
+    private volatile Session.StateSnapshot standing;
     private HoldResponse.@Nullable Opened opened;
     private Runnable cancelExpiry = () -> {};
     private long lastId;
@@ -64,7 +64,7 @@ final class JobStream extends ClientCall.Listener<HoldResponse> {
         ttlNanos = settings.ttlNanos();
         long now = client.time().nanos();
         clock = new SessionClock(Attachment.marginNanos(ttlNanos), now, client.time().wallMillis());
-        standing = new Session.Standing(SessionState.ACTIVE, now, clock.wallAheadNanos());
+        standing = new Session.StateSnapshot(SessionState.ACTIVE, now, clock.wallAheadNanos());
         Bearer token = settings.token();
         Channel channel = token == null ? connection : ClientInterceptors.intercept(connection, token);
         call = channel.newCall(HoldServiceGrpc.getHoldMethod(),
@@ -88,16 +88,16 @@ final class JobStream extends ClientCall.Listener<HoldResponse> {
 
     /** Any thread may call this. */
     boolean isInsideRun() {
-        return holds.values().stream().anyMatch(JobHold::isInside);
+        return holds.values().stream().anyMatch(RunRequest::isInside);
     }
 
-    void add(JobHold hold) {
+    void add(RunRequest hold) {
         hold.id = ++lastId;
         holds.put(hold.id, hold);
         ask(hold);
     }
 
-    private void ask(JobHold hold) {
+    private void ask(RunRequest hold) {
         HoldResponse.Opened session = opened;
         if (session == null) {
             return;
@@ -117,7 +117,7 @@ final class JobStream extends ClientCall.Listener<HoldResponse> {
         }
     }
 
-    void drop(JobHold hold) {
+    void drop(RunRequest hold) {
         if (hold.dropped) {
             return;
         }
@@ -132,10 +132,10 @@ final class JobStream extends ClientCall.Listener<HoldResponse> {
         }
     }
 
-    /** Ends the waits, and returns what {@link JobHold#finish} does for each run. */
+    /** Ends the waits, and returns what {@link RunRequest#finish} does for each run. */
     List<CompletableFuture<Void>> finish() {
         List<CompletableFuture<Void>> runs = new ArrayList<>();
-        for (JobHold hold : List.copyOf(holds.values())) {
+        for (RunRequest hold : List.copyOf(holds.values())) {
             hold.granted.completeExceptionally(Jobs.clientClosed());
             if (hold.isGranted()) {
                 runs.add(hold.finish(CLOSED));
@@ -149,13 +149,13 @@ final class JobStream extends ClientCall.Listener<HoldResponse> {
     /** Whether a run may continue after a close. Any thread may call this. */
     boolean hasRunToFinish() {
         return holds.values().stream()
-                .anyMatch(hold -> hold.isGranted() && JobHold.finishNanos(hold.request.getJob()) > 0);
+                .anyMatch(hold -> hold.isGranted() && RunRequest.finishNanos(hold.request.getJob()) > 0);
     }
 
     /** Ends the waits, and signals the runs. The session lasts until the sidecar has stored all outcomes. */
     void close() {
         closing = true;
-        for (JobHold hold : List.copyOf(holds.values())) {
+        for (RunRequest hold : List.copyOf(holds.values())) {
             hold.granted.completeExceptionally(Jobs.clientClosed());
             hold.interrupt(CLOSED);
             if (hold.dropped) {
@@ -215,7 +215,7 @@ final class JobStream extends ClientCall.Listener<HoldResponse> {
                 check();
             }
             case GRANTED -> {
-                JobHold hold = holds.get(message.getGranted().getId());
+                RunRequest hold = holds.get(message.getGranted().getId());
                 if (hold != null) {
                     hold.grant = message.getGranted();
                     handOut(hold);
@@ -230,7 +230,7 @@ final class JobStream extends ClientCall.Listener<HoldResponse> {
     }
 
     private void ended(HoldResponse.Ended last) {
-        JobHold hold = holds.get(last.getId());
+        RunRequest hold = holds.get(last.getId());
         if (hold == null) {
             return;
         }
@@ -275,7 +275,7 @@ final class JobStream extends ClientCall.Listener<HoldResponse> {
     /** Publishes the guarantee. With one, it hands grants out; without one, all runs are lost. */
     private void check() {
         clock.compare(client.time().nanos(), client.time().wallMillis());
-        standing = new Session.Standing(SessionState.ACTIVE, clock.guaranteedUntilNanos(),
+        standing = new Session.StateSnapshot(SessionState.ACTIVE, clock.guaranteedUntilNanos(),
                 clock.wallAheadNanos());
         cancelExpiry.run();
         long leftNanos = leftNanos();
@@ -288,7 +288,7 @@ final class JobStream extends ClientCall.Listener<HoldResponse> {
         }
     }
 
-    private void handOut(JobHold hold) {
+    private void handOut(RunRequest hold) {
         HoldResponse.Granted grant = hold.grant;
         if (grant != null && !hold.granted.isDone() && !hold.dropped && leftNanos() > 0) {
             hold.granted.complete(new Run(hold, grant));
@@ -302,14 +302,14 @@ final class JobStream extends ClientCall.Listener<HoldResponse> {
     }
 
     /** A run stays until it is dropped, so that the session is not closed under its work. */
-    private void fail(JobHold hold, CoordinationException why, Loss loss) {
+    private void fail(RunRequest hold, CoordinationException why, Loss loss) {
         hold.fail(why, loss);
         if (hold.dropped || !hold.isGranted()) {
             remove(hold);
         }
     }
 
-    private void remove(JobHold hold) {
+    private void remove(RunRequest hold) {
         holds.remove(hold.id);
         hold.removed.complete(null);
         retireIfIdle();

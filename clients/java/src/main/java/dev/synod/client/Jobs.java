@@ -48,7 +48,7 @@ final class Jobs {
 
     /** Throws if the sidecar refuses the job. It does not confirm a hold, so this drops one at once. */
     void check(JobSpec spec) {
-        JobHold probe = ask(spec, false);
+        RunRequest probe = ask(spec, false);
         probe.asked.copy().exceptionally(clientClosed -> null).join(); // a silent stream ends by itself
         probe.end(JobOutcome.JOB_OUTCOME_NOT_STARTED);
         Optional<CoordinationException> refusal = probe.awaitEnded();
@@ -87,7 +87,7 @@ final class Jobs {
         }
     }
 
-    private static Run awaitGrant(JobHold hold, long limitNanos) throws InterruptedException {
+    private static Run awaitGrant(RunRequest hold, long limitNanos) throws InterruptedException {
         try {
             Run run = limitNanos == Long.MAX_VALUE
                     ? hold.granted.get()
@@ -108,7 +108,7 @@ final class Jobs {
         }
     }
 
-    private JobHold ask(JobSpec spec, boolean once) {
+    private RunRequest ask(JobSpec spec, boolean once) {
         HoldRequest.Hold.Builder request = HoldRequest.Hold.newBuilder().setJob(spec);
         if (once) {
             request.setWait(Times.proto(DUE_WAIT_NANOS));
@@ -121,7 +121,7 @@ final class Jobs {
         if (closed) {
             throw clientClosed();
         }
-        var hold = new JobHold(client, request.build());
+        var hold = new RunRequest(client, request.build());
         client.link().track(hold.granted); // a closed loop drops the task
         client.link().track(hold.asked);
         client.loop().execute(() -> {

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  * <p>All methods may be called on any thread.
  */
 public final class Run {
-    private final JobHold hold;
+    private final RunRequest hold;
     private final HoldResponse.Granted grant;
 
     /** How a run has ended. */
@@ -32,7 +32,7 @@ public final class Run {
         LOST
     }
 
-    Run(JobHold hold, HoldResponse.Granted grant) {
+    Run(RunRequest hold, HoldResponse.Granted grant) {
         this.hold = hold;
         this.grant = grant;
     }

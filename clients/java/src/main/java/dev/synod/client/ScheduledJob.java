@@ -32,7 +32,7 @@ public final class ScheduledJob implements AutoCloseable {
         Run run = current;
         if (run != null && run.isExiting()) {
             run.end(Run.Outcome.FAILED, "the task has called System.exit");
-        } else if (JobHold.finishNanos(spec) > 0) {
+        } else if (RunRequest.finishNanos(spec) > 0) {
             close();
         } else if (run != null) {
             join(TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS));
@@ -53,7 +53,7 @@ public final class ScheduledJob implements AutoCloseable {
         closed = true;
         thread.interrupt();
         if (!jobs.isInsideRun()) {
-            join(JobHold.finishNanos(spec) + jobs.stopNanos());
+            join(RunRequest.finishNanos(spec) + jobs.stopNanos());
         }
     }
 

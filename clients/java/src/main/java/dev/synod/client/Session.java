@@ -48,12 +48,12 @@ public final class Session {
     private final List<StateListener> stateListeners = new CopyOnWriteArrayList<>();
     private final List<StateListener> drainListeners = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Session> guaranteed = new CompletableFuture<>();
-    private volatile Standing standing;
+    private volatile StateSnapshot standing;
     /** Completed when the client has finished ending the session. On the loop. */
     private CompletableFuture<Void> ending = CompletableFuture.completedFuture(null);
 
     /** The state and the end of the guarantee; see {@link Attachment.Listener#stands}. */
-    record Standing(SessionState state, long deadlineNanos, long wallAheadNanos) {
+    record StateSnapshot(SessionState state, long deadlineNanos, long wallAheadNanos) {
         /** Returns the time left. A sleep of the machine counts before any timer has noticed it. */
         long leftNanos(Time time) {
             long nowNanos = time.nanos();
@@ -73,7 +73,7 @@ public final class Session {
         client.own().add(number, id);
         ttlNanos = Times.nanos(created.getGrantedTtl());
         identity = settings.identity();
-        standing = new Standing(SessionState.JEOPARDY, client.time().nanos(), 0);
+        standing = new StateSnapshot(SessionState.JEOPARDY, client.time().nanos(), 0);
         attachment = new Attachment(client, id, created.getSecret(),
                 Times.proto(Times.nanos(settings.grace())), ttlNanos, new Events());
     }
@@ -148,7 +148,7 @@ public final class Session {
      * the clock of this process, even if no listener was notified yet.
      */
     public SessionState state() {
-        Standing now = standing;
+        StateSnapshot now = standing;
         return now.state != SessionState.EXPIRED && now.leftNanos(client.time()) <= 0
                 ? SessionState.JEOPARDY
                 : now.state;
@@ -156,7 +156,7 @@ public final class Session {
 
     /** Returns how long everything that the session holds is still guaranteed; zero if it is not. */
     public Duration guaranteedFor() {
-        Standing now = standing;
+        StateSnapshot now = standing;
         return now.state == SessionState.EXPIRED
                 ? Duration.ZERO
                 : Duration.ofNanos(Math.max(0, now.leftNanos(client.time())));
@@ -321,7 +321,7 @@ public final class Session {
             if (standing.state == SessionState.EXPIRED || state == SessionState.EXPIRED) {
                 return; // ended() reports the end
             }
-            standing = new Standing(state, deadlineNanos, wallAheadNanos);
+            standing = new StateSnapshot(state, deadlineNanos, wallAheadNanos);
             if (!changed) {
                 return;
             }
@@ -339,7 +339,7 @@ public final class Session {
             if (standing.state == SessionState.EXPIRED) {
                 return;
             }
-            standing = new Standing(SessionState.EXPIRED, client.time().nanos(), 0);
+            standing = new StateSnapshot(SessionState.EXPIRED, client.time().nanos(), 0);
             List<Owned> all = new ArrayList<>(owned.values());
             owned.clear();
             for (Owned each : all) {

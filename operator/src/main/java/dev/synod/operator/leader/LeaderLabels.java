@@ -3,12 +3,12 @@ package dev.synod.operator.leader;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.synod.operator.act.Patches;
-import dev.synod.operator.leader.Candidate.Group;
+import dev.synod.operator.leader.CandidatePod.Group;
 import dev.synod.operator.leader.LeaderRule.Change;
 import dev.synod.operator.leader.LeaderRule.Problem;
 import dev.synod.operator.reconcile.Events;
 import dev.synod.operator.reconcile.ExpectedFailures;
-import dev.synod.spec.inject.Candidacy;
+import dev.synod.spec.inject.LeaderInjection;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
@@ -54,7 +54,7 @@ public final class LeaderLabels implements AutoCloseable {
     private static final int WAITING_EVENTS_MAX = 1_000;
     private static final String ACTION = "LabelLeader";
 
-    private final List<Candidates> watches;
+    private final List<CandidatePods> watches;
     private final BooleanSupplier leads;
     private final Duration warnAfter;
     private final Patches patches;
@@ -71,21 +71,21 @@ public final class LeaderLabels implements AutoCloseable {
 
     /** The questions to one pod. */
     private final class Asked {
-        private Candidate pod;
+        private CandidatePod pod;
         private Answer answer = Answer.NONE;
         private @Nullable CompletableFuture<Answer> open;
         private long dueNanos;
         private long warnNanos;
         private long handOverNanos;
 
-        Asked(Candidate pod, long nowNanos) {
+        Asked(CandidatePod pod, long nowNanos) {
             this.pod = pod;
             this.dueNanos = nowNanos;
             this.warnNanos = nowNanos + warnAfter.toNanos();
             this.handOverNanos = nowNanos + HAND_OVER_AFTER.toNanos();
         }
 
-        void update(Candidate current) {
+        void update(CandidatePod current) {
             pod = current;
             if (open != null && open.isDone()) {
                 answer = open.join();
@@ -102,7 +102,7 @@ public final class LeaderLabels implements AutoCloseable {
         }
 
         void handOverIfLasting(boolean shouldHandOver, long nowNanos) {
-            Candidate leader = pod;
+            CandidatePod leader = pod;
             if (!shouldHandOver) {
                 handOverNanos = nowNanos + HAND_OVER_AFTER.toNanos();
             } else if (nowNanos - handOverNanos >= 0
@@ -123,7 +123,7 @@ public final class LeaderLabels implements AutoCloseable {
 
     private LeaderLabels(KubernetesClient client, Set<String> watched, String instance, BooleanSupplier leads,
             Duration warnAfter) {
-        this.watches = Candidates.watch(client, watched);
+        this.watches = CandidatePods.watch(client, watched);
         this.leads = leads;
         this.warnAfter = warnAfter;
         this.patches = new Patches(client);
@@ -164,8 +164,8 @@ public final class LeaderLabels implements AutoCloseable {
     private void tick(long nowNanos) {
         Map<String, Asked> current = new HashMap<>();
         Map<Group, List<Asked>> groups = new HashMap<>();
-        for (Candidates watch : watches) {
-            for (Candidate pod : watch.all()) {
+        for (CandidatePods watch : watches) {
+            for (CandidatePod pod : watch.all()) {
                 Asked known = asked.get(pod.uid());
                 Asked each = known == null ? new Asked(pod, nowNanos) : known;
                 each.update(pod);
@@ -197,7 +197,7 @@ public final class LeaderLabels implements AutoCloseable {
 
     /** Starts the changes of a group, and returns its pods that are due for a question. */
     private List<Asked> decide(Group group, List<Asked> pods, long nowNanos) {
-        Map<Candidate, Answer> answers = new HashMap<>();
+        Map<CandidatePod, Answer> answers = new HashMap<>();
         pods.forEach(each -> answers.put(each.pod, each.answer));
         LeaderRule rule = new LeaderRule(answers);
         List<Change> changes = rule.changes();
@@ -233,7 +233,7 @@ public final class LeaderLabels implements AutoCloseable {
     }
 
     /** Returns whether the patch was made. */
-    private boolean patch(Candidate pod, Runnable request) {
+    private boolean patch(CandidatePod pod, Runnable request) {
         if (closed || !leads.getAsBoolean()) {
             return false;
         }
@@ -244,7 +244,7 @@ public final class LeaderLabels implements AutoCloseable {
             if (!ExpectedFailures.isConflict(e)) {
                 warn(pod, new Problem("LabelFailed", """
                         the operator cannot change the label %s or an annotation: %s"""
-                        .formatted(Candidacy.LEADER, ExpectedFailures.message(e))));
+                        .formatted(LeaderInjection.LEADER, ExpectedFailures.message(e))));
                 pause(AFTER_A_FAILURE);
             }
             return false;
@@ -252,36 +252,36 @@ public final class LeaderLabels implements AutoCloseable {
     }
 
     private void change(Change change) {
-        Candidate pod = change.pod();
+        CandidatePod pod = change.pod();
         ObjectNode metadata = JsonNodeFactory.instance.objectNode();
-        metadata.putObject("labels").put(Candidacy.LEADER, change.leads() ? "true" : null);
-        if (pod.cost().equals(change.leads() ? "" : Candidate.COST_OF_LEADER)) {
-            metadata.putObject("annotations").put(Candidate.COST,
-                    change.leads() ? Candidate.COST_OF_LEADER : null);
+        metadata.putObject("labels").put(LeaderInjection.LEADER, change.leads() ? "true" : null);
+        if (pod.cost().equals(change.leads() ? "" : CandidatePod.COST_OF_LEADER)) {
+            metadata.putObject("annotations").put(CandidatePod.COST,
+                    change.leads() ? CandidatePod.COST_OF_LEADER : null);
         }
         patches.metadata(pod.reference(), metadata);
         if (pod.labelled() != change.leads()) {
             note(pod, change.leads() ? "Leading" : "Standby", (change.leads()
                     ? "the pod leads the election %s, and got the label %s"
                     : "the pod does not lead the election %s, and lost the label %s")
-                    .formatted(pod.group().election(), Candidacy.LEADER));
+                    .formatted(pod.group().election(), LeaderInjection.LEADER));
         }
     }
 
-    private void askToHandOver(Candidate pod) {
+    private void askToHandOver(CandidatePod pod) {
         ObjectNode metadata = JsonNodeFactory.instance.objectNode();
-        metadata.putObject("annotations").put(Candidacy.HANDOVER, pod.version());
+        metadata.putObject("annotations").put(LeaderInjection.HANDOVER, pod.version());
         patches.metadata(pod.reference(), metadata);
         note(pod, "HandingOver", "the pod leads the election %s, but is not ready, so a standby takes over"
                 .formatted(pod.group().election()));
     }
 
-    private void note(Candidate pod, String reason, String note) {
+    private void note(CandidatePod pod, String reason, String note) {
         LOG.info("{}/{}: {}", pod.group().namespace(), pod.name(), note);
         report(() -> events.normal(pod.reference(), reason, ACTION, note));
     }
 
-    private void warn(Candidate pod, Problem problem) {
+    private void warn(CandidatePod pod, Problem problem) {
         report(() -> events.warning(pod.reference(), problem.reason(), ACTION, problem.note()));
     }
 
@@ -312,7 +312,7 @@ public final class LeaderLabels implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        watches.forEach(Candidates::close);
+        watches.forEach(CandidatePods::close);
         reports.getQueue().clear();
         reports.shutdown();
     }

@@ -1,6 +1,6 @@
 package dev.synod.operator.leader;
 
-import dev.synod.operator.leader.Candidate.Feature;
+import dev.synod.operator.leader.CandidatePod.Feature;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -27,26 +27,26 @@ final class LeaderRule {
             campaigns itself, for example with synodctl election run, remove synod.dev/leader-port. \
             Otherwise stop that leader, or choose another election""";
 
-    private final Map<Candidate, Answer> answers;
-    private final Optional<Candidate> leader;
+    private final Map<CandidatePod, Answer> answers;
+    private final Optional<CandidatePod> leader;
 
     /** A lasting problem of a pod, as an event. */
     record Problem(String reason, String note) {}
 
     /** A pod gets the label and the deletion cost of the leader, or loses them. */
-    record Change(Candidate pod, boolean leads) {}
+    record Change(CandidatePod pod, boolean leads) {}
 
-    LeaderRule(Map<Candidate, Answer> answers) {
+    LeaderRule(Map<CandidatePod, Answer> answers) {
         this.answers = answers;
         // If two say yes, one answer is outdated. The label stays until the next answers show which one.
         this.leader = answers.keySet().stream().filter(pod -> answers.get(pod) == Answer.LEADING)
-                .max(Comparator.comparing(Candidate::labelled).thenComparing(Candidate::name));
+                .max(Comparator.comparing(CandidatePod::labelled).thenComparing(CandidatePod::name));
     }
 
     /** Whether to ask a pod again. Standbys are not asked while a ready pod leads. */
-    boolean asks(Candidate pod) {
+    boolean asks(CandidatePod pod) {
         return !pod.address().isEmpty()
-                && (leader.filter(Candidate::ready).isEmpty() || answers.get(pod) == Answer.LEADING);
+                && (leader.filter(CandidatePod::ready).isEmpty() || answers.get(pod) == Answer.LEADING);
     }
 
     /** The changes, in the order in which they must be made. */
@@ -57,23 +57,23 @@ final class LeaderRule {
     }
 
     private boolean isNeeded(Change change) {
-        Candidate pod = change.pod;
+        CandidatePod pod = change.pod;
         if (change.leads) {
             return !pod.labelled() || pod.cost().isEmpty();
         }
-        return (pod.labelled() || pod.cost().equals(Candidate.COST_OF_LEADER))
+        return (pod.labelled() || pod.cost().equals(CandidatePod.COST_OF_LEADER))
                 && (leader.isPresent() || answerOf(pod).isNo() && !pod.has(Feature.ROUTE));
     }
 
     /** Whether to ask a pod to hand over. A pod that stops does so by itself. */
-    boolean shouldHandOver(Candidate pod) {
+    boolean shouldHandOver(CandidatePod pod) {
         return isLeader(pod) && !pod.ready() && !pod.terminating() && pod.has(Feature.HANDOVER)
                 && answers.keySet().stream()
                         .anyMatch(it -> it.ready() && !it.terminating() && answerOf(it) == Answer.STANDBY);
     }
 
     /** Why the Service does not work, as far as this pod shows it. */
-    Optional<Problem> problem(Candidate pod) {
+    Optional<Problem> problem(CandidatePod pod) {
         if (pod.terminating()) {
             return Optional.empty();
         }
@@ -109,11 +109,11 @@ final class LeaderRule {
                         .formatted(pod.group().election(), cause)));
     }
 
-    private boolean isLeader(Candidate pod) {
+    private boolean isLeader(CandidatePod pod) {
         return leader.filter(pod::equals).isPresent();
     }
 
-    private Answer answerOf(Candidate pod) {
+    private Answer answerOf(CandidatePod pod) {
         return answers.getOrDefault(pod, Answer.NONE);
     }
 }

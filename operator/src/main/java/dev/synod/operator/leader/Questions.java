@@ -35,7 +35,7 @@ final class Questions implements AutoCloseable {
     }
 
     /** Does not block. The result never fails. */
-    CompletableFuture<Answer> ask(Candidate pod) {
+    CompletableFuture<Answer> ask(CandidatePod pod) {
         CompletableFuture<HttpResponse<byte[]>> sent;
         try {
             URI uri = new URI("http", null, pod.address(), pod.port(), "/v1/leading", null, null);
@@ -53,7 +53,7 @@ final class Questions implements AutoCloseable {
                 });
     }
 
-    private static Answer read(Candidate pod, HttpResponse<byte[]> response) {
+    private static Answer read(CandidatePod pod, HttpResponse<byte[]> response) {
         boolean yes = response.statusCode() == HttpURLConnection.HTTP_OK;
         if (!yes && response.statusCode() != HttpURLConnection.HTTP_CONFLICT) {
             return silent(pod, "status " + response.statusCode());
@@ -77,7 +77,7 @@ final class Questions implements AutoCloseable {
         };
     }
 
-    private static Answer silent(Candidate pod, Object cause) {
+    private static Answer silent(CandidatePod pod, Object cause) {
         LOG.debug("{}/{}: the agent does not say whether it leads: {}", pod.group().namespace(), pod.name(),
                 cause.toString());
         return Answer.SILENT;

@@ -97,10 +97,10 @@ public final class ObjectReader {
     private static Observed.Pod pod(Pod pod, List<Container> containers) {
         Map<String, String> annotations = pod.getMetadata().getAnnotations();
         PodStatus status = pod.getStatus() == null ? new PodStatus() : pod.getStatus();
-        Observed.Sidecar sidecar = Stream.concat(status.getInitContainerStatuses().stream(),
+        Observed.SidecarState sidecar = Stream.concat(status.getInitContainerStatuses().stream(),
                 status.getContainerStatuses().stream())
                 .filter(container -> container.getName().equals(SIDECAR)).findAny()
-                .map(ObjectReader::sidecar).orElse(Observed.Sidecar.NOT_YET);
+                .map(ObjectReader::sidecar).orElse(Observed.SidecarState.NOT_YET);
         List<String> application = containers.stream().map(Container::getName).toList();
         Map<String, String> replaced = ReplacedContainers.of(pod);
         List<String> runningNames = status.getContainerStatuses().stream()
@@ -113,19 +113,19 @@ public final class ObjectReader {
                 pod.getMetadata().getDeletionTimestamp() != null);
     }
 
-    private static Observed.Sidecar sidecar(ContainerStatus container) {
+    private static Observed.SidecarState sidecar(ContainerStatus container) {
         ContainerState now = container.getState() == null ? new ContainerState() : container.getState();
         ContainerState last = container.getLastState();
         if (now.getRunning() != null) {
-            return Observed.Sidecar.RUNNING;
+            return Observed.SidecarState.RUNNING;
         }
         boolean ran = now.getTerminated() != null || last != null && last.getTerminated() != null
                 || container.getRestartCount() != null && container.getRestartCount() > 0;
         if (!ran) {
-            return Observed.Sidecar.NOT_YET;
+            return Observed.SidecarState.NOT_YET;
         }
         String waits = now.getWaiting() == null ? null : now.getWaiting().getReason();
-        return waits == null || STARTING.contains(waits) ? Observed.Sidecar.ENDED : Observed.Sidecar.FAILING;
+        return waits == null || STARTING.contains(waits) ? Observed.SidecarState.ENDED : Observed.SidecarState.FAILING;
     }
 
     private static boolean isOneOf(Map<String, String> replaced, ContainerStatus container) {

@@ -114,7 +114,7 @@ public record Observed(
     public record Replicas(int count, long claimBytes) {}
 
     /** The state of the sidecar's process in a pod, as Kubernetes reports it. */
-    public enum Sidecar {
+    public enum SidecarState {
         /** It has not run in this pod yet: its image is missing, or the pod has no node. */
         NOT_YET,
         /** It runs. */
@@ -136,11 +136,11 @@ public record Observed(
      * @param terminating whether it is being deleted
      */
     public record Pod(
-            String uid, String hash, String appImages, Sidecar sidecar, boolean appRunning,
+            String uid, String hash, String appImages, SidecarState sidecar, boolean appRunning,
             boolean terminating) {
         /** Whether its sidecar's container runs. */
         public boolean running() {
-            return sidecar == Sidecar.RUNNING;
+            return sidecar == SidecarState.RUNNING;
         }
     }
 

@@ -29,7 +29,7 @@ import dev.synod.operator.plan.Observed;
 import dev.synod.operator.plan.Planner;
 import dev.synod.operator.plan.Reason;
 import dev.synod.operator.plan.Slot;
-import dev.synod.operator.reconcile.Keeping.Kept;
+import dev.synod.operator.reconcile.DependentResources.Kept;
 import dev.synod.operator.reconcile.Reading.Goal;
 import dev.synod.operator.status.HibernationReport;
 import dev.synod.operator.status.PassResult;
@@ -132,7 +132,7 @@ final class Pass {
     Result run() {
         long begun = tools.nanos().getAsLong();
         Reading read = Reading.of(cluster, tools.reader(), tools.settings());
-        Kept kept = Keeping.keep(tools, cluster, read);
+        Kept kept = DependentResources.keep(tools, cluster, read);
         Observation seen = observe(read, kept);
         PassResult decided = decide(read, kept, seen);
         PassResult outcome = act(decided, read, kept, seen, begun);

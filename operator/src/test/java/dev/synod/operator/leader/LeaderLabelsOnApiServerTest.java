@@ -165,7 +165,7 @@ final class LeaderLabelsOnApiServerTest {
         b.says = Says.YES;
         awaitLabelled(billing, "b");
         assertThat(client.pods().inNamespace(billing).list().getItems())
-                .filteredOn(pod -> pod.getMetadata().getAnnotations().containsKey(Candidate.COST))
+                .filteredOn(pod -> pod.getMetadata().getAnnotations().containsKey(CandidatePod.COST))
                 .map(pod -> pod.getMetadata().getName()).containsExactly("b");
         b.says = Says.NO;
         awaitLabelled(billing);

@@ -13,17 +13,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The decisions about a group. Its pods are a, b and c, and marks follow their answers. */
 final class LeaderRuleTest {
-    private static final Candidate.Group GROUP = new Candidate.Group("billing", "shared", "", "web");
+    private static final CandidatePod.Group GROUP = new CandidatePod.Group("billing", "shared", "", "web");
 
     /** A star marks the label, > a route, and ? a pod that is not ready. */
-    private static Map<Candidate, Answer> group(String text) {
-        Map<Candidate, Answer> answers = new LinkedHashMap<>();
+    private static Map<CandidatePod, Answer> group(String text) {
+        Map<CandidatePod, Answer> answers = new LinkedHashMap<>();
         for (String word : text.split(" ", -1)) {
             String name = Character.toString('a' + answers.size());
             boolean labelled = word.contains("*");
-            answers.put(new Candidate(GROUP, name, name, "1", "pod", 7_403, labelled,
-                    labelled ? Candidate.COST_OF_LEADER : "", !word.contains("?"), false,
-                    word.contains(">") ? EnumSet.allOf(Candidate.Feature.class) : Set.of()),
+            answers.put(new CandidatePod(GROUP, name, name, "1", "pod", 7_403, labelled,
+                    labelled ? CandidatePod.COST_OF_LEADER : "", !word.contains("?"), false,
+                    word.contains(">") ? EnumSet.allOf(CandidatePod.Feature.class) : Set.of()),
                     Answer.valueOf(word.replaceAll("\\W", "")));
         }
         return answers;
@@ -48,11 +48,11 @@ final class LeaderRuleTest {
             LEADING*? STANDBY,          '',    a b
             """)
     void labelsFollowTheAnswersAndSilenceAloneChangesNothing(String text, String changes, String asked) {
-        Map<Candidate, Answer> group = group(text);
+        Map<CandidatePod, Answer> group = group(text);
         LeaderRule rule = new LeaderRule(group);
         assertThat(rule.changes().stream().map(it -> (it.leads() ? "+" : "-") + it.pod().name())
                 .collect(Collectors.joining(" "))).isEqualTo(changes);
-        assertThat(group.keySet().stream().filter(rule::asks).map(Candidate::name)
+        assertThat(group.keySet().stream().filter(rule::asks).map(CandidatePod::name)
                 .collect(Collectors.joining(" "))).isEqualTo(asked);
     }
 
@@ -66,7 +66,7 @@ final class LeaderRuleTest {
             UNAVAILABLE,      cannot campaign
             """)
     void withoutALeaderEachPodHasItsOwnExplanation(String text, String note) {
-        Map<Candidate, Answer> group = group(text);
+        Map<CandidatePod, Answer> group = group(text);
         assertThat(new LeaderRule(group).problem(group.keySet().iterator().next()))
                 .hasValueSatisfying(problem -> assertThat(problem.note()).contains(note));
     }
@@ -80,14 +80,14 @@ final class LeaderRuleTest {
             LEADING*? STANDBY,     false
             """)
     void aLeaderThatIsNotReadyHandsOverToAReadyStandby(String text, boolean handsOver) {
-        Map<Candidate, Answer> group = group(text);
+        Map<CandidatePod, Answer> group = group(text);
         assertThat(new LeaderRule(group).shouldHandOver(group.keySet().iterator().next()))
                 .isEqualTo(handsOver);
     }
 
     @Test
     void whileAReadyPodLeadsNoPodHasAProblem() {
-        Map<Candidate, Answer> group = group("SILENT LEADING* UNHEALTHY");
+        Map<CandidatePod, Answer> group = group("SILENT LEADING* UNHEALTHY");
         assertThat(group.keySet())
                 .allSatisfy(pod -> assertThat(new LeaderRule(group).problem(pod)).isEmpty());
     }

@@ -10,7 +10,7 @@ import dev.synod.operator.model.Names;
 import dev.synod.operator.model.OperatorSettings;
 import dev.synod.operator.plan.Desired;
 import dev.synod.operator.plan.Observed;
-import dev.synod.operator.plan.Observed.Sidecar;
+import dev.synod.operator.plan.Observed.SidecarState;
 import dev.synod.operator.plan.PodSet;
 import dev.synod.operator.plan.Slot;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
@@ -67,7 +67,7 @@ final class ObjectReaderTest {
     @Test
     void aSidecarRunsWhateverItsApplicationDoes() {
         assertThat(pod(POD))
-                .isEqualTo(new Observed.Pod("u1", "abc", "app=app:2", Sidecar.RUNNING, false, false));
+                .isEqualTo(new Observed.Pod("u1", "abc", "app=app:2", SidecarState.RUNNING, false, false));
         assertThat(pod(POD.replace("waiting: {reason: ImagePullBackOff}", "running:"
                 + " {}")).appRunning()).isTrue();
     }
@@ -81,7 +81,7 @@ final class ObjectReaderTest {
                 spec: {template: {spec: {containers: [{name: app, image: "app:3"}]}}}
                 """, StatefulSet.class);
         assertThat(READER.pods(List.of(injected), of -> set).get(Slot.voter(1)))
-                .isEqualTo(new Observed.Pod("u1", "abc", "app=app:2", Sidecar.RUNNING, true, false));
+                .isEqualTo(new Observed.Pod("u1", "abc", "app=app:2", SidecarState.RUNNING, true, false));
     }
 
     @Test
@@ -104,7 +104,7 @@ final class ObjectReaderTest {
                 metadata: {name: orders-observers-11, uid: u2}
                 spec: {containers: [{name: synod, image: s}]}
                 """);
-        assertThat(fresh).isEqualTo(new Observed.Pod("u2", "", "", Sidecar.NOT_YET, true, false));
+        assertThat(fresh).isEqualTo(new Observed.Pod("u2", "", "", SidecarState.NOT_YET, true, false));
     }
 
     @ParameterizedTest
@@ -116,7 +116,7 @@ final class ObjectReaderTest {
         "FAILING | state: {waiting: {reason: CrashLoopBackOff}}, lastState: {terminated: {exitCode: 1}}",
         "FAILING | state: {waiting: {reason: ErrImagePull}}, restartCount: 1",
         "RUNNING | state: {running: {}}, restartCount: 7, lastState: {terminated: {exitCode: 1}}"})
-    void aSidecarThatHasRunInItsPodIsDistinguishedFromOneThatHasNot(Sidecar expected, String status) {
+    void aSidecarThatHasRunInItsPodIsDistinguishedFromOneThatHasNot(SidecarState expected, String status) {
         assertThat(pod("""
                 metadata: {name: orders-1, uid: u1}
                 spec: {containers: [{name: app, image: a}]}

@@ -13,7 +13,7 @@ import dev.synod.operator.plan.Observed.Claim;
 import dev.synod.operator.plan.Observed.JobState;
 import dev.synod.operator.plan.Observed.RecoveryJob;
 import dev.synod.operator.plan.Observed.Replicas;
-import dev.synod.operator.plan.Observed.Sidecar;
+import dev.synod.operator.plan.Observed.SidecarState;
 import dev.synod.operator.plan.ObservedMember.Phase;
 import java.util.List;
 import java.util.Objects;
@@ -186,7 +186,7 @@ final class PlannerTest {
         assertThat(scene.decision().message()).contains("the claim of voter 2 is being deleted");
         scene.voters = new Replicas(0, Scene.SIZE);
         assertThat(scene.action()).isEqualTo(new Action.ForgetRecovery());
-        assertBlocked(scene.pod(Slot.voter(2), "h", Sidecar.RUNNING, true), Reason.RecoveryFailed,
+        assertBlocked(scene.pod(Slot.voter(2), "h", SidecarState.RUNNING, true), Reason.RecoveryFailed,
                 "to Retain now");
     }
 
@@ -291,9 +291,9 @@ final class PlannerTest {
 
     @Test
     void aStuckPodKeepsItsVolumeWhoseClaimIsBeingDeletedUntilThereIsAQuorum() {
-        Scene scene = Scene.of(3, 0).wantsHash("new").pod(Slot.voter(2), "old", Sidecar.FAILING, false);
+        Scene scene = Scene.of(3, 0).wantsHash("new").pod(Slot.voter(2), "old", SidecarState.FAILING, false);
         assertThat(scene.losesClaim(Slot.voter(2)).action()).isEqualTo(delete(Slot.voter(2)));
-        scene.withoutQuorum().pod(Slot.voter(1), "old", Sidecar.FAILING, false);
+        scene.withoutQuorum().pod(Slot.voter(1), "old", SidecarState.FAILING, false);
         assertThat(scene.action()).isEqualTo(delete(Slot.voter(1)));
         assertBlocked(scene.losesClaim(Slot.voter(1)), Reason.VolumeLost, "voter 1, voter 2");
         scene.latch = new Latch(Scene.CLUSTER, List.of(V0, V1, V2), false);

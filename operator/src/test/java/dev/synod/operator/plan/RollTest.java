@@ -4,7 +4,7 @@ import static dev.synod.operator.plan.Scene.assertWaits;
 import static dev.synod.operator.plan.Scene.delete;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.synod.operator.plan.Observed.Sidecar;
+import dev.synod.operator.plan.Observed.SidecarState;
 import dev.synod.operator.plan.ObservedMember.Phase;
 import java.util.Objects;
 import java.util.UUID;
@@ -109,13 +109,13 @@ final class RollTest {
     void theNextApplicationWaitsUntilTheLastOneRuns() {
         Scene scene = Scene.of(3, 0).wantsImages("b");
         Observed.Pod old = Objects.requireNonNull(scene.pods.get(Slot.voter(0)));
-        scene.pods.put(Slot.voter(0), new Observed.Pod(old.uid(), "h", "b", Sidecar.RUNNING, false, false));
+        scene.pods.put(Slot.voter(0), new Observed.Pod(old.uid(), "h", "b", SidecarState.RUNNING, false, false));
         assertWaits(scene, Reason.ChangingAppImages);
     }
 
     @ParameterizedTest
-    @EnumSource(value = Sidecar.class, names = {"ENDED", "FAILING"})
-    void aPodOfTheOldTemplateIsKeptWhileTheNewTemplateFails(Sidecar sidecar) {
+    @EnumSource(value = SidecarState.class, names = {"ENDED", "FAILING"})
+    void aPodOfTheOldTemplateIsKeptWhileTheNewTemplateFails(SidecarState sidecar) {
         Scene scene = Scene.of(3, 0).wantsHash("bad").withoutQuorum()
                 .pod(Slot.voter(2), "bad", false, false).pod(Slot.voter(1), "h", sidecar, false);
         assertWaits(scene, Reason.QuorumLost);
@@ -125,7 +125,7 @@ final class RollTest {
     void anObserverThatDoesNotStartAlsoStopsTheRoll() {
         Scene withoutQuorum = Scene.of(3, 1).wantsHash("bad").withoutQuorum()
                 .pod(Slot.observer(0), "bad", false, false)
-                .pod(Slot.voter(1), "h", Sidecar.FAILING, false);
+                .pod(Slot.voter(1), "h", SidecarState.FAILING, false);
         assertWaits(withoutQuorum, Reason.QuorumLost);
         Scene silent = Scene.of(5, 1).wantsHash("bad").pod(Slot.observer(0), "bad", false, false)
                 .silent(Slot.voter(1));
@@ -142,10 +142,10 @@ final class RollTest {
     @Test
     void anEndedContainerRestartsAndARepeatedlyFailingPodIsRecreated() {
         Scene ended = Scene.of(3, 0).wantsHash("new").withoutQuorum()
-                .pod(Slot.voter(1), "bad", Sidecar.ENDED, false);
+                .pod(Slot.voter(1), "bad", SidecarState.ENDED, false);
         assertWaits(ended, Reason.QuorumLost);
         Scene failing = Scene.of(3, 0).wantsHash("new").withoutQuorum()
-                .pod(Slot.voter(1), "bad", Sidecar.FAILING, false);
+                .pod(Slot.voter(1), "bad", SidecarState.FAILING, false);
         assertThat(failing.action()).isEqualTo(delete(Slot.voter(1)));
     }
 }

@@ -1,6 +1,6 @@
 package dev.synod.operator.plan;
 
-import dev.synod.operator.plan.Observed.Sidecar;
+import dev.synod.operator.plan.Observed.SidecarState;
 
 /** A pod in a {@link World}. */
 final class RunningPod {
@@ -31,13 +31,13 @@ final class RunningPod {
     }
 
     boolean running() {
-        return sidecar() == Sidecar.RUNNING && !cutOff && image != Image.SILENT;
+        return sidecar() == SidecarState.RUNNING && !cutOff && image != Image.SILENT;
     }
 
-    Sidecar sidecar() {
+    SidecarState sidecar() {
         if (ticksToRun > 0 || pending || image == Image.MISSING) {
-            return Sidecar.NOT_YET;
+            return SidecarState.NOT_YET;
         }
-        return image == Image.CRASHING ? Sidecar.FAILING : Sidecar.RUNNING;
+        return image == Image.CRASHING ? SidecarState.FAILING : SidecarState.RUNNING;
     }
 }

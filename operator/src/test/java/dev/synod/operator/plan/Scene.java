@@ -8,7 +8,7 @@ import dev.synod.operator.plan.Confirmed.StateSize;
 import dev.synod.operator.plan.Observed.Claim;
 import dev.synod.operator.plan.Observed.Pod;
 import dev.synod.operator.plan.Observed.Replicas;
-import dev.synod.operator.plan.Observed.Sidecar;
+import dev.synod.operator.plan.Observed.SidecarState;
 import dev.synod.operator.plan.ObservedMember.Phase;
 import dev.synod.operator.plan.ObservedMember.Slowness;
 import java.time.Duration;
@@ -103,7 +103,7 @@ final class Scene {
 
     /** Adds a pod, its claim and the status of its member, which may be part of the configuration. */
     Scene runs(Slot slot, ObservedMember member) {
-        pods.put(slot, new Pod("pod of " + slot, "h", "a", Sidecar.RUNNING, true, false));
+        pods.put(slot, new Pod("pod of " + slot, "h", "a", SidecarState.RUNNING, true, false));
         claims.put(slot, new Claim("claim of " + slot, SIZE, false, false));
         members.put(slot, member);
         return this;
@@ -144,12 +144,12 @@ final class Scene {
 
     /** Adds a pod. If it does not run, it has not run before. */
     Scene pod(Slot slot, String hash, boolean running, boolean terminating) {
-        return pod(slot, hash, running ? Sidecar.RUNNING : Sidecar.NOT_YET, terminating);
+        return pod(slot, hash, running ? SidecarState.RUNNING : SidecarState.NOT_YET, terminating);
     }
 
-    Scene pod(Slot slot, String hash, Sidecar sidecar, boolean terminating) {
+    Scene pod(Slot slot, String hash, SidecarState sidecar, boolean terminating) {
         Pod old = Objects.requireNonNull(pods.get(slot));
-        boolean running = sidecar == Sidecar.RUNNING;
+        boolean running = sidecar == SidecarState.RUNNING;
         pods.put(slot, new Pod(old.uid(), hash, old.appImages(), sidecar, running, terminating));
         if (!running) {
             members.remove(slot);

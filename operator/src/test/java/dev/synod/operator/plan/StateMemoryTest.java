@@ -35,13 +35,13 @@ final class StateMemoryTest {
     void membersWithoutEnoughMemoryGetMoreEvenWithoutAQuorum() {
         Scene scene = Scene.of(3, 0).wantsState(64 * MIB).withoutQuorum();
         for (int i = 0; i < 3; i++) {
-            scene.pod(Slot.voter(i), "h", Observed.Sidecar.FAILING, false);
+            scene.pod(Slot.voter(i), "h", Observed.SidecarState.FAILING, false);
         }
         assertThat(scene.action()).isEqualTo(provide(64));
         scene.provisioned(64 * MIB).wantsHash("64Mi");
         for (int i = 0; i < 3; i++) {
             assertThat(scene.action()).isEqualTo(Scene.delete(Slot.voter(i)));
-            scene.pod(Slot.voter(i), "64Mi", Observed.Sidecar.RUNNING, false);
+            scene.pod(Slot.voter(i), "64Mi", Observed.SidecarState.RUNNING, false);
         }
     }
 

@@ -20,7 +20,7 @@ import dev.synod.operator.plan.Latch;
 import dev.synod.operator.plan.Observed;
 import dev.synod.operator.plan.Observed.Pod;
 import dev.synod.operator.plan.Observed.Replicas;
-import dev.synod.operator.plan.Observed.Sidecar;
+import dev.synod.operator.plan.Observed.SidecarState;
 import dev.synod.operator.plan.ObservedMember;
 import dev.synod.operator.plan.ObservedMember.Phase;
 import dev.synod.operator.plan.ObservedMember.Slowness;
@@ -53,7 +53,7 @@ final class StatusBuilderTest {
 
     StatusBuilderTest() {
         for (int i = 0; i < 3; i++) {
-            pods.put(Slot.voter(i), new Pod("uid", "h", "", Sidecar.RUNNING, true, false));
+            pods.put(Slot.voter(i), new Pod("uid", "h", "", SidecarState.RUNNING, true, false));
             members.put(Slot.voter(i), member(new UUID(1, i), false));
         }
     }
@@ -202,7 +202,7 @@ final class StatusBuilderTest {
         assertThat(unreachable.leader()).isNull();
         assertThat(unreachable.members()).extracting(CoordinationClusterStatus.Member::role)
                 .containsOnly(Role.Voter);
-        pods.replaceAll((slot, pod) -> new Pod("uid", "h", "", Sidecar.NOT_YET, false, false));
+        pods.replaceAll((slot, pod) -> new Pod("uid", "h", "", SidecarState.NOT_YET, false, false));
         assertCondition(status(WAITS), "Available", Truth.False, "NoMemberRuns");
     }
 

@@ -34,7 +34,7 @@ public sealed interface AgentEffect {
      *
      * @param application the name that the application keeps for as long as the session is here
      */
-    record Tell(long stream, long revision, long application, SessionMessage message)
+    record SendToStream(long stream, long revision, long application, SessionMessage message)
             implements AgentEffect {}
 
     /** Ends a stream with the error of a member. */

@@ -187,7 +187,7 @@ final class Session {
 
     private void tell(SessionMessage message) {
         if (stream != 0) {
-            agent.emit(new AgentEffect.Tell(stream, revision, application, message));
+            agent.emit(new AgentEffect.SendToStream(stream, revision, application, message));
         }
     }
 

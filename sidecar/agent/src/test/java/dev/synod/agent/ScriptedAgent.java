@@ -90,6 +90,6 @@ final class ScriptedAgent {
 
     /** The last message to an application. */
     SessionMessage told() {
-        return last(AgentEffect.Tell.class).message();
+        return last(AgentEffect.SendToStream.class).message();
     }
 }

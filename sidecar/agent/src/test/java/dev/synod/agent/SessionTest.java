@@ -190,7 +190,7 @@ final class SessionTest {
         agent.join(2);
         agent.pass(PATIENCE);
 
-        assertThat(agent.all(AgentEffect.Tell.class)).noneMatch(tell -> tell.stream() == 2);
+        assertThat(agent.all(AgentEffect.SendToStream.class)).noneMatch(tell -> tell.stream() == 2);
         assertThat(agent.all(FailStream.class))
                 .containsExactly(new FailStream(2, Problem.NO_MEMBER, SESSION, TTL));
     }

@@ -5,8 +5,8 @@ import dev.synod.node.agent.AgentSettings;
 import dev.synod.node.core.Halt;
 import dev.synod.node.core.HostPort;
 import dev.synod.node.core.StartException;
-import dev.synod.node.front.Offers;
-import dev.synod.node.front.Sidecar;
+import dev.synod.node.front.ServiceRegistry;
+import dev.synod.node.front.FrontEndContext;
 import dev.synod.node.job.PodJobs;
 import dev.synod.node.leader.Campaign;
 import dev.synod.node.leader.LeaderSettings;
@@ -87,8 +87,8 @@ public final class AgentNode implements Running {
         Agent agent = new Agent(settings.api(),
                 new AgentSettings(settings.members().stream().map(HostPort::unresolved).toList()),
                 security::client, runtime.loop());
-        Offers offers = new Offers();
-        Sidecar sidecar = new Sidecar(settings, agent, runtime.loops(), metrics, offers);
+        ServiceRegistry served = new ServiceRegistry();
+        FrontEndContext sidecar = new FrontEndContext(settings, agent, runtime.loops(), metrics, served);
         FrontEndRegistry.ALL.forEach(front -> front.atAgent(sidecar, agent.upstream()));
         agent.bindTo(metrics.registry());
         metrics.ofCertificate(security::chain);
@@ -97,7 +97,7 @@ public final class AgentNode implements Running {
         var probes = new Probes(runtime.probes().next(), runtime.loop(),
                 () -> ports.areOpen() && agent.wasAnswered(),
                 () -> ports.areOpen() && agent.connected() && !draining.get(), metrics,
-                new LeadingRoute(settings, campaign, offers.probeRoutes()));
+                new LeadingRoute(settings, campaign, served.probeRoutes()));
         PodJobs jobs = settings.text(Setting.JOBS).isEmpty() ? null : runtime.own(ports.jobs(agent));
         if (campaign != null || jobs != null) {
             probes.resignBy(() -> {
@@ -111,7 +111,7 @@ public final class AgentNode implements Running {
                 ? "its ports are not open, or it is stopping"
                 : agent.whyNotConnected());
         ports.probes(new ProbeServer(probes), runtime.probes());
-        ports.applications(agent, offers);
+        ports.applications(agent, served);
         security.ensureSound();
         ports.opened();
         runtime.bulk().every(REFRESH, security::refresh);

@@ -7,8 +7,8 @@ import dev.synod.node.core.Halt;
 import dev.synod.node.core.Resolver;
 import dev.synod.node.core.StartException;
 import dev.synod.node.core.Version;
-import dev.synod.node.front.Offers;
-import dev.synod.node.front.Sidecar;
+import dev.synod.node.front.ServiceRegistry;
+import dev.synod.node.front.FrontEndContext;
 import dev.synod.node.front.grpc.NativeApi;
 import dev.synod.node.loop.LoopMeters;
 import dev.synod.node.loop.MemberHost;
@@ -128,8 +128,8 @@ public final class Node implements Running {
             host.start();
             NativeApi api = new NativeApi(host.coordinator(), forApplications, ready, links::connected,
                     links::slowness, loop);
-            Offers offers = new Offers();
-            Sidecar sidecar = new Sidecar(settings, api, runtime.loops(), metrics, offers);
+            ServiceRegistry served = new ServiceRegistry();
+            FrontEndContext sidecar = new FrontEndContext(settings, api, runtime.loops(), metrics, served);
             FrontEndRegistry.ALL.forEach(front -> front.atMember(sidecar, host));
             loop.execute(() -> {
                 host.loop().onReadiness(api::readinessChanged);
@@ -141,12 +141,12 @@ public final class Node implements Running {
                     settings.memberName(), Version.current(), System.nanoTime());
             ports.probes(new ProbeServer(new Probes(runtime.probes().next(), loop,
                     () -> ports.areOpen() && host.loop().phase() != Phase.STARTING,
-                    () -> ports.areOpen() && ready.getAsBoolean(), metrics, offers.probeRoutes())),
+                    () -> ports.areOpen() && ready.getAsBoolean(), metrics, served.probeRoutes())),
                     runtime.probes());
             ports.admin(new AdminService(host, links::connected, runtime.bulk(), loop, identity, security),
-                    offers, security);
-            ports.peers(links, api, offers, security);
-            ports.applications(api, offers);
+                    served, security);
+            ports.peers(links, api, served, security);
+            ports.applications(api, served);
             ports.opened();
             runtime.bulk().execute(security::refresh);
             runtime.bulk().every(REFRESH, security::refresh);

@@ -8,7 +8,7 @@ import dev.synod.node.core.ExitCode;
 import dev.synod.node.core.HostPort;
 import dev.synod.node.core.SharedLimit;
 import dev.synod.node.core.StartException;
-import dev.synod.node.front.Offers;
+import dev.synod.node.front.ServiceRegistry;
 import dev.synod.node.job.PodJobs;
 import dev.synod.node.leader.Campaign;
 import dev.synod.node.leader.GatePorts;
@@ -175,12 +175,12 @@ public final class Ports implements AutoCloseable {
         listen(Setting.LISTEN_PROBES, server.listen(address(Setting.LISTEN_PROBES), own));
     }
 
-    void admin(AdminService service, Offers offers, PeerSecurity security) throws StartException {
+    void admin(AdminService service, ServiceRegistry served, PeerSecurity security) throws StartException {
         ServerInterceptor lookers =
                 security.allow(EnumSet.of(PeerRole.OPERATOR, PeerRole.MEMBER), AdminService::noRole);
         ServerInterceptor actors = security.allow(EnumSet.of(PeerRole.OPERATOR), AdminService::noRole);
         serve(Setting.LISTEN_ADMIN, administrators, security.server(), server -> {
-            keepAlive(server).addService(ReadableRequests.of(service.with(offers.forAdministrators)));
+            keepAlive(server).addService(ReadableRequests.of(service.with(served.forAdministrators)));
             if (lookers != null && actors != null) {
                 server.intercept(new AdminRoles(lookers, actors));
             }
@@ -192,7 +192,7 @@ public final class Ports implements AutoCloseable {
      * Opens the port for members, and for agents, which forward the calls of their applications. Both prove
      * their role.
      */
-    void peers(PeerLinks links, ServedApi api, Offers offers, PeerSecurity security)
+    void peers(PeerLinks links, ServedApi api, ServiceRegistry served, PeerSecurity security)
             throws StartException {
         links.connections(peers::from);
         ServerInterceptor members = security.allowPeers(EnumSet.of(PeerRole.MEMBER));
@@ -200,7 +200,7 @@ public final class Ports implements AutoCloseable {
         serve(Setting.LISTEN_PEERS, peers, security.server(), server -> {
             keepAlive(oneByOne(inTurns(server))).maxInboundMessageSize(PEER_MESSAGE_BYTES_MAX)
                     .addService(checked(ReadableRequests.of(links.service().bindService()), members));
-            offers.forAgents
+            served.forAgents
                     .forEach(service -> server.addService(checked(ReadableRequests.of(service), agents)));
             api.serveAgentsBy(server, service -> checked(service, agents));
         });
@@ -246,20 +246,20 @@ public final class Ports implements AutoCloseable {
     }
 
     /** Opens the ports of the front ends. */
-    void applications(ServedApi api, Offers offers) throws StartException {
-        for (Offers.Port port : offers.ports) {
+    void applications(ServedApi api, ServiceRegistry served) throws StartException {
+        for (ServiceRegistry.Port port : served.ports) {
             switch (port) {
-                case Offers.GrpcPort(Setting file) when file.kind() instanceof Kind.File ->
+                case ServiceRegistry.GrpcPort(Setting file) when file.kind() instanceof Kind.File ->
                         serve(Path.of(settings.text(file)), api);
-                case Offers.GrpcPort(Setting address) -> serve(address, applications, null,
+                case ServiceRegistry.GrpcPort(Setting address) -> serve(address, applications, null,
                         server -> api.serveBy(fairly(server), Trust.TOKEN));
-                case Offers.TcpPort tcp -> listen(tcp);
+                case ServiceRegistry.TcpPort tcp -> listen(tcp);
             }
         }
     }
 
     /** Opens a port of a front end. For localhost, it has the same number on 127.0.0.1 and ::1. */
-    void listen(Offers.TcpPort port) throws StartException {
+    void listen(ServiceRegistry.TcpPort port) throws StartException {
         Setting setting = port.address();
         InetSocketAddress address = address(setting);
         if (!settings.address(setting).host().equalsIgnoreCase("localhost") || !hasIpv6Loopback()) {

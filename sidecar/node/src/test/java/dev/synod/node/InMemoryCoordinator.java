@@ -53,7 +53,7 @@ public final class InMemoryCoordinator implements Coordinator {
     private final ScheduledExecutorService loop;
     private final Map<Long, Attached> attached = new HashMap<>();
     private final Map<Claimant, Waiting> waiting = new HashMap<>();
-    private final Map<Claimant, Candidacy> candidates = new HashMap<>();
+    private final Map<Claimant, OpenCampaign> candidates = new HashMap<>();
     private final List<Watching> watches = new ArrayList<>();
     private final ArrayDeque<Answer.Failed> failures = new ArrayDeque<>();
     private final ArrayDeque<Runnable> held = new ArrayDeque<>();
@@ -79,7 +79,7 @@ public final class InMemoryCoordinator implements Coordinator {
 
     private record Waiting(String name, CompletableFuture<Answer> answer) {}
 
-    private record Candidacy(String name, Consumer<ClaimNotice> notices) {}
+    private record OpenCampaign(String name, Consumer<ClaimNotice> notices) {}
 
     private record Watching(WatchTarget target, BiConsumer<StateMachine, WatchNotice> notices) {}
 
@@ -298,7 +298,7 @@ public final class InMemoryCoordinator implements Coordinator {
                 return () -> {};
             }
         }
-        candidates.put(claimant, new Candidacy(command.name(), notices));
+        candidates.put(claimant, new OpenCampaign(command.name(), notices));
         return () -> candidates.remove(claimant);
     }
 
@@ -509,7 +509,7 @@ public final class InMemoryCoordinator implements Coordinator {
     }
 
     private void tell(String name, Claimant claimant, ClaimNotice notice) {
-        Candidacy stands = candidates.get(claimant);
+        OpenCampaign stands = candidates.get(claimant);
         boolean first = notice instanceof ClaimNotice.Granted || notice instanceof ClaimNotice.Queued;
         if (stands == null || !stands.name.equals(name)) {
             return;

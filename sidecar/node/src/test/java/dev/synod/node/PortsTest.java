@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.synod.node.core.StartException;
-import dev.synod.node.front.Offers;
+import dev.synod.node.front.ServiceRegistry;
 import dev.synod.node.settings.Setting;
 import dev.synod.node.settings.Settings;
 import dev.synod.node.socket.Sockets;
@@ -48,7 +48,7 @@ final class PortsTest {
         conflictsLeft = conflicts;
         var ports = new Ports(Settings.defaults().with(Setting.LISTEN_HTTP, "localhost:" + port),
                 runtime.loops());
-        ports.listen(new Offers.TcpPort(Setting.LISTEN_HTTP, address -> {
+        ports.listen(new ServiceRegistry.TcpPort(Setting.LISTEN_HTTP, address -> {
             if (address.getAddress().equals(NetUtil.LOCALHOST4) && conflictsLeft-- > 0) {
                 bind(address);
             }

@@ -83,7 +83,7 @@ final class Acceptor {
     }
 
     private boolean isOwner(UUID from, Ballot ballot) {
-        if (!ballot.epochIs(core.epoch()) || ballot.round() >= Plausible.NATURAL_MAX) {
+        if (!ballot.epochIs(core.epoch()) || ballot.round() >= MessageValidation.NATURAL_MAX) {
             return false;
         }
         for (MemberRef voter : core.electorate()) {
@@ -167,12 +167,12 @@ final class Acceptor {
             return false;
         }
         if (ballot.isBelow(core.promised)) {
-            core.contact.punctuality().heardReplaced(from, core.nowNanos);
+            core.contact.leaderTimeout().heardReplaced(from, core.nowNanos);
             core.send(from, new Message.Nack(ballot, core.promised));
             return false;
         }
         if (core.promised.equals(core.startPromised)) {
-            core.contact.punctuality().joinsLeader();
+            core.contact.leaderTimeout().joinsLeader();
         }
         if (core.promised.isBelow(ballot)) {
             core.send(from, new Message.PrepareRequest(ballot));
@@ -194,7 +194,7 @@ final class Acceptor {
             return;
         }
         core.hearLeader(from);
-        if (sync.stream() < stream || hasNoSpace(sync.ballot()) || !Plausible.sync(core, sync)) {
+        if (sync.stream() < stream || hasNoSpace(sync.ballot()) || !MessageValidation.sync(core, sync)) {
             return;
         }
         if (sync.stream() > stream || staging == null || staging.stream() != sync.stream()) {
@@ -226,7 +226,7 @@ final class Acceptor {
         if (sync == null || !core.space.holds(staged) || sync.from() + staged.size() < sync.through()) {
             return;
         }
-        if (!Plausible.entries(core, staged, sync.ballot())) {
+        if (!MessageValidation.entries(core, staged, sync.ballot())) {
             unstage();
             return;
         }
@@ -367,7 +367,7 @@ final class Acceptor {
             return;
         }
         boolean grows = accept.previous() + accept.entries().size() > core.log.last();
-        if (!Plausible.entries(core, accept.entries(), accept.ballot())
+        if (!MessageValidation.entries(core, accept.entries(), accept.ballot())
                 || (grows && isStop(core.log.last()))) {
             return;
         }

@@ -99,7 +99,7 @@ final class Core {
         this.nowNanos = nowNanos;
         this.out = new Effects();
         this.time = new RunningTime(options);
-        this.contact = new LeaderContact(this, new Punctuality(options, nowNanos));
+        this.contact = new LeaderContact(this, new AdaptiveTimeout(options, nowNanos));
         this.election = new LeaderElection(this);
         this.acceptor = new Acceptor(this);
         this.leadership = new Leadership(this);
@@ -394,7 +394,7 @@ final class Core {
     void seeBallot(UUID from, Ballot ballot) {
         if (ballot.epoch() == epoch()
                 && ballot.round() > roundSeen
-                && ballot.round() < Plausible.NATURAL_MAX
+                && ballot.round() < MessageValidation.NATURAL_MAX
                 && isElector(from)) {
             roundSeen = ballot.round();
         }

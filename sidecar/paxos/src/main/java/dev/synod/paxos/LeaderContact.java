@@ -11,7 +11,7 @@ final class LeaderContact {
     private static final int LOOK_HEARTBEATS = 3;
 
     private final Core core;
-    private final Punctuality punctuality;
+    private final AdaptiveTimeout leaderTimeout;
     private boolean heard;
     private long heardNanos;
     private long lookNanos;
@@ -23,13 +23,13 @@ final class LeaderContact {
     /** When this member last saw a decision or a new ballot, or had nothing to wait for. */
     private long progressNanos;
 
-    LeaderContact(Core core, Punctuality punctuality) {
+    LeaderContact(Core core, AdaptiveTimeout leaderTimeout) {
         this.core = core;
-        this.punctuality = punctuality;
+        this.leaderTimeout = leaderTimeout;
     }
 
     LeaderContact copy(Core copied) {
-        LeaderContact copy = new LeaderContact(copied, punctuality.copy());
+        LeaderContact copy = new LeaderContact(copied, leaderTimeout.copy());
         copy.heard = heard;
         copy.heardNanos = heardNanos;
         copy.lookNanos = lookNanos;
@@ -40,14 +40,14 @@ final class LeaderContact {
         return copy;
     }
 
-    Punctuality punctuality() {
-        return punctuality;
+    AdaptiveTimeout leaderTimeout() {
+        return leaderTimeout;
     }
 
     // ---- whether the leader runs --------------------------------------------------------------------------
 
     void hear(UUID leader) {
-        punctuality.heard(leader, core.nowNanos);
+        leaderTimeout.heard(leader, core.nowNanos);
         heard = true;
         heardNanos = core.nowNanos;
         lookLater();
@@ -69,13 +69,13 @@ final class LeaderContact {
 
     /** The silence after which a leader no longer counts as running. */
     long silenceNanos() {
-        return core.time.isStarved(core.nowNanos) ? core.patienceNanos() : punctuality.silenceNanos();
+        return core.time.isStarved(core.nowNanos) ? core.patienceNanos() : leaderTimeout.silenceNanos();
     }
 
     /** This process ran late. Its clock hides that, but on a busy machine the leader may be late too. */
     void ranLate(long nanos) {
         if (heard) {
-            punctuality.heard(core.nowNanos, core.nowNanos - heardNanos + nanos);
+            leaderTimeout.heard(core.nowNanos, core.nowNanos - heardNanos + nanos);
         }
     }
 

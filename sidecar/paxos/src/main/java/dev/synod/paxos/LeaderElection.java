@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * How a voter becomes leader.
  *
  * <ol>
- *   <li>When the voter has heard no leader for a random time that depends on {@link Punctuality}, or the
+ *   <li>When the voter has heard no leader for a random time that depends on {@link AdaptiveTimeout}, or the
  *   leader closed its connection, it asks the other voters whether they would promise ({@link Role#PROBING}).
  *   No ballot is used for that, so an isolated member does not disturb the others.
  *   <li>When q1 voters have granted the probe, it takes a ballot above every round seen, makes it durable,
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaderElection {
     /** First entry of the requested suffix when no entries are wanted. */
-    private static final long BEYOND_EVERY_LOG = Plausible.NATURAL_MAX;
+    private static final long BEYOND_EVERY_LOG = MessageValidation.NATURAL_MAX;
 
     private final Core core;
     private LogPieces pieces = new LogPieces();
@@ -84,13 +84,13 @@ final class LeaderElection {
         boolean alone = core.configuration.voters().size() == 1 && core.configuration.isVoter(core.self);
         deadlineNanos = alone
                 ? core.nowNanos
-                : core.nowNanos + jitter(Punctuality.spreadNanosMin(core.options));
+                : core.nowNanos + jitter(AdaptiveTimeout.spreadNanosMin(core.options));
     }
 
     /** The leader was heard: the voter probes when it has been silent for longer than is usual here. */
     void follow() {
         gaveWay = false;
-        setTimer(core.contact.silenceNanos() + jitter(core.contact.punctuality().spreadNanos()));
+        setTimer(core.contact.silenceNanos() + jitter(core.contact.leaderTimeout().spreadNanos()));
     }
 
     /** Leaves others time for an election: a random time between one and two election timeouts. */
@@ -106,7 +106,7 @@ final class LeaderElection {
     }
 
     private void probeSoon() {
-        setTimer(Math.min(deadlineNanos - core.nowNanos, jitter(Punctuality.spreadNanosMin(core.options))));
+        setTimer(Math.min(deadlineNanos - core.nowNanos, jitter(AdaptiveTimeout.spreadNanosMin(core.options))));
     }
 
     /** Writes a promise, and stops the timer until it is durable. */
@@ -375,7 +375,7 @@ final class LeaderElection {
         if (!core.isElector(from) || !promise.ballot().equals(ballot)) {
             return;
         }
-        if (!Plausible.promise(core, promise)) {
+        if (!MessageValidation.promise(core, promise)) {
             return;
         }
         core.peers.promised(from, promise);
@@ -508,7 +508,7 @@ final class LeaderElection {
             return;
         }
         boolean followsStop = !suffix.isEmpty() && staged == null && core.acceptor.isStop(from);
-        if (followsStop || !Plausible.entries(core, suffix, best.promise.accepted())) {
+        if (followsStop || !MessageValidation.entries(core, suffix, best.promise.accepted())) {
             votes.remove(best);
             forgetPieces();
             return;
@@ -559,7 +559,7 @@ final class LeaderElection {
         }
         core.role = Role.LEADER;
         core.leader = core.self;
-        core.contact.punctuality().leads();
+        core.contact.leaderTimeout().leads();
         waitedForSnapshot = false;
         core.leadership.begin(ballot, adoptedBallot, adoptedLast, leaderStart);
         for (Vote vote : votes) {

@@ -324,7 +324,7 @@ final class Learner {
         if (core.blank() || full || envelope.epoch() < core.epoch() || core.enteringEpoch()) {
             return;
         }
-        if (!envelope.from().equals(source) || !Plausible.fetched(chunk.entries())) {
+        if (!envelope.from().equals(source) || !MessageValidation.fetched(chunk.entries())) {
             return;
         }
         boolean sameEpoch = envelope.epoch() == core.epoch();
@@ -398,7 +398,7 @@ final class Learner {
     void onOffer(Envelope envelope, Message.SnapshotOffer offer) {
         boolean voterOfThisEpoch = core.configuration.isVoter(core.self) && envelope.epoch() <= core.epoch();
         long index = offer.snapshot().index();
-        boolean news = (index > core.decided || core.blank()) && index < Plausible.NATURAL_MAX;
+        boolean news = (index > core.decided || core.blank()) && index < MessageValidation.NATURAL_MAX;
         if (!voterOfThisEpoch && news && !core.enteringEpoch() && !core.transfer.underWay()) {
             core.transfer.begin(offer.snapshot(), envelope.from());
         }

@@ -176,7 +176,7 @@ public final class Replica {
     }
 
     private void snapshotStaged(Snapshot snapshot) {
-        if (!Plausible.snapshot(snapshot)) {
+        if (!MessageValidation.snapshot(snapshot)) {
             core.transfer.onFailed(snapshot.ref());
             return;
         }

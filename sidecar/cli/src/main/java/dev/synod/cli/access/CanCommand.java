@@ -4,7 +4,7 @@ import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.admin.output.OutputOption;
 import dev.synod.admin.output.Tree;
-import dev.synod.cli.sidecar.Sidecar;
+import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.cli.sidecar.SidecarOptions;
 import dev.synod.coordination.v1.CheckAccessRequest;
 import dev.synod.coordination.v1.CheckAccessResponse;
@@ -57,7 +57,7 @@ public final class CanCommand implements Callable<Integer> {
                     "there is no verb '%s'; allowed: %s".formatted(verb, String.join(", ", Verbs.words())));
         }
         CheckAccessResponse response;
-        try (Sidecar sidecar = options.open()) {
+        try (SidecarConnection sidecar = options.open()) {
             response = sidecar.access().checkAccess(CheckAccessRequest.newBuilder()
                     .setNamespace(options.namespace()).setVerb(asked).setName(name).build());
         }

@@ -3,7 +3,7 @@ package dev.synod.cli.access;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.admin.output.OutputOption;
 import dev.synod.admin.output.Tree;
-import dev.synod.cli.sidecar.Sidecar;
+import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.cli.sidecar.SidecarOptions;
 import dev.synod.coordination.v1.AccessMode;
 import dev.synod.coordination.v1.NameProof;
@@ -30,7 +30,7 @@ public final class WhoamiCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         WhoAmIResponse response;
-        try (Sidecar sidecar = options.open()) {
+        try (SidecarConnection sidecar = options.open()) {
             response = sidecar.access().whoAmI(WhoAmIRequest.getDefaultInstance());
         }
         output.print(new Tree().with("client", response.getClient()).with("proof", proof(response.getProof()))

@@ -4,7 +4,7 @@ import dev.synod.admin.failure.CallFailure;
 import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.cli.command.Spans;
-import dev.synod.cli.sidecar.Sidecar;
+import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.cli.sidecar.SidecarOptions;
 import dev.synod.coordination.v1.GetSessionRequest;
 import io.grpc.StatusRuntimeException;
@@ -78,7 +78,7 @@ public final class WaitCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         seen = "the sidecar at " + options.endpoint() + " is not ready";
         long until = System.nanoTime() + options.timeout().toNanos();
-        try (Sidecar sidecar = options.open()) {
+        try (SidecarConnection sidecar = options.open()) {
             while (!isReached(sidecar)) {
                 if (System.nanoTime() - until > 0) {
                     throw new CommandException(ExitStatus.UNAVAILABLE,
@@ -91,7 +91,7 @@ public final class WaitCommand implements Callable<Integer> {
         return ExitStatus.OK.status();
     }
 
-    private boolean isReached(Sidecar sidecar) {
+    private boolean isReached(SidecarConnection sidecar) {
         try {
             return switch (goal) {
                 case READY -> HealthGrpc.newBlockingStub(sidecar.channel())

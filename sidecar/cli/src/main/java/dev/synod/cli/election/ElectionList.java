@@ -5,7 +5,7 @@ import dev.synod.admin.output.Tree;
 import dev.synod.cli.sidecar.Claims;
 import dev.synod.cli.sidecar.ListCommand;
 import dev.synod.cli.sidecar.Pages;
-import dev.synod.cli.sidecar.Sidecar;
+import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.coordination.v1.Election;
 import dev.synod.coordination.v1.Leader;
 import dev.synod.coordination.v1.ListElectionsRequest;
@@ -31,7 +31,7 @@ final class ElectionList extends ListCommand<Election> {
     }
 
     @Override
-    protected Page<Election> page(Sidecar sidecar, String namespace, String token) {
+    protected Page<Election> page(SidecarConnection sidecar, String namespace, String token) {
         ListElectionsResponse page = sidecar.elections().listElections(ListElectionsRequest.newBuilder()
                 .setNamespace(namespace).setPrefix(prefix).setPageSize(Pages.SIZE).setPageToken(token)
                 .build());

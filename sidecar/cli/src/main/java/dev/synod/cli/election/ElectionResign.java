@@ -4,7 +4,7 @@ import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.admin.output.OutputOption;
 import dev.synod.admin.output.Tree;
-import dev.synod.cli.sidecar.Sidecar;
+import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.cli.sidecar.SidecarOptions;
 import dev.synod.coordination.v1.Candidate;
 import dev.synod.coordination.v1.Claimant;
@@ -45,7 +45,7 @@ final class ElectionResign implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        try (Sidecar sidecar = options.open()) {
+        try (SidecarConnection sidecar = options.open()) {
             Election election = sidecar.elections().listCandidates(ListCandidatesRequest.newBuilder()
                     .setNamespace(options.namespace()).setName(name).build()).getElection();
             Claimant who = claimant(election);

@@ -2,7 +2,7 @@ package dev.synod.cli.election;
 
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.admin.output.OutputOption;
-import dev.synod.cli.sidecar.Sidecar;
+import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.cli.sidecar.SidecarOptions;
 import dev.synod.coordination.v1.Election;
 import dev.synod.coordination.v1.ListCandidatesRequest;
@@ -33,7 +33,7 @@ final class ElectionShow implements Callable<Integer> {
     @Override
     public Integer call() {
         ListCandidatesResponse response;
-        try (Sidecar sidecar = options.open()) {
+        try (SidecarConnection sidecar = options.open()) {
             response = sidecar.elections().listCandidates(ListCandidatesRequest.newBuilder()
                     .setNamespace(options.namespace()).setName(name).build());
         }

@@ -3,7 +3,7 @@ package dev.synod.cli.election;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.admin.output.OutputOption;
 import dev.synod.admin.output.Tree;
-import dev.synod.cli.sidecar.Sidecar;
+import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.cli.sidecar.SidecarOptions;
 import dev.synod.coordination.v1.TransferLeadershipRequest;
 import dev.synod.coordination.v1.TransferLeadershipResponse;
@@ -44,7 +44,7 @@ final class ElectionTransfer implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        try (Sidecar sidecar = options.open()) {
+        try (SidecarConnection sidecar = options.open()) {
             TransferLeadershipResponse response =
                     sidecar.elections().transferLeadership(TransferLeadershipRequest.newBuilder()
                             .setNamespace(options.namespace()).setName(name).setFencingToken(token)

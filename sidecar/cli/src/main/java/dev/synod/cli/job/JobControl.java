@@ -6,7 +6,7 @@ import dev.synod.admin.failure.ExitStatus;
 import dev.synod.admin.output.OutputOption;
 import dev.synod.admin.output.Tree;
 import dev.synod.cli.command.Notices;
-import dev.synod.cli.sidecar.Sidecar;
+import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.cli.sidecar.SidecarOptions;
 import dev.synod.coordination.v1.ControlJobRequest;
 import dev.synod.coordination.v1.ControlJobResponse;
@@ -42,7 +42,7 @@ abstract class JobControl implements Callable<Integer> {
     private String by = System.getProperty("user.name", "").replace("?", ""); // ? is a user without a name
     // spotless:on
 
-    final ControlJobResponse send(Sidecar sidecar, JobAction action) {
+    final ControlJobResponse send(SidecarConnection sidecar, JobAction action) {
         try {
             return sidecar.jobs().controlJob(ControlJobRequest.newBuilder().setNamespace(options.namespace())
                     .setName(name).setAction(action).setBy(by).build());
@@ -58,7 +58,7 @@ abstract class JobControl implements Callable<Integer> {
     /** Sends the action, prints one of the sentences about the job, and returns whether that has changed. */
     final boolean control(JobAction action, UnaryOperator<String> changed, UnaryOperator<String> unchanged) {
         ControlJobResponse response;
-        try (Sidecar sidecar = options.open()) {
+        try (SidecarConnection sidecar = options.open()) {
             response = send(sidecar, action);
         }
         Tree tree =
@@ -100,7 +100,7 @@ abstract class JobControl implements Callable<Integer> {
                 return ExitStatus.OK.status();
             }
             JobRun run;
-            try (Sidecar sidecar = options.open()) {
+            try (SidecarConnection sidecar = options.open()) {
                 run = awaitEnd(sidecar, send(sidecar, JobAction.JOB_ACTION_TRIGGER).getTriggerId());
             }
             output.print(JobViews.tree(run), () -> JobViews.sentence(name, run) + "\n");
@@ -108,7 +108,7 @@ abstract class JobControl implements Callable<Integer> {
                     .status();
         }
 
-        private JobRun awaitEnd(Sidecar sidecar, long id) throws InterruptedException {
+        private JobRun awaitEnd(SidecarConnection sidecar, long id) throws InterruptedException {
             for (int polls = 1;; polls++) {
                 Job job = read(sidecar);
                 JobRun run = job.getRunsList().stream().filter(each -> each.getTrigger().getId() == id)
@@ -132,7 +132,7 @@ abstract class JobControl implements Callable<Integer> {
         }
 
         /** A long run outlasts elections and restarts of sidecars. */
-        private Job read(Sidecar sidecar) throws InterruptedException {
+        private Job read(SidecarConnection sidecar) throws InterruptedException {
             for (boolean isReported = false;; isReported = true) {
                 try {
                     return JobShow.read(sidecar, options.namespace(), name).getJobs(0);

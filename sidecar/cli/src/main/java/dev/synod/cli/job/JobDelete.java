@@ -3,7 +3,7 @@ package dev.synod.cli.job;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.admin.output.OutputOption;
 import dev.synod.admin.output.Tree;
-import dev.synod.cli.sidecar.Sidecar;
+import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.cli.sidecar.SidecarOptions;
 import dev.synod.coordination.v1.DeleteJobRequest;
 import dev.synod.coordination.v1.DeleteJobResponse;
@@ -39,7 +39,7 @@ final class JobDelete implements Callable<Integer> {
     @Override
     public Integer call() {
         DeleteJobResponse response;
-        try (Sidecar sidecar = options.open()) {
+        try (SidecarConnection sidecar = options.open()) {
             response = sidecar.jobs().deleteJob(
                     DeleteJobRequest.newBuilder().setNamespace(options.namespace()).setName(name).build());
         }

@@ -4,7 +4,7 @@ import dev.synod.admin.output.Table;
 import dev.synod.admin.output.Tree;
 import dev.synod.cli.sidecar.ListCommand;
 import dev.synod.cli.sidecar.Pages;
-import dev.synod.cli.sidecar.Sidecar;
+import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.coordination.v1.Job;
 import dev.synod.coordination.v1.ListJobsRequest;
 import dev.synod.coordination.v1.ListJobsResponse;
@@ -30,7 +30,7 @@ final class JobList extends ListCommand<Job> {
     }
 
     @Override
-    protected Page<Job> page(Sidecar sidecar, String namespace, String token) {
+    protected Page<Job> page(SidecarConnection sidecar, String namespace, String token) {
         ListJobsResponse page = sidecar.jobs().listJobs(ListJobsRequest.newBuilder()
                 .setNamespace(namespace).setPrefix(prefix).setPageSize(Pages.SIZE).setPageToken(token)
                 .build());

@@ -3,7 +3,7 @@ package dev.synod.cli.job;
 import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.admin.output.OutputOption;
-import dev.synod.cli.sidecar.Sidecar;
+import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.cli.sidecar.SidecarOptions;
 import dev.synod.coordination.v1.Job;
 import dev.synod.coordination.v1.ListJobsRequest;
@@ -34,7 +34,7 @@ final class JobShow implements Callable<Integer> {
     @Override
     public Integer call() {
         ListJobsResponse response;
-        try (Sidecar sidecar = options.open()) {
+        try (SidecarConnection sidecar = options.open()) {
             response = read(sidecar, options.namespace(), name);
         }
         Job job = response.getJobs(0);
@@ -43,7 +43,7 @@ final class JobShow implements Callable<Integer> {
     }
 
     /** Returns a page with exactly this job. */
-    static ListJobsResponse read(Sidecar sidecar, String namespace, String name) {
+    static ListJobsResponse read(SidecarConnection sidecar, String namespace, String name) {
         ListJobsResponse response = sidecar.jobs().listJobs(
                 ListJobsRequest.newBuilder().setNamespace(namespace).setPrefix(name).setPageSize(1).build());
         if (response.getJobsCount() == 0 || !response.getJobs(0).getSpec().getName().equals(name)) {

@@ -3,7 +3,7 @@ package dev.synod.cli.lock;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.admin.output.OutputOption;
 import dev.synod.admin.output.Tree;
-import dev.synod.cli.sidecar.Sidecar;
+import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.cli.sidecar.SidecarOptions;
 import dev.synod.coordination.v1.BreakLockRequest;
 import java.util.concurrent.Callable;
@@ -46,7 +46,7 @@ final class LockBreak implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        try (Sidecar sidecar = options.open()) {
+        try (SidecarConnection sidecar = options.open()) {
             long revision = sidecar.locks().breakLock(BreakLockRequest.newBuilder()
                     .setNamespace(options.namespace()).setName(name).setFencingToken(token)
                     .setReason(reason).build()).getRevision();

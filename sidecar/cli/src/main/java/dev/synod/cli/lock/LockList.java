@@ -5,7 +5,7 @@ import dev.synod.admin.output.Tree;
 import dev.synod.cli.sidecar.Claims;
 import dev.synod.cli.sidecar.ListCommand;
 import dev.synod.cli.sidecar.Pages;
-import dev.synod.cli.sidecar.Sidecar;
+import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.coordination.v1.ListLocksRequest;
 import dev.synod.coordination.v1.ListLocksResponse;
 import dev.synod.coordination.v1.Lock;
@@ -31,7 +31,7 @@ final class LockList extends ListCommand<Lock> {
     }
 
     @Override
-    protected Page<Lock> page(Sidecar sidecar, String namespace, String token) {
+    protected Page<Lock> page(SidecarConnection sidecar, String namespace, String token) {
         ListLocksResponse page = sidecar.locks().listLocks(ListLocksRequest.newBuilder()
                 .setNamespace(namespace).setPrefix(prefix).setPageSize(Pages.SIZE).setPageToken(token)
                 .build());

@@ -4,7 +4,7 @@ import dev.synod.admin.failure.ExitStatus;
 import dev.synod.admin.output.OutputOption;
 import dev.synod.admin.output.Table;
 import dev.synod.cli.sidecar.Claims;
-import dev.synod.cli.sidecar.Sidecar;
+import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.cli.sidecar.SidecarOptions;
 import dev.synod.coordination.v1.GetLockRequest;
 import dev.synod.coordination.v1.GetLockResponse;
@@ -37,7 +37,7 @@ final class LockShow implements Callable<Integer> {
     @Override
     public Integer call() {
         GetLockResponse response;
-        try (Sidecar sidecar = options.open()) {
+        try (SidecarConnection sidecar = options.open()) {
             response = sidecar.locks().getLock(
                     GetLockRequest.newBuilder().setNamespace(options.namespace()).setName(name).build());
         }

@@ -5,7 +5,7 @@ import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.admin.output.Output;
 import dev.synod.admin.output.Printable;
-import dev.synod.cli.sidecar.Sidecar;
+import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.cli.sidecar.SidecarOptions;
 import dev.synod.coordination.v1.GetOverviewResponse;
 import java.io.IOException;
@@ -46,7 +46,7 @@ public final class FeedCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         BlockingQueue<Boolean> requests = new SynchronousQueue<>();
         Thread.ofPlatform().daemon().name("input").start(() -> readRequests(requests));
-        try (Sidecar sidecar = options.open()) {
+        try (SidecarConnection sidecar = options.open()) {
             OverviewSource source = OverviewSource.of(sidecar, prefix);
             while (Boolean.TRUE.equals(requests.poll(IDLE_MAX.toSeconds(), TimeUnit.SECONDS))) {
                 Output.line(spec, encoded(source));

@@ -3,7 +3,7 @@ package dev.synod.cli.overview;
 import dev.synod.admin.failure.CallFailure;
 import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
-import dev.synod.cli.sidecar.Sidecar;
+import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.coordination.v1.GetOverviewRequest;
 import dev.synod.coordination.v1.GetOverviewResponse;
 import io.grpc.Status;
@@ -19,7 +19,7 @@ public interface OverviewSource {
     GetOverviewResponse read();
 
     /** Asks a member or an agent for the names with a prefix. */
-    static OverviewSource of(Sidecar sidecar, String prefix) {
+    static OverviewSource of(SidecarConnection sidecar, String prefix) {
         GetOverviewRequest request = GetOverviewRequest.newBuilder().setPrefix(prefix).build();
         return () -> {
             try {

@@ -1,7 +1,7 @@
 package dev.synod.cli.overview;
 
 import dev.synod.admin.failure.ExitStatus;
-import dev.synod.cli.sidecar.Sidecar;
+import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.cli.sidecar.SidecarOptions;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -40,7 +40,7 @@ public final class UiCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         boolean oneNamespace = spec.commandLine().getParseResult().hasMatchedOption("--namespace");
-        try (Sidecar sidecar = options.open()) {
+        try (SidecarConnection sidecar = options.open()) {
             page.serve(
                     OverviewSource.of(sidecar, oneNamespace ? options.namespace() + "/" + prefix : prefix));
         }

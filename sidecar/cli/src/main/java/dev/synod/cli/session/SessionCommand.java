@@ -10,7 +10,7 @@ import dev.synod.cli.command.FormerForms;
 import dev.synod.cli.command.Spans;
 import dev.synod.cli.sidecar.ListCommand;
 import dev.synod.cli.sidecar.Pages;
-import dev.synod.cli.sidecar.Sidecar;
+import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.cli.sidecar.SidecarOptions;
 import dev.synod.coordination.v1.CloseSessionRequest;
 import dev.synod.coordination.v1.ListSessionsRequest;
@@ -58,7 +58,7 @@ public final class SessionCommand implements Runnable {
         }
 
         @Override
-        protected Page<Session> page(Sidecar sidecar, String namespace, String token) {
+        protected Page<Session> page(SidecarConnection sidecar, String namespace, String token) {
             ListSessionsResponse page = sidecar.sessions().listSessions(ListSessionsRequest.newBuilder()
                     .setPageSize(Pages.SIZE).setPageToken(token).build());
             return new Page<>(page.getSessionsList(), page.getNextPageToken(), page.getRevision());
@@ -113,7 +113,7 @@ public final class SessionCommand implements Runnable {
 
         @Override
         public Integer call() {
-            try (Sidecar sidecar = options.open()) {
+            try (SidecarConnection sidecar = options.open()) {
                 var response = sidecar.sessions().closeSession(
                         CloseSessionRequest.newBuilder().setSessionId(id).setForce(true).build());
                 output.print(new Tree().with("closed", response.getClosed())

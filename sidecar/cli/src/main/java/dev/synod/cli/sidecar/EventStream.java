@@ -22,14 +22,14 @@ public final class EventStream<Q, R> {
     /** A sidecar sends a message at least every second, even when nothing has happened. */
     private static final Duration SILENCE_MAX = Duration.ofSeconds(15);
 
-    private final Sidecar sidecar;
+    private final SidecarConnection sidecar;
     private final String endpoint;
     private final MethodDescriptor<Q, R> method;
     private final Q request;
     private @Nullable BlockingClientCall<Q, R> call;
 
     /** Opens the stream when the first message is read; it ends when the sidecar is closed. */
-    public EventStream(Sidecar sidecar, SidecarOptions options, MethodDescriptor<Q, R> method, Q request) {
+    public EventStream(SidecarConnection sidecar, SidecarOptions options, MethodDescriptor<Q, R> method, Q request) {
         this.sidecar = sidecar;
         this.endpoint = options.endpoint();
         this.method = method;

@@ -32,7 +32,7 @@ public abstract class ListCommand<E> implements Callable<Integer> {
     }
 
     /** Reads a page with {@link Pages#SIZE} entries; {@code token} is empty for the first one. */
-    protected abstract Page<E> page(Sidecar sidecar, String namespace, String token);
+    protected abstract Page<E> page(SidecarConnection sidecar, String namespace, String token);
 
     /** Adds rows for an entry to the table, and returns the entry for JSON and YAML. */
     protected abstract Tree add(E entry, Table rows);
@@ -40,7 +40,7 @@ public abstract class ListCommand<E> implements Callable<Integer> {
     @Override
     public final Integer call() {
         List<Page<E>> pages;
-        try (Sidecar sidecar = options.open()) {
+        try (SidecarConnection sidecar = options.open()) {
             pages = Pages.all(token -> page(sidecar, options.namespace(), token), Page::nextToken);
         }
         List<Object> trees = new ArrayList<>();

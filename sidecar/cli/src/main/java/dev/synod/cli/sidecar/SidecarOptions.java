@@ -60,8 +60,8 @@ public final class SidecarOptions {
     }
 
     /** Connects when it is first used. */
-    public Sidecar open() {
-        return new Sidecar(endpoint(), tokenFile(), timeout());
+    public SidecarConnection open() {
+        return new SidecarConnection(endpoint(), tokenFile(), timeout());
     }
 
     private static String environment(String name, String otherwise) {

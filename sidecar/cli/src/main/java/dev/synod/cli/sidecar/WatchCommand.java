@@ -45,7 +45,7 @@ public abstract class WatchCommand<Q, R> implements Callable<Integer> {
 
     @Override
     public final Integer call() throws InterruptedException {
-        try (Sidecar sidecar = options.open()) {
+        try (SidecarConnection sidecar = options.open()) {
             EventStream<Q, R> stream =
                     new EventStream<>(sidecar, options, method, request(options.namespace()));
             R response = stream.next();

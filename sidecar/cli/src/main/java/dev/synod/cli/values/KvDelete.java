@@ -4,7 +4,7 @@ import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.admin.output.OutputOption;
 import dev.synod.admin.output.Tree;
-import dev.synod.cli.sidecar.Sidecar;
+import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.cli.sidecar.SidecarOptions;
 import dev.synod.coordination.v1.DeleteRangeRequest;
 import dev.synod.coordination.v1.DeleteRangeResponse;
@@ -51,12 +51,12 @@ final class KvDelete implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        try (Sidecar sidecar = options.open()) {
+        try (SidecarConnection sidecar = options.open()) {
             return prefix ? deleteRange(sidecar) : deleteOne(sidecar);
         }
     }
 
-    private int deleteOne(Sidecar sidecar) {
+    private int deleteOne(SidecarConnection sidecar) {
         DeleteValueRequest.Builder request = DeleteValueRequest.newBuilder()
                 .setNamespace(options.namespace()).setKey(key).addAllFences(fences.parsed());
         if (ifRevision != null) {
@@ -66,7 +66,7 @@ final class KvDelete implements Callable<Integer> {
         return print(response.getDeleted() ? 1 : 0, response.getRevision());
     }
 
-    private int deleteRange(Sidecar sidecar) {
+    private int deleteRange(SidecarConnection sidecar) {
         if (ifRevision != null || key.isEmpty()) {
             throw new CommandException(ExitStatus.USAGE, ifRevision != null
                     ? "--if-revision cannot be used with --prefix"

@@ -8,7 +8,7 @@ import dev.synod.admin.output.OutputOption;
 import dev.synod.admin.output.Table;
 import dev.synod.admin.output.Tree;
 import dev.synod.cli.sidecar.Pages;
-import dev.synod.cli.sidecar.Sidecar;
+import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.cli.sidecar.SidecarOptions;
 import dev.synod.coordination.v1.KeyValue;
 import dev.synod.coordination.v1.ListValuesRequest;
@@ -73,7 +73,7 @@ final class KvGet implements Callable<Integer> {
         ReadOptions read = stale
                 ? ReadOptions.newBuilder().setStale(Empty.getDefaultInstance()).build()
                 : ReadOptions.getDefaultInstance();
-        try (Sidecar sidecar = options.open()) {
+        try (SidecarConnection sidecar = options.open()) {
             pages = Pages.all(page -> sidecar.values().listValues(ListValuesRequest.newBuilder()
                     .setNamespace(options.namespace()).setRange(Values.range(key, prefix))
                     .setKeysOnly(keysOnly).setAtRevision(atRevision).setRead(read).setPageToken(page)

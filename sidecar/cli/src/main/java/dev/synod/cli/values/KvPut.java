@@ -3,7 +3,7 @@ package dev.synod.cli.values;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.admin.output.OutputOption;
 import dev.synod.admin.output.Tree;
-import dev.synod.cli.sidecar.Sidecar;
+import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.cli.sidecar.SidecarOptions;
 import dev.synod.coordination.v1.PutValueRequest;
 import java.util.concurrent.Callable;
@@ -59,7 +59,7 @@ final class KvPut implements Callable<Integer> {
         if (ifRevision != null) {
             request.setIfModRevision(ifRevision);
         }
-        try (Sidecar sidecar = options.open()) {
+        try (SidecarConnection sidecar = options.open()) {
             long revision = sidecar.values().putValue(request.build()).getRevision();
             output.print(new Tree().with("key", key).with("revision", revision),
                     () -> "revision " + revision + "\n");

@@ -3,7 +3,7 @@ package dev.synod.cli.values;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.admin.output.OutputOption;
 import dev.synod.admin.output.Tree;
-import dev.synod.cli.sidecar.Sidecar;
+import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.cli.sidecar.SidecarOptions;
 import dev.synod.coordination.v1.CommitRequest;
 import dev.synod.coordination.v1.CommitResponse;
@@ -79,7 +79,7 @@ final class KvTxn implements Callable<Integer> {
         request.addAllSuccess(TxnText.operations(puts, deletes, gets));
         request.addAllFailure(TxnText.operations(otherPuts, otherDeletes, otherGets));
         CommitResponse response;
-        try (Sidecar sidecar = options.open()) {
+        try (SidecarConnection sidecar = options.open()) {
             response = sidecar.values().commit(request.build());
         }
         List<Object> results = new ArrayList<>();

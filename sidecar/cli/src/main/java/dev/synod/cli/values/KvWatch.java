@@ -5,7 +5,7 @@ import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.admin.output.OutputOption;
 import dev.synod.admin.output.Tree;
-import dev.synod.cli.sidecar.Sidecar;
+import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.cli.sidecar.SidecarOptions;
 import dev.synod.client.Coordination;
 import dev.synod.client.KeyRange;
@@ -72,7 +72,7 @@ final class KvWatch implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        try (Sidecar sidecar = options.open()) { // without a sidecar, this fails, but the client would wait
+        try (SidecarConnection sidecar = options.open()) { // without a sidecar, this fails, but the client would wait
             sidecar.values().listValues(ListValuesRequest.newBuilder().setNamespace(options.namespace())
                     .setRange(Values.range(key, prefix)).setKeysOnly(true).setPageSize(1).build());
         }

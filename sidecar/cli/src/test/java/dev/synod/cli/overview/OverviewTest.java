@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.synod.admin.failure.CommandException;
-import dev.synod.cli.sidecar.Sidecar;
+import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.cli.sidecar.SidecarOptions;
 import dev.synod.client.Coordination;
 import dev.synod.coordination.v1.Cause;
@@ -45,7 +45,7 @@ final class OverviewTest {
             Predicate<GetOverviewResponse> condition, String... options) {
         List<String> all = new ArrayList<>(List.of("--endpoint=" + endpoint, "--timeout=60s"));
         all.addAll(List.of(options));
-        try (Sidecar sidecar = CommandLine.populateCommand(new SidecarOptions(), all.toArray(String[]::new))
+        try (SidecarConnection sidecar = CommandLine.populateCommand(new SidecarOptions(), all.toArray(String[]::new))
                 .open()) {
             return await().atMost(PATIENCE).pollDelay(Duration.ZERO)
                     .until(OverviewSource.of(sidecar, prefix)::read, condition);

@@ -63,7 +63,7 @@ public final class Agent implements ServedApi, AutoCloseable {
         this.driver = new CoreDriver(upstream, eventLoop, settings.unaryTimeout());
         this.common = new CommonApi(settings, this::connected, eventLoop);
         this.backlog = common.backlog();
-        var forwarding = new Forwarding(driver, common::viewer, backlog);
+        var forwarding = new Forwarding(driver, common::keyFilter, backlog);
         List<ServerServiceDefinition> all = new ArrayList<>(common.services());
         all.add(forwarding.service(SessionServiceGrpc.getServiceDescriptor(), attachSession()));
         all.add(forwarding.service(LockServiceGrpc.getServiceDescriptor()));
@@ -84,7 +84,7 @@ public final class Agent implements ServedApi, AutoCloseable {
 
     private StreamObserver<AttachSessionRequest> attach(StreamObserver<AttachSessionResponse> out) {
         return new AppStream((ServerCallStreamObserver<AttachSessionResponse>) out, backlog, driver,
-                common.viewer(), common.linger());
+                common.keyFilter(), common.linger());
     }
 
     private void linkChanged() {

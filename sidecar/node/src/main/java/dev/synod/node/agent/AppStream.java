@@ -11,7 +11,7 @@ import dev.synod.node.rpc.Errors;
 import dev.synod.node.rpc.Feed;
 import dev.synod.node.rpc.Linger;
 import dev.synod.node.rpc.Presence;
-import dev.synod.node.rpc.Viewer;
+import dev.synod.node.rpc.SessionKeyFilter;
 import dev.synod.paxos.Bytes;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -25,7 +25,7 @@ final class AppStream implements StreamObserver<AttachSessionRequest> {
     private static final long GRACE_SECONDS_MAX = 3_600;
 
     private final CoreDriver driver;
-    private final Viewer application;
+    private final SessionKeyFilter application;
     private final Presence presence;
     private final Linger linger;
     private final ServerCallStreamObserver<AttachSessionResponse> out;
@@ -38,7 +38,7 @@ final class AppStream implements StreamObserver<AttachSessionRequest> {
     private boolean gone;
 
     AppStream(ServerCallStreamObserver<AttachSessionResponse> out, Backlog backlog, CoreDriver driver,
-            Viewer application, Linger linger) {
+            SessionKeyFilter application, Linger linger) {
         this.out = out;
         this.driver = driver;
         this.application = application;
@@ -115,7 +115,7 @@ final class AppStream implements StreamObserver<AttachSessionRequest> {
 
     // To the application.
 
-    void tell(AgentEffect.Tell tell) {
+    void tell(AgentEffect.SendToStream tell) {
         revision = tell.revision();
         feed.add(SessionRequests.response(tell.message(), revision), 1, revision);
         if (tell.message() instanceof SessionMessage.StateChange change && change.isLast()) {

@@ -172,7 +172,7 @@ final class CoreDriver implements LocalSessions {
             case AgentEffect.Forward e -> ifOpen(calls.get(e.call()),
                     call -> requests.put(e.request(), call.forward(link(), e.request())));
             case AgentEffect.Cancel e -> ifOpen(requests.remove(e.request()), MemberRequest::cancel);
-            case AgentEffect.Tell e -> ifOpen(streams.get(e.stream()), stream -> stream.tell(e));
+            case AgentEffect.SendToStream e -> ifOpen(streams.get(e.stream()), stream -> stream.tell(e));
             case AgentEffect.RefuseStream e -> ifOpen(streams.get(e.stream()),
                     stream -> stream.fail(((MemberRequest.End) e.status()).error()));
             case AgentEffect.FailStream e -> ifOpen(streams.get(e.stream()), stream -> stream.fail(e));

@@ -7,7 +7,7 @@ import dev.synod.member.Answer;
 import dev.synod.member.Failure;
 import dev.synod.node.rpc.CallDeadline;
 import dev.synod.node.rpc.Errors;
-import dev.synod.node.rpc.Viewer;
+import dev.synod.node.rpc.SessionKeyFilter;
 import dev.synod.state.Cause;
 import io.grpc.Context;
 import io.grpc.Deadline;
@@ -29,7 +29,7 @@ final class ForwardedCall extends ServerCall.Listener<byte[]> {
     private final CoreDriver driver;
     private final ServerCall<byte[], byte[]> call;
     private final ForwardedMethod method;
-    private final Viewer application;
+    private final SessionKeyFilter application;
     private final @Nullable Deadline deadline = Context.current().getDeadline();
     private byte @Nullable [] request;
     private long number;
@@ -37,7 +37,7 @@ final class ForwardedCall extends ServerCall.Listener<byte[]> {
     private boolean answered;
 
     ForwardedCall(CoreDriver driver, ServerCall<byte[], byte[]> call, ForwardedMethod method,
-            Viewer application) {
+            SessionKeyFilter application) {
         this.driver = driver;
         this.call = call;
         this.method = method;
@@ -76,7 +76,7 @@ final class ForwardedCall extends ServerCall.Listener<byte[]> {
                 answer -> driver.happened(
                         new AgentEvent.Answered(requestNumber, new Message(answer), method.isGrant(answer))));
         attempt = sending;
-        sending.start(Viewer.headers(application.name()), Objects.requireNonNull(request));
+        sending.start(SessionKeyFilter.headers(application.name()), Objects.requireNonNull(request));
         sending.halfClose();
         return sending;
     }

@@ -6,7 +6,7 @@ import dev.synod.node.rpc.CallKind;
 import dev.synod.node.rpc.Feed;
 import dev.synod.node.rpc.Methods;
 import dev.synod.node.rpc.Uncaught;
-import dev.synod.node.rpc.Viewer;
+import dev.synod.node.rpc.SessionKeyFilter;
 import io.grpc.Context;
 import io.grpc.KnownLength;
 import io.grpc.Metadata;
@@ -53,7 +53,7 @@ final class Forwarding {
     };
 
     private final CoreDriver driver;
-    private final Supplier<Viewer> application;
+    private final Supplier<SessionKeyFilter> application;
     private final Backlog backlog;
     private final CallWindow window;
     private final StreamAnswers.Copies copies = new StreamAnswers.Copies();
@@ -63,7 +63,7 @@ final class Forwarding {
      *
      * @param application returns the application of the current call
      */
-    Forwarding(CoreDriver driver, Supplier<Viewer> application, Backlog backlog) {
+    Forwarding(CoreDriver driver, Supplier<SessionKeyFilter> application, Backlog backlog) {
         this.driver = driver;
         this.application = application;
         this.backlog = backlog;

@@ -46,9 +46,9 @@ public final class Link {
     private final EventLoop eventLoop;
     private @Nullable ManagedChannel tunnels;
     private @Nullable Future<?> timer;
-    private BiConsumer<Link, Standing> news = (link, standing) -> {};
+    private BiConsumer<Link, LinkState> news = (link, standing) -> {};
     /** What the member has reported last; null before its first report. */
-    private @Nullable Standing reported;
+    private @Nullable LinkState reported;
     private int unanswered;
     /** Whether the member has sent nothing since a heartbeat was really sent. */
     private boolean isAsked;
@@ -66,14 +66,14 @@ public final class Link {
     }
 
     /** The state of a link, as the member reports it or as the agent observes it. */
-    enum Standing {
+    enum LinkState {
         READY, NOT_READY, SILENT, BROKEN
     }
 
     /** Starts to listen; {@code listener} receives each change on the event loop, and BROKEN last. */
-    void open(BiConsumer<Link, Standing> listener) {
+    void open(BiConsumer<Link, LinkState> listener) {
         news = listener;
-        timer = eventLoop.schedule(() -> tell(Standing.BROKEN), OPEN_MILLIS, TimeUnit.MILLISECONDS);
+        timer = eventLoop.schedule(() -> tell(LinkState.BROKEN), OPEN_MILLIS, TimeUnit.MILLISECONDS);
         HealthGrpc.newStub(channel).watch(HealthCheckRequest.newBuilder().setService(READY).build(),
                 new StreamObserver<>() {
                     @Override
@@ -83,30 +83,30 @@ public final class Link {
                         }
                         unanswered = 0;
                         report(response.getStatus() == ServingStatus.SERVING
-                                ? Standing.READY
-                                : Standing.NOT_READY);
+                                ? LinkState.READY
+                                : LinkState.NOT_READY);
                     }
 
                     @Override
                     public void onError(Throwable error) {
                         failure = LinkFailure.of(error);
-                        tell(Standing.BROKEN);
+                        tell(LinkState.BROKEN);
                     }
 
                     @Override
                     public void onCompleted() {
-                        tell(Standing.BROKEN);
+                        tell(LinkState.BROKEN);
                     }
                 });
     }
 
-    private void report(Standing standing) {
+    private void report(LinkState standing) {
         reported = standing;
         failure = LinkFailure.NOT_READY;
         tell(standing);
     }
 
-    private void tell(Standing standing) {
+    private void tell(LinkState standing) {
         if (!closed) {
             news.accept(this, standing);
         }
@@ -131,7 +131,7 @@ public final class Link {
         int missed = unanswered++;
         if (missed == UNANSWERED_SILENT || missed == UNANSWERED_BROKEN) {
             failure = LinkFailure.NO_ANSWER;
-            tell(missed == UNANSWERED_SILENT ? Standing.SILENT : Standing.BROKEN);
+            tell(missed == UNANSWERED_SILENT ? LinkState.SILENT : LinkState.BROKEN);
         }
         if (missed >= UNANSWERED_SILENT) {
             return; // the member can still answer the earlier heartbeats

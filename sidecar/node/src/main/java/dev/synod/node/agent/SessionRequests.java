@@ -14,7 +14,7 @@ import dev.synod.coordination.v1.GetSessionRequest;
 import dev.synod.coordination.v1.SessionServiceGrpc;
 import dev.synod.coordination.v1.SessionState;
 import dev.synod.member.SessionStatus;
-import dev.synod.node.rpc.Viewer;
+import dev.synod.node.rpc.SessionKeyFilter;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +51,7 @@ final class SessionRequests {
         AttachSessionRequest.Builder first = AttachSessionRequest.newBuilder();
         first.getAttachBuilder().setSessionId(attach.session())
                 .setSecret(ByteString.copyFrom(attach.secret().array())).setOnDisconnectGrace(GRACE_MAX);
-        request.start(Viewer.headers(attach.application()), first.build().toByteArray());
+        request.start(SessionKeyFilter.headers(attach.application()), first.build().toByteArray());
         request.readOn(Integer.MAX_VALUE - 1);
         return request;
     }

@@ -1,6 +1,6 @@
 package dev.synod.node.agent;
 
-import dev.synod.node.agent.Link.Standing;
+import dev.synod.node.agent.Link.LinkState;
 import dev.synod.node.socket.Sockets;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
@@ -264,19 +264,19 @@ public final class Upstream {
 
     // Reports of links.
 
-    private void hear(Link link, Standing standing) {
+    private void hear(Link link, LinkState standing) {
         if (closed) {
             return;
         }
-        wasAnswered = wasAnswered || standing != Standing.BROKEN;
+        wasAnswered = wasAnswered || standing != LinkState.BROKEN;
         if (link == current) {
-            if (standing != Standing.READY) {
+            if (standing != LinkState.READY) {
                 lose(link, standing);
             }
-        } else if (standing == Standing.READY) {
+        } else if (standing == LinkState.READY) {
             take(link);
         } else {
-            if (standing != Standing.NOT_READY) {
+            if (standing != LinkState.NOT_READY) {
                 candidates.remove(link.address(), link);
                 link.close();
             }
@@ -314,12 +314,12 @@ public final class Upstream {
         changed.run();
     }
 
-    private void lose(Link link, Standing standing) {
+    private void lose(Link link, LinkState standing) {
         current = null;
         outage.failed(link.address().authority, link.failure());
-        if (standing != Standing.NOT_READY) {
+        if (standing != LinkState.NOT_READY) {
             lost = link.address();
-            if (standing == Standing.SILENT) {
+            if (standing == LinkState.SILENT) {
                 silent = link;
             } else {
                 link.close();

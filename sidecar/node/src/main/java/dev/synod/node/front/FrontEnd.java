@@ -26,8 +26,8 @@ public interface FrontEnd {
     }
 
     /** Adds its ports and services to a member. */
-    void atMember(Sidecar sidecar, MemberHost member);
+    void atMember(FrontEndContext sidecar, MemberHost member);
 
     /** Adds its ports to an agent. */
-    void atAgent(Sidecar sidecar, Upstream members);
+    void atAgent(FrontEndContext sidecar, Upstream members);
 }

@@ -16,7 +16,7 @@ import java.util.Base64;
  *
  * @param token the fencing token of the leadership
  * @param address of the gate's port for links
- * @param key that of the leader's {@link Link}
+ * @param key that of the leader's {@link LinkHandshake}
  */
 record Announcement(long token, InetSocketAddress address, String key) {
     private static final int CHARACTERS_MAX = 32 << 10;

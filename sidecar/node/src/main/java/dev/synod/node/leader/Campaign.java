@@ -1,8 +1,8 @@
 package dev.synod.node.leader;
 
-import dev.synod.agent.Candidate;
-import dev.synod.agent.Candidate.Permit;
-import dev.synod.agent.Candidate.Standing;
+import dev.synod.agent.CampaignRules;
+import dev.synod.agent.CampaignRules.Permit;
+import dev.synod.agent.CampaignRules.Status;
 import dev.synod.member.Moment;
 import dev.synod.node.core.StartException;
 import dev.synod.node.rpc.LocalClient;
@@ -31,7 +31,7 @@ import org.slf4j.event.Level;
 
 /**
  * Campaigns for the application of this pod, and opens the gate while it leads. It connects a
- * {@link Candidate} to the check, the stream and the gate. Any thread may call the public methods.
+ * {@link CampaignRules} to the check, the stream and the gate. Any thread may call the public methods.
  */
 public final class Campaign implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Campaign.class);
@@ -45,7 +45,7 @@ public final class Campaign implements AutoCloseable {
     private final Settings settings;
     private final LocalClient client;
     private final ScheduledExecutorService loop;
-    private final Candidate candidate;
+    private final CampaignRules candidate;
     private final ServerSockets sockets;
     private final GatePorts ports;
     private final @Nullable LeaderWatch watch;
@@ -73,7 +73,7 @@ public final class Campaign implements AutoCloseable {
         this.settings = settings;
         this.client = LocalClient.ofThisProcess(api);
         this.loop = loop;
-        this.candidate = new Candidate(settings.duration(Setting.LEADER_TTL).toNanos());
+        this.candidate = new CampaignRules(settings.duration(Setting.LEADER_TTL).toNanos());
         this.sockets = new ServerSockets(Path.of("/proc/net"), LeaderSettings.application(settings));
         this.ports = new GatePorts(settings, addresses, new ForGate(), registry);
         this.watch = settings.flag(Setting.LEADER_ROUTE)
@@ -222,8 +222,8 @@ public final class Campaign implements AutoCloseable {
 
     // ---- on the event loop --------------------------------------------------------------------------------
 
-    Standing standing() {
-        return candidate.standing(now());
+    Status status() {
+        return candidate.status(now());
     }
 
     private void tick() {
@@ -261,7 +261,7 @@ public final class Campaign implements AutoCloseable {
     private void checked(@Nullable String problem) {
         if (problem != null && wasPassing) {
             // The agent starts before the application, so a failure is normal at first.
-            LOG.atLevel(standing() == Standing.UNHEALTHY ? Level.INFO : Level.WARN)
+            LOG.atLevel(status() == Status.UNHEALTHY ? Level.INFO : Level.WARN)
                     .log("the application fails its check, and cannot lead until it passes: {}", problem);
         } else if (problem == null && !wasPassing) {
             LOG.info("the application passes its check");
@@ -283,10 +283,10 @@ public final class Campaign implements AutoCloseable {
     void advance() {
         // A leader whose route cannot observe the election could not announce itself to the others.
         candidate.eligible(pod != null && pod.isCandidate() && (watch == null || watch.wasAnswered()));
-        Candidate.Step step = candidate.advance(now());
+        CampaignRules.Step step = candidate.advance(now());
         permit = candidate.permit();
         admittingToken = stream != null && candidate.admits() ? stream.token() : 0;
-        report(standing());
+        report(status());
         switch (step) {
             case JOIN -> join();
             case DRAIN -> Uncaught.then(ports.gate().drain(LeaderSettings.drain(settings)),
@@ -302,17 +302,17 @@ public final class Campaign implements AutoCloseable {
         }
     }
 
-    private void report(Standing standing) {
-        if (standing == Standing.LEADING && !wasLeading) {
+    private void report(Status status) {
+        if (status == Status.LEADING && !wasLeading) {
             lastLoss = "";
             LOG.info("this pod leads {}, and its gate is open", settings.text(Setting.ELECTION));
             ports.loop().execute(ports.loop()::lookSoon); // clients of the route may be waiting
-        } else if (standing != Standing.LEADING && wasLeading) {
+        } else if (status != Status.LEADING && wasLeading) {
             LOG.info("this pod no longer leads {}, and its gate is closed: {}",
-                    settings.text(Setting.ELECTION), standing.name().toLowerCase(Locale.ROOT));
+                    settings.text(Setting.ELECTION), status.name().toLowerCase(Locale.ROOT));
         }
-        wasLeading = standing == Standing.LEADING;
-        if (standing == Standing.RESIGNED && candidate.isOutside()) {
+        wasLeading = status == Status.LEADING;
+        if (status == Status.RESIGNED && candidate.isOutside()) {
             resigned.complete(true);
         }
     }

@@ -1,7 +1,7 @@
 package dev.synod.node.leader;
 
 import com.google.protobuf.util.Durations;
-import dev.synod.agent.Candidate;
+import dev.synod.agent.CampaignRules;
 import dev.synod.coordination.v1.CloseSessionRequest;
 import dev.synod.coordination.v1.HoldRequest;
 import dev.synod.coordination.v1.HoldResponse;
@@ -23,7 +23,7 @@ final class CampaignStream implements LocalStream.Receiver<HoldResponse> {
     private static final long RETRY_NANOS = 250_000_000;
 
     private final Campaign campaign;
-    private final Candidate candidate;
+    private final CampaignRules candidate;
     private final LocalClient client;
     private final LocalStream<HoldRequest, HoldResponse> stream;
     private final ArrayDeque<HoldRequest> unsent = new ArrayDeque<>();
@@ -34,7 +34,7 @@ final class CampaignStream implements LocalStream.Receiver<HoldResponse> {
     /** 0 until the session is elected. */
     private long token;
 
-    CampaignStream(Campaign campaign, Candidate candidate, LocalClient client) {
+    CampaignStream(Campaign campaign, CampaignRules candidate, LocalClient client) {
         this.campaign = campaign;
         this.candidate = candidate;
         this.client = client;

@@ -59,7 +59,7 @@ public final class GatePorts {
         try {
             listen(addresses, Setting.LISTEN_GATE, application.size(), gate::accept);
             if (settings.flag(Setting.LEADER_ROUTE)) {
-                var link = new Link();
+                var link = new LinkHandshake();
                 key = link.key();
                 var opened = new Route(loop, gate, link, settings.duration(Setting.LEADER_TTL)
                         .plus(LeaderSettings.drain(settings)).plus(ELECTION_TIME), HALF_CLOSED_TIME);

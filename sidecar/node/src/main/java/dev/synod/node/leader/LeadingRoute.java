@@ -3,7 +3,7 @@ package dev.synod.node.leader;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.JsonObject;
-import dev.synod.agent.Candidate.Standing;
+import dev.synod.agent.CampaignRules.Status;
 import dev.synod.node.probe.ProbeAnswer;
 import dev.synod.node.probe.Probes;
 import dev.synod.node.settings.Setting;
@@ -43,24 +43,24 @@ public final class LeadingRoute implements Probes.Routes {
             return others.answer(method, uri);
         }
         if (campaign != null) {
-            return CompletableFuture.completedFuture(answer(campaign.standing()));
+            return CompletableFuture.completedFuture(answer(campaign.status()));
         }
         String question = "/v1/elections/%s/is-leader?namespace=%s".formatted(
                 URLEncoder.encode(settings.text(Setting.ELECTION), UTF_8),
                 LeaderSettings.namespace(settings));
         return others.answer(method, question).thenApply(given -> switch (given.status()) {
-            case YES -> answer(Standing.LEADING);
-            case NO -> answer(Standing.STANDBY);
+            case YES -> answer(Status.LEADING);
+            case NO -> answer(Status.STANDBY);
             default -> given;
         });
     }
 
-    private ProbeAnswer answer(Standing standing) {
+    private ProbeAnswer answer(Status status) {
         var json = new JsonObject();
-        json.addProperty("leading", standing == Standing.LEADING);
+        json.addProperty("leading", status == Status.LEADING);
         json.addProperty("podUid", settings.text(Setting.POD_UID));
-        json.addProperty("state", standing.name().toLowerCase(Locale.ROOT));
-        return new ProbeAnswer(standing == Standing.LEADING ? YES : NO, "application/json",
+        json.addProperty("state", status.name().toLowerCase(Locale.ROOT));
+        return new ProbeAnswer(status == Status.LEADING ? YES : NO, "application/json",
                 (json + "\n").getBytes(UTF_8));
     }
 }

@@ -33,7 +33,7 @@ final class Route implements GateLoop.Part {
 
     private final GateLoop loop;
     private final TcpGate gate;
-    private final Link link;
+    private final LinkHandshake link;
     private final long waitNanos;
     private final Pipes pipes;
     private final Handshakes handshakes;
@@ -52,7 +52,7 @@ final class Route implements GateLoop.Part {
      * @param wait how long a client may wait for a leader
      * @param sweep as for {@link Pipes}
      */
-    Route(GateLoop loop, TcpGate gate, Link link, Duration wait, Duration sweep) {
+    Route(GateLoop loop, TcpGate gate, LinkHandshake link, Duration wait, Duration sweep) {
         this.loop = loop;
         this.gate = gate;
         this.link = link;
@@ -109,8 +109,8 @@ final class Route implements GateLoop.Part {
     }
 
     private void connect(Client client, Announcement to) {
-        Link.Greeting greeting = link.greeting(to.token(), client.port);
-        handshakes.connect(to.address(), greeting.bytes(), Link.PROOF_BYTES, client.deadlineNanos,
+        LinkHandshake.Greeting greeting = link.greeting(to.token(), client.port);
+        handshakes.connect(to.address(), greeting.bytes(), LinkHandshake.PROOF_BYTES, client.deadlineNanos,
                 (socket, proof) -> {
                     link.check(proof, greeting, to.key());
                     pipes.add(client.socket, socket);

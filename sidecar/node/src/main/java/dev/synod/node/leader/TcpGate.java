@@ -60,11 +60,11 @@ final class TcpGate implements GateLoop.Part {
         connect(client, port, NOTHING, () -> {}, failure -> GateLoop.reset(client));
     }
 
-    /** Serves the route of another pod, which first sends a {@link Link.Greeting}. */
-    void acceptLink(SocketChannel route, Link link) {
-        handshakes.read(route, Link.GREETING_BYTES, System.nanoTime() + GREETING_TIME_MAX.toNanos(),
+    /** Serves the route of another pod, which first sends a {@link LinkHandshake.Greeting}. */
+    void acceptLink(SocketChannel route, LinkHandshake link) {
+        handshakes.read(route, LinkHandshake.GREETING_BYTES, System.nanoTime() + GREETING_TIME_MAX.toNanos(),
                 (socket, bytes) -> {
-                    Link.Greeting greeting = Link.Greeting.parse(bytes);
+                    LinkHandshake.Greeting greeting = LinkHandshake.Greeting.parse(bytes);
                     if (!isOpen() || greeting.token() != leadership.token()
                             || greeting.port() >= application.size()) {
                         throw new IOException("the route asks for another leader or port");

@@ -36,7 +36,7 @@ final class Requests {
             }
         }
 
-        record Standing(Consumer<ClaimNotice> notices, Consumer<Answer> end) implements Pending {}
+        record OpenCampaign(Consumer<ClaimNotice> notices, Consumer<Answer> end) implements Pending {}
 
         record Watching(BiConsumer<StateMachine, WatchNotice> notices) implements Pending {}
     }
@@ -59,7 +59,7 @@ final class Requests {
     }
 
     void stand(long id, Consumer<ClaimNotice> notices, Consumer<Answer> end) {
-        pending.put(id, new Pending.Standing(notices, end));
+        pending.put(id, new Pending.OpenCampaign(notices, end));
     }
 
     void watch(long id, BiConsumer<StateMachine, WatchNotice> notices) {
@@ -92,7 +92,7 @@ final class Requests {
                     reading.serve(state);
                 }
             }
-            case Pending.Standing standing -> standing.end().accept(answer);
+            case Pending.OpenCampaign standing -> standing.end().accept(answer);
             case Pending.Watching watching ->
                     throw new IllegalStateException("watch " + id + " was answered " + answer);
         }
@@ -109,7 +109,7 @@ final class Requests {
     }
 
     void told(ClaimNotice notice) {
-        if (pending.get(notice.id()) instanceof Pending.Standing standing) {
+        if (pending.get(notice.id()) instanceof Pending.OpenCampaign standing) {
             if (notice instanceof ClaimNotice.Left left && left.cause() != Cause.TRANSFERRED) {
                 pending.remove(notice.id());
             }

@@ -127,7 +127,7 @@ final class CallStream extends ServerCall.Listener<ExchangeCallsRequest> {
 
     private void fail(StatusRuntimeException why) {
         closed = true;
-        stream.close(why.getStatus(), Gate.trailers(why));
+        stream.close(why.getStatus(), CallAdmission.trailers(why));
         end();
     }
 

@@ -13,10 +13,10 @@ import io.grpc.health.v1.HealthGrpc;
 final class CallerCheck implements ServerInterceptor {
     private final Callers callers;
     private final ServedApi.Trust trust;
-    private final Gate gate;
+    private final CallAdmission gate;
     private final AuditLog audit;
 
-    CallerCheck(Callers callers, ServedApi.Trust trust, Gate gate, AuditLog audit) {
+    CallerCheck(Callers callers, ServedApi.Trust trust, CallAdmission gate, AuditLog audit) {
         this.callers = callers;
         this.trust = trust;
         this.gate = gate;

@@ -24,7 +24,7 @@ public final class CommonApi {
     private final CallLimits limits;
     private final ScheduledExecutorService eventLoop;
     private final BooleanSupplier ready;
-    private final Gate gate;
+    private final CallAdmission gate;
     private final Callers callers;
     private final Access access;
     private final AuditLog audit;
@@ -43,7 +43,7 @@ public final class CommonApi {
         this.ready = ready;
         this.access = settings.access();
         this.audit = new AuditLog(eventLoop);
-        this.gate = new Gate(settings.limits(), settings.access(), audit, eventLoop);
+        this.gate = new CallAdmission(settings.limits(), settings.access(), audit, eventLoop);
         this.callers = new Callers(settings.access());
         this.filter = Connection.filter(settings.limits());
         readinessChanged();
@@ -119,8 +119,8 @@ public final class CommonApi {
     }
 
     /** The client of the call that is being handled. */
-    public Viewer viewer() {
-        return gate.current().viewer();
+    public SessionKeyFilter keyFilter() {
+        return gate.current().keyFilter();
     }
 
     long unsentBytes() {

@@ -43,7 +43,7 @@ public final class Connection {
     private final Set<Session> sessions = new HashSet<>();
     /** Sessions that were attached over it recently: a watch still has to report the end of their claims. */
     private final ArrayDeque<Former> former = new ArrayDeque<>();
-    private final Viewer viewer;
+    private final SessionKeyFilter keyFilter;
     private final StreamedCalls streamed;
     /** Sessions that were requested, until the member has answered. */
     private final Set<Session> requested = new HashSet<>();
@@ -62,7 +62,7 @@ public final class Connection {
         /** The id that its client uses: its key, or its number if it has no key. */
         long id();
 
-        /** The {@link Viewer#application} of its client. */
+        /** The {@link SessionKeyFilter#application} of its client. */
         long application();
 
         /** The connection has ended. */
@@ -78,13 +78,13 @@ public final class Connection {
 
     private Connection(CallLimits limits, Caller peer, Attributes attributes,
             @Nullable ApplicationSocket socket) {
-        this.isShared = Viewer.isShared(attributes);
+        this.isShared = SessionKeyFilter.isShared(attributes);
         this.isOfAgent = isOfAgent(attributes);
         this.limits = limits;
         this.peer = peer;
         this.socket = socket;
-        this.viewer = isShared ? Viewer.ofMany(this) : Viewer.of(this);
-        this.name = isShared ? Viewer.MANY : NAMES.incrementAndGet();
+        this.keyFilter = isShared ? SessionKeyFilter.ofMany(this) : SessionKeyFilter.of(this);
+        this.name = isShared ? SessionKeyFilter.MANY : NAMES.incrementAndGet();
         this.streamed = new StreamedCalls(limits.callsOfConnectionMax());
         if (socket != null) {
             socket.onPartOfAnswerSent(share::progress);
@@ -146,18 +146,18 @@ public final class Connection {
     }
 
     /** The client of calls that do not name an application. */
-    Viewer viewer() {
-        return viewer;
+    SessionKeyFilter keyFilter() {
+        return keyFilter;
     }
 
-    /** See {@link Viewer#name}. */
+    /** See {@link SessionKeyFilter#name}. */
     long name() {
         return name;
     }
 
-    /** See {@link Viewer#rename}. */
+    /** See {@link SessionKeyFilter#rename}. */
     void rename(long before) {
-        if (name != Viewer.MANY) {
+        if (name != SessionKeyFilter.MANY) {
             name = before;
         }
     }

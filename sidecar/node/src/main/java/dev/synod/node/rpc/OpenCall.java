@@ -46,10 +46,10 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
      */
     private static final int RELEASE_BYTES_MAX = 1_024;
 
-    private final Gate gate;
+    private final CallAdmission gate;
     private final ByteBudget answers;
     private final Connection connection;
-    private final Viewer viewer;
+    private final SessionKeyFilter keyFilter;
     /** The client in the shared limits. */
     private final List<Object> client;
     private final Runnable makeWay = this::makeWay;
@@ -90,13 +90,13 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         }
     }
 
-    OpenCall(Gate gate, ServerCall<Q, R> call, CallKind kind, Viewer viewer, List<Object> client,
+    OpenCall(CallAdmission gate, ServerCall<Q, R> call, CallKind kind, SessionKeyFilter keyFilter, List<Object> client,
             Authorization authorization, ServerCallHandler<Q, R> handler) {
         super(call);
         this.gate = gate;
         this.answers = gate.answers();
-        this.connection = viewer.connection();
-        this.viewer = viewer;
+        this.connection = keyFilter.connection();
+        this.keyFilter = keyFilter;
         this.client = client;
         this.kind = kind;
         this.authorization = authorization;
@@ -121,8 +121,8 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         return connection;
     }
 
-    Viewer viewer() {
-        return viewer;
+    SessionKeyFilter keyFilter() {
+        return keyFilter;
     }
 
     List<Object> client() {
@@ -334,7 +334,7 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     /** Ends the call with an error, and ignores whatever its handler still sends. */
     private void end(StatusRuntimeException why) {
         if (!closed) {
-            finish(why.getStatus(), Gate.trailers(why));
+            finish(why.getStatus(), CallAdmission.trailers(why));
         }
     }
 

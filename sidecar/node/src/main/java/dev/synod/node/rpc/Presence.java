@@ -14,7 +14,7 @@ public final class Presence {
     private boolean saidGoodbye;
 
     /** Creates the presence of one stream of {@code client}. */
-    public Presence(Viewer client) {
+    public Presence(SessionKeyFilter client) {
         socket = client.connection().socket();
     }
 

@@ -84,7 +84,7 @@ public final class ReadableRequests {
                 refused = true;
                 StatusRuntimeException why = Errors.malformed("the request is not a valid message of "
                         + call.getMethodDescriptor().getFullMethodName() + ": " + unreadable.why);
-                call.close(why.getStatus(), Gate.trailers(why));
+                call.close(why.getStatus(), CallAdmission.trailers(why));
                 next.onCancel();
             } else {
                 next.onMessage((Q) message);

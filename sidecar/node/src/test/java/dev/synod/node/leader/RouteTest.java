@@ -86,8 +86,8 @@ final class RouteTest {
                     leader.link.key()));
             Socket client = request(0, 10);
             try (Socket link = stranger.accept()) {
-                byte[] greeting = link.getInputStream().readNBytes(Link.GREETING_BYTES);
-                link.getOutputStream().write(new Link().proof(Link.Greeting.parse(greeting)));
+                byte[] greeting = link.getInputStream().readNBytes(LinkHandshake.GREETING_BYTES);
+                link.getOutputStream().write(new LinkHandshake().proof(LinkHandshake.Greeting.parse(greeting)));
                 assertReset(link);
             }
 
@@ -100,9 +100,9 @@ final class RouteTest {
 
     @Test
     void aGateRefusesLinksForAnotherLeadershipAnotherPortOrAnotherProtocol() throws Exception {
-        var other = new Link();
+        var other = new LinkHandshake();
         for (byte[] greeting : new byte[][] {other.greeting(2, 0).bytes(), other.greeting(1, 2).bytes(),
-            new byte[Link.GREETING_BYTES]}) {
+            new byte[LinkHandshake.GREETING_BYTES]}) {
             Socket link = leader.connect(leader.linkAddress);
             link.getOutputStream().write(greeting);
             assertReset(link);
@@ -114,7 +114,7 @@ final class RouteTest {
         standby.follow(leader.announcement(1));
         Socket link = standby.connect(standby.linkAddress);
 
-        link.getOutputStream().write(new Link().greeting(1, 0).bytes());
+        link.getOutputStream().write(new LinkHandshake().greeting(1, 0).bytes());
 
         assertReset(link);
     }

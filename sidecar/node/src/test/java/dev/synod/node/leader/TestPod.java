@@ -19,7 +19,7 @@ final class TestPod implements TcpGate.Leadership, AutoCloseable {
     final GateLoop loop;
     final TcpGate gate;
     final Route route;
-    final Link link = new Link();
+    final LinkHandshake link = new LinkHandshake();
     final InetSocketAddress linkAddress;
     volatile boolean hasGuarantee = true;
     volatile long token = 1;

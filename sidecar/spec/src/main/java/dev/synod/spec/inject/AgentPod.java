@@ -142,7 +142,7 @@ public final class AgentPod {
                 .put(AGENT_OF, agent.source().name());
         var jobs = new JobsAnnotation(pod, sidecar, agent.ports());
         jobs.erase();
-        new Candidacy(pod, sidecar, agent.ports()).write(hasNamespace(sidecar, agent));
+        new LeaderInjection(pod, sidecar, agent.ports()).write(hasNamespace(sidecar, agent));
         Optional<String> ofJobs = jobs.write(hasNamespace(sidecar, agent));
         lacksNamespace = withoutNamespace;
         return withoutNamespace ? Optional.of(NO_NAMESPACE) : ofJobs;

@@ -42,7 +42,7 @@ final class JobsAnnotation {
         }
         arguments.removeIf(it -> String.valueOf(it).startsWith(NAMESPACE_FLAG));
         if (arguments.stream().noneMatch(it -> String.valueOf(it).startsWith("--leader-port="))) {
-            Candidacy.removeResignHook(agent);
+            LeaderInjection.removeResignHook(agent);
         }
         for (Object container : applications) {
             Map<String, Object> lifecycle = Fields.object(container, "lifecycle");
@@ -84,7 +84,7 @@ final class JobsAnnotation {
         if (hasNamespace) {
             arguments.add(NAMESPACE_FLAG + "$(SYNOD_NAMESPACE)");
         }
-        Candidacy.addResignHook(agent, ports, JOBS);
+        LeaderInjection.addResignHook(agent, ports, JOBS);
         if (jobs.stream().anyMatch(job -> job.finishWithinMillis() > 0)) {
             delayTermination(jobs, warnings);
         }

@@ -1,10 +1,10 @@
 package dev.synod.simulation.agents;
 
-import dev.synod.agent.Candidate;
+import dev.synod.agent.CampaignRules;
 import dev.synod.member.Moment;
 
 /**
- * A gate with the production {@link Candidate}, which follows the campaigns of a {@link Worker}. Its checks
+ * A gate with the production {@link CampaignRules}, which follows the campaigns of a {@link Worker}. Its checks
  * succeed while the worker wants to lead. It has no timers, so it learns nothing while its pod is paused or
  * isolated, and its permit must end by itself. It drains during every second leadership, until the worker
  * resigns.
@@ -13,12 +13,12 @@ final class GateModel {
     private static final int CHECKS = 3;
 
     private final Application application;
-    private final Candidate candidate;
+    private final CampaignRules candidate;
     private boolean drains;
 
     GateModel(Application application) {
         this.application = application;
-        this.candidate = new Candidate(application.ttlNanos());
+        this.candidate = new CampaignRules(application.ttlNanos());
     }
 
     /** The worker begins or ends a campaign. */
@@ -51,7 +51,7 @@ final class GateModel {
     }
 
     private void advance() {
-        if (candidate.advance(now()) == Candidate.Step.LEAVE) {
+        if (candidate.advance(now()) == CampaignRules.Step.LEAVE) {
             candidate.left();
         }
     }

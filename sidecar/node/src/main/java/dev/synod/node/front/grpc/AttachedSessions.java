@@ -8,7 +8,7 @@ import dev.synod.node.rpc.Errors;
 import dev.synod.node.rpc.Linger;
 import dev.synod.node.rpc.LocalSessions;
 import dev.synod.node.rpc.Presence;
-import dev.synod.node.rpc.Viewer;
+import dev.synod.node.rpc.SessionKeyFilter;
 import dev.synod.paxos.Bytes;
 import dev.synod.state.Command;
 import dev.synod.state.Reply;
@@ -75,7 +75,7 @@ final class AttachedSessions implements LocalSessions {
     }
 
     /** Opens a session. Its client must open the stream within the TTL. */
-    CompletableFuture<Attachment> open(Command.OpenSession command, Duration grace, Viewer client) {
+    CompletableFuture<Attachment> open(Command.OpenSession command, Duration grace, SessionKeyFilter client) {
         return begin(command, new Attachment(this, command.secretHash(), grace, client));
     }
 
@@ -84,7 +84,7 @@ final class AttachedSessions implements LocalSessions {
      * this needs no command.
      */
     CompletableFuture<Attachment> attach(Command.AttachSession command, Duration grace,
-            Viewer client) {
+            SessionKeyFilter client) {
         Attachment opened = bySession.get(command.session());
         if (opened != null && !opened.hasStream() && isEqual(opened.secretHash, command.secretHash())) {
             opened.connection.remove(opened);
@@ -187,7 +187,7 @@ final class AttachedSessions implements LocalSessions {
 
     /** Handles a client that has left. An agent reports that only after it has waited for the grace time. */
     void left(Attachment attachment) {
-        Duration grace = Viewer.isBehindAgent(attachment.application) ? Duration.ZERO : attachment.grace;
+        Duration grace = SessionKeyFilter.isBehindAgent(attachment.application) ? Duration.ZERO : attachment.grace;
         if (!attachment.over) {
             linger.outlast(grace);
         }

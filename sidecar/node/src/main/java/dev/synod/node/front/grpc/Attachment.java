@@ -3,7 +3,7 @@ package dev.synod.node.front.grpc;
 import dev.synod.member.MemberEffects.SessionNotice;
 import dev.synod.member.SessionStatus;
 import dev.synod.node.rpc.Connection;
-import dev.synod.node.rpc.Viewer;
+import dev.synod.node.rpc.SessionKeyFilter;
 import dev.synod.paxos.Bytes;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -15,7 +15,7 @@ final class Attachment implements Connection.Session {
     /** The greatest number of lost claims that are kept until the stream of the session opens. */
     private static final int UNHEARD_MAX = 1_000;
 
-    /** The {@link Viewer#application} of the client that attached the session. */
+    /** The {@link SessionKeyFilter#application} of the client that attached the session. */
     long application;
     final Bytes secretHash;
     private final ArrayDeque<SessionNotice.ClaimLost> unheard = new ArrayDeque<>();
@@ -39,7 +39,7 @@ final class Attachment implements Connection.Session {
     @Nullable Future<?> silence;
     private @Nullable SessionStream stream;
 
-    Attachment(AttachedSessions all, Bytes secretHash, Duration grace, Viewer client) {
+    Attachment(AttachedSessions all, Bytes secretHash, Duration grace, SessionKeyFilter client) {
         this.all = all;
         this.secretHash = secretHash;
         this.grace = grace;

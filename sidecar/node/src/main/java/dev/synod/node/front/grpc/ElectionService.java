@@ -24,7 +24,7 @@ import dev.synod.member.WatchTarget;
 import dev.synod.node.core.Coordinator;
 import dev.synod.node.rpc.Backlog;
 import dev.synod.node.rpc.Uncaught;
-import dev.synod.node.rpc.Viewer;
+import dev.synod.node.rpc.SessionKeyFilter;
 import dev.synod.paxos.Bytes;
 import dev.synod.state.Command;
 import dev.synod.state.KeyRange;
@@ -54,7 +54,7 @@ final class ElectionService extends ElectionServiceGrpc.ElectionServiceImplBase 
     @Override
     public void campaign(CampaignRequest request, StreamObserver<CampaignResponse> out) {
         // The handlers of the stream must be set before this method returns; gRPC does not accept them later.
-        var candidacy = new Candidacy((ServerCallStreamObserver<CampaignResponse>) out, backlog, calls);
+        var candidacy = new CampaignCall((ServerCallStreamObserver<CampaignResponse>) out, backlog, calls);
         CompletableFuture<Boolean> begun = calls.ask(fields -> {
             Namespace namespace = fields.namespace(request.getNamespace());
             String name = fields.name(namespace, "name", request.getName());
@@ -140,7 +140,7 @@ final class ElectionService extends ElectionServiceGrpc.ElectionServiceImplBase 
                 var response = GetLeaderResponse.newBuilder().setRevision(state.revision());
                 Leader leader = state.election(name).leader();
                 if (leader != null) {
-                    response.setLeader(Views.leader(leader, state, fields.viewer(), true));
+                    response.setLeader(Views.leader(leader, state, fields.keyFilter(), true));
                 }
                 return response.build();
             });
@@ -156,7 +156,7 @@ final class ElectionService extends ElectionServiceGrpc.ElectionServiceImplBase 
             Consistency consistency = fields.consistency(request.getRead());
             fields.check();
             return calls.read(consistency, state -> ListCandidatesResponse.newBuilder()
-                    .setElection(Views.election(namespace, state.election(name), state, fields.viewer(),
+                    .setElection(Views.election(namespace, state.election(name), state, fields.keyFilter(),
                             true))
                     .setRevision(state.revision())
                     .build());
@@ -174,16 +174,16 @@ final class ElectionService extends ElectionServiceGrpc.ElectionServiceImplBase 
             Consistency consistency = fields.consistency(request.getRead());
             fields.check();
             return calls.read(consistency, state -> elections(state, namespace, rest, size, listed,
-                    fields.viewer()));
+                    fields.keyFilter()));
         });
     }
 
     private static ListElectionsResponse elections(StateMachine state, Namespace namespace, KeyRange range,
-            int size, String listed, Viewer viewer) {
+            int size, String listed, SessionKeyFilter keyFilter) {
         var response = ListElectionsResponse.newBuilder().setRevision(state.revision());
         var limit = new PageLimit(size);
         for (String name : state.elections(range, size + 1)) {
-            Election election = Views.election(namespace, state.election(name), state, viewer, false);
+            Election election = Views.election(namespace, state.election(name), state, keyFilter, false);
             if (!limit.takes(name, election)) {
                 response.setNextPageToken(new Page(0, limit.last()).token(listed));
                 break;
@@ -203,7 +203,7 @@ final class ElectionService extends ElectionServiceGrpc.ElectionServiceImplBase 
             Duration bookmarks = fields.duration("bookmark_interval", request.getBookmarkInterval());
             fields.check();
             return new Watch.Plan<>(new WatchTarget.OfElection(name), new ElectionWords(namespace, name),
-                    fields.viewer(), bookmarks);
+                    fields.keyFilter(), bookmarks);
         });
     }
 
@@ -211,18 +211,18 @@ final class ElectionService extends ElectionServiceGrpc.ElectionServiceImplBase 
     private record ElectionWords(Namespace namespace, String name)
             implements Watch.Words<ObserveElectionResponse> {
         @Override
-        public ObserveElectionResponse started(StateMachine state, long revision, Viewer viewer) {
+        public ObserveElectionResponse started(StateMachine state, long revision, SessionKeyFilter keyFilter) {
             return ObserveElectionResponse.newBuilder().setRevision(revision)
-                    .setState(Views.election(namespace, state.election(name), state, viewer, true)).build();
+                    .setState(Views.election(namespace, state.election(name), state, keyFilter, true)).build();
         }
 
         @Override
         public ObserveElectionResponse changes(StateMachine state, long revision, Iterable<StateEvent> events,
-                Viewer viewer) {
+                SessionKeyFilter keyFilter) {
             var response = ObserveElectionResponse.newBuilder().setRevision(revision);
             for (StateEvent event : events) {
                 if (event instanceof StateEvent.OfElection of) {
-                    response.addEvents(Views.electionEvent(of, state, viewer));
+                    response.addEvents(Views.electionEvent(of, state, keyFilter));
                 }
             }
             return response.build();

@@ -3,8 +3,8 @@ package dev.synod.node.front.grpc;
 import dev.synod.node.agent.Upstream;
 import dev.synod.node.core.ZoneVersion;
 import dev.synod.node.front.FrontEnd;
-import dev.synod.node.front.Offers;
-import dev.synod.node.front.Sidecar;
+import dev.synod.node.front.ServiceRegistry;
+import dev.synod.node.front.FrontEndContext;
 import dev.synod.node.loop.MemberHost;
 import dev.synod.node.settings.Setting;
 import io.micrometer.core.instrument.Gauge;
@@ -12,7 +12,7 @@ import io.micrometer.core.instrument.Gauge;
 /** The native API over gRPC, on a port and optionally on a Unix socket. */
 public final class GrpcFrontEnd implements FrontEnd {
     @Override
-    public void atMember(Sidecar sidecar, MemberHost member) {
+    public void atMember(FrontEndContext sidecar, MemberHost member) {
         sidecar.metrics().ofLoop(() -> ApplicationMetrics.sample(member.loop()), ApplicationMetrics::ofUsage);
         var jobs = new JobSurvey(member, sidecar.loops().next());
         jobs.repeat();
@@ -21,18 +21,18 @@ public final class GrpcFrontEnd implements FrontEnd {
     }
 
     @Override
-    public void atAgent(Sidecar sidecar, Upstream members) {
+    public void atAgent(FrontEndContext sidecar, Upstream members) {
         offer(sidecar);
     }
 
-    private static void offer(Sidecar sidecar) {
+    private static void offer(FrontEndContext sidecar) {
         sidecar.metrics().ofLoop(sidecar.api().common().refused()::counts, ApplicationMetrics::ofRefusals);
         Gauge.builder("synod.zone.data", () -> 1).tag("version", ZoneVersion.read())
                 .description("1 for the version of the time zones that schedules of jobs use")
                 .register(sidecar.metrics().registry());
-        sidecar.offers().ports.add(new Offers.GrpcPort(Setting.LISTEN_NATIVE));
+        sidecar.served().ports.add(new ServiceRegistry.GrpcPort(Setting.LISTEN_NATIVE));
         if (sidecar.settings().path(Setting.NATIVE_SOCKET) != null) {
-            sidecar.offers().ports.add(new Offers.GrpcPort(Setting.NATIVE_SOCKET));
+            sidecar.served().ports.add(new ServiceRegistry.GrpcPort(Setting.NATIVE_SOCKET));
         }
     }
 }

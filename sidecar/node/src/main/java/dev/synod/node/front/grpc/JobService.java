@@ -98,7 +98,7 @@ final class JobService extends JobServiceGrpc.JobServiceImplBase {
     @Override
     public void controlJob(ControlJobRequest request, StreamObserver<ControlJobResponse> out) {
         calls.answer(out, fields -> {
-            String by = by(request.getBy(), fields.viewer().connection().peer());
+            String by = by(request.getBy(), fields.keyFilter().connection().peer());
             Namespace namespace = fields.namespace(request.getNamespace());
             String name = request.getName();
             String key = key(fields, namespace, "name", name);

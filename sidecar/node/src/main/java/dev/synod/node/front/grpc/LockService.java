@@ -25,7 +25,7 @@ import dev.synod.member.WatchTarget;
 import dev.synod.node.core.Coordinator;
 import dev.synod.node.rpc.Backlog;
 import dev.synod.node.rpc.CallDeadline;
-import dev.synod.node.rpc.Viewer;
+import dev.synod.node.rpc.SessionKeyFilter;
 import dev.synod.state.Command;
 import dev.synod.state.Fence;
 import dev.synod.state.Holder;
@@ -66,7 +66,7 @@ final class LockService extends LockServiceGrpc.LockServiceImplBase {
             boolean queue = wait == null || wait.isPositive();
             var command = fields.checked(new Command.AcquireLock(of, name, owner, mode,
                     holders(mode, request.getMaxHolders()), queue));
-            return acquire(command, wait, fields.viewer());
+            return acquire(command, wait, fields.keyFilter());
         });
     }
 
@@ -75,10 +75,10 @@ final class LockService extends LockServiceGrpc.LockServiceImplBase {
      * the claim.
      */
     private CompletableFuture<AcquireLockResponse> acquire(Command.AcquireLock command,
-            @Nullable Duration wait, Viewer viewer) {
+            @Nullable Duration wait, SessionKeyFilter keyFilter) {
         CompletableFuture<Answer> claim = coordinator.acquire(command, wait, calls.firstTimeout());
         CompletableFuture<AcquireLockResponse> response =
-                claim.thenApply(answer -> acquired(UnaryCalls.replied(answer, command), viewer));
+                claim.thenApply(answer -> acquired(UnaryCalls.replied(answer, command), keyFilter));
         response.whenComplete((r, error) -> {
             if (response.isCancelled()) {
                 claim.cancel(false);
@@ -87,14 +87,14 @@ final class LockService extends LockServiceGrpc.LockServiceImplBase {
         return response;
     }
 
-    private static AcquireLockResponse acquired(Answer.Replied replied, Viewer viewer) {
+    private static AcquireLockResponse acquired(Answer.Replied replied, SessionKeyFilter keyFilter) {
         var response = AcquireLockResponse.newBuilder().setRevision(replied.revision());
         switch (replied.reply()) {
             case Reply.Granted granted -> response.setAcquired(true).setFencingToken(granted.token());
             case Reply.Busy busy -> {
                 response.setQueuePosition(busy.position());
                 for (Holder holder : busy.holders()) {
-                    response.addHolders(Views.holder(holder, null, viewer));
+                    response.addHolders(Views.holder(holder, null, keyFilter));
                 }
             }
             default -> throw UnaryCalls.unexpected(replied.reply());
@@ -207,7 +207,7 @@ final class LockService extends LockServiceGrpc.LockServiceImplBase {
             Consistency consistency = fields.consistency(request.getRead());
             fields.check();
             return calls.read(consistency, state -> GetLockResponse.newBuilder()
-                    .setLock(Views.lock(namespace, state.lock(name), state, fields.viewer()))
+                    .setLock(Views.lock(namespace, state.lock(name), state, fields.keyFilter()))
                     .setRevision(state.revision())
                     .build());
         });
@@ -224,16 +224,16 @@ final class LockService extends LockServiceGrpc.LockServiceImplBase {
             Consistency consistency = fields.consistency(request.getRead());
             fields.check();
             return calls.read(consistency,
-                    state -> locks(state, namespace, rest, size, listed, fields.viewer()));
+                    state -> locks(state, namespace, rest, size, listed, fields.keyFilter()));
         });
     }
 
     private static ListLocksResponse locks(StateMachine state, Namespace namespace, KeyRange range, int size,
-            String listed, Viewer viewer) {
+            String listed, SessionKeyFilter keyFilter) {
         var response = ListLocksResponse.newBuilder().setRevision(state.revision());
         var limit = new PageLimit(size);
         for (String name : state.locks(range, size + 1)) {
-            Lock lock = Views.lock(namespace, state.lock(name), state, viewer);
+            Lock lock = Views.lock(namespace, state.lock(name), state, keyFilter);
             if (!limit.takes(name, lock)) {
                 response.setNextPageToken(new Page(0, limit.last()).token(listed));
                 break;
@@ -279,25 +279,25 @@ final class LockService extends LockServiceGrpc.LockServiceImplBase {
             Duration bookmarks = fields.duration("bookmark_interval", request.getBookmarkInterval());
             fields.check();
             return new Watch.Plan<>(new WatchTarget.OfLock(name), new LockWords(namespace, name),
-                    fields.viewer(), bookmarks);
+                    fields.keyFilter(), bookmarks);
         });
     }
 
     /** The messages of a watch of one lock. */
     private record LockWords(Namespace namespace, String name) implements Watch.Words<WatchLockResponse> {
         @Override
-        public WatchLockResponse started(StateMachine state, long revision, Viewer viewer) {
+        public WatchLockResponse started(StateMachine state, long revision, SessionKeyFilter keyFilter) {
             return WatchLockResponse.newBuilder().setRevision(revision)
-                    .setState(Views.lock(namespace, state.lock(name), state, viewer)).build();
+                    .setState(Views.lock(namespace, state.lock(name), state, keyFilter)).build();
         }
 
         @Override
         public WatchLockResponse changes(StateMachine state, long revision, Iterable<StateEvent> events,
-                Viewer viewer) {
+                SessionKeyFilter keyFilter) {
             var response = WatchLockResponse.newBuilder().setRevision(revision);
             for (StateEvent event : events) {
                 if (event instanceof StateEvent.OfLock of) {
-                    response.addEvents(Views.lockEvent(of, state, viewer));
+                    response.addEvents(Views.lockEvent(of, state, keyFilter));
                 }
             }
             return response.build();

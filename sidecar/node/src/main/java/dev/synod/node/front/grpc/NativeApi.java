@@ -9,7 +9,7 @@ import dev.synod.node.rpc.LocalSessions;
 import dev.synod.node.rpc.Methods;
 import dev.synod.node.rpc.ServedApi;
 import dev.synod.node.rpc.SidecarStatus;
-import dev.synod.node.rpc.Viewer;
+import dev.synod.node.rpc.SessionKeyFilter;
 import io.grpc.ServerServiceDefinition;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,7 +41,7 @@ public final class NativeApi implements ServedApi {
     public NativeApi(Coordinator coordinator, ApiSettings settings, BooleanSupplier ready,
             Predicate<UUID> connected, Function<UUID, String> slowness, ScheduledExecutorService eventLoop) {
         this.settings = settings;
-        this.calls = new UnaryCalls(coordinator, settings.unaryTimeout(), this::attached, this::viewer);
+        this.calls = new UnaryCalls(coordinator, settings.unaryTimeout(), this::attached, this::keyFilter);
         this.common = new CommonApi(settings, ready, eventLoop);
         this.attachments = new AttachedSessions(coordinator, calls, common.linger(), eventLoop);
         Backlog backlog = common.backlog();
@@ -61,8 +61,8 @@ public final class NativeApi implements ServedApi {
         return attachments.numberOf(session);
     }
 
-    private Viewer viewer() {
-        return common.viewer();
+    private SessionKeyFilter keyFilter() {
+        return common.keyFilter();
     }
 
     @Override

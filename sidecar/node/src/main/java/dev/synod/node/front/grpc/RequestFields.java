@@ -6,7 +6,7 @@ import com.google.rpc.BadRequest;
 import dev.synod.coordination.v1.ErrorReason;
 import dev.synod.member.Consistency;
 import dev.synod.node.rpc.Errors;
-import dev.synod.node.rpc.Viewer;
+import dev.synod.node.rpc.SessionKeyFilter;
 import dev.synod.paxos.Bytes;
 import dev.synod.state.Command;
 import dev.synod.state.Domain;
@@ -38,7 +38,7 @@ final class RequestFields {
 
     private final SessionIds sessions;
     private final Map<Long, Long> found;
-    private final Viewer viewer;
+    private final SessionKeyFilter keyFilter;
     private final List<BadRequest.FieldViolation> wrong = new ArrayList<>();
     /** Ids of sessions that must be looked up in the state. */
     private @Nullable Set<Long> unknown;
@@ -48,17 +48,17 @@ final class RequestFields {
      * Reads a request.
      *
      * @param found the result of {@link SessionIds#find} for the sessions in the request
-     * @param viewer the client
+     * @param keyFilter that of the client
      */
-    RequestFields(SessionIds sessions, Map<Long, Long> found, Viewer viewer) {
+    RequestFields(SessionIds sessions, Map<Long, Long> found, SessionKeyFilter keyFilter) {
         this.sessions = sessions;
         this.found = found;
-        this.viewer = viewer;
+        this.keyFilter = keyFilter;
     }
 
     /** The client of the request. */
-    Viewer viewer() {
-        return viewer;
+    SessionKeyFilter keyFilter() {
+        return keyFilter;
     }
 
     /**

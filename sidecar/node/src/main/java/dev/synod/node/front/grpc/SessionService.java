@@ -20,7 +20,7 @@ import dev.synod.node.core.Coordinator;
 import dev.synod.node.rpc.Backlog;
 import dev.synod.node.rpc.Errors;
 import dev.synod.node.rpc.Uncaught;
-import dev.synod.node.rpc.Viewer;
+import dev.synod.node.rpc.SessionKeyFilter;
 import dev.synod.paxos.Bytes;
 import dev.synod.state.Command;
 import dev.synod.state.Label;
@@ -60,7 +60,7 @@ final class SessionService extends SessionServiceGrpc.SessionServiceImplBase {
             int ttlMillis = request.hasTtl() ? fields.ttlMillis(request.getTtl()) : TTL_MILLIS_DEFAULT;
             String identity = fields.text("identity", request.getIdentity());
             List<Label> labels =
-                    fields.viewer().connection().peer().sessionLabels(fields.labels(request.getLabelsMap()));
+                    fields.keyFilter().connection().peer().sessionLabels(fields.labels(request.getLabelsMap()));
             Duration grace = grace(
                     fields, request.hasOnDisconnectGrace(), request.getOnDisconnectGrace());
             if (request.hasOnDisconnectGrace() && grace.toMillis() > ttlMillis) {
@@ -70,12 +70,12 @@ final class SessionService extends SessionServiceGrpc.SessionServiceImplBase {
             byte[] secret = secrets.next();
             Bytes hash = Secrets.hash(secret);
             var command = fields.checked(new Command.OpenSession(ttlMillis, identity, labels, hash));
-            return open(command, grace, UnsafeByteOperations.unsafeWrap(secret), fields.viewer());
+            return open(command, grace, UnsafeByteOperations.unsafeWrap(secret), fields.keyFilter());
         });
     }
 
     private CompletableFuture<CreateSessionResponse> open(Command.OpenSession command, Duration grace,
-            ByteString secret, Viewer client) {
+            ByteString secret, SessionKeyFilter client) {
         CompletableFuture<Attachment> opened = attachments.open(command, grace, client);
         CompletableFuture<CreateSessionResponse> response = opened.thenCombine(
                 calls.revision(), (attachment, revision) -> CreateSessionResponse.newBuilder()
@@ -119,7 +119,7 @@ final class SessionService extends SessionServiceGrpc.SessionServiceImplBase {
                     throw Errors.sessionNotFound(id);
                 }
                 return GetSessionResponse.newBuilder()
-                        .setSession(Views.session(session, fields.viewer()))
+                        .setSession(Views.session(session, fields.keyFilter()))
                         .setRevision(state.revision())
                         .build();
             });
@@ -135,18 +135,18 @@ final class SessionService extends SessionServiceGrpc.SessionServiceImplBase {
             Consistency consistency = fields.consistency(request.getRead());
             fields.check();
             long after = page == null ? 0 : Page.number(page.after());
-            return calls.read(consistency, state -> sessions(state, after, size, fields.viewer()));
+            return calls.read(consistency, state -> sessions(state, after, size, fields.keyFilter()));
         });
     }
 
-    private static ListSessionsResponse sessions(StateMachine state, long after, int size, Viewer viewer) {
+    private static ListSessionsResponse sessions(StateMachine state, long after, int size, SessionKeyFilter keyFilter) {
         var response = ListSessionsResponse.newBuilder().setRevision(state.revision());
         var limit = new PageLimit(size);
         for (Session session : state.sessions()) {
             if (session.id() <= after) {
                 continue;
             }
-            var view = Views.session(session, viewer);
+            var view = Views.session(session, keyFilter);
             if (!limit.takes(Long.toString(session.id()), view)) {
                 response.setNextPageToken(new Page(0, limit.last()).token("sessions"));
                 break;

@@ -49,7 +49,7 @@ final class SessionStream implements StreamObserver<AttachSessionRequest> {
         this.coordinator = coordinator;
         this.calls = calls;
         this.attachments = attachments;
-        this.presence = new Presence(calls.viewer());
+        this.presence = new Presence(calls.keyFilter());
         this.feed = new Feed<>(out, backlog, this::leave);
         out.disableAutoRequest();
         out.request(1);
@@ -97,7 +97,7 @@ final class SessionStream implements StreamObserver<AttachSessionRequest> {
                 throw Errors.sessionEnded();
             }
             var command = new Command.AttachSession(session, Secrets.hash(attach.getSecret()));
-            return attachments.attach(fields.checked(command), grace, fields.viewer());
+            return attachments.attach(fields.checked(command), grace, fields.keyFilter());
         });
         Uncaught.whenDone(attached, (done, error) -> {
             if (error != null || done == null) {

@@ -1,7 +1,7 @@
 package dev.synod.node.front.grpc;
 
 import dev.synod.coordination.v1.OperationResult;
-import dev.synod.node.rpc.Viewer;
+import dev.synod.node.rpc.SessionKeyFilter;
 import dev.synod.paxos.Bytes;
 import dev.synod.state.Compare;
 import dev.synod.state.KeyRange;
@@ -105,7 +105,7 @@ final class Transactions {
         return new Operation.Range(range, limit, read.getKeysOnly());
     }
 
-    static OperationResult result(Namespace namespace, Outcome outcome, Viewer viewer) {
+    static OperationResult result(Namespace namespace, Outcome outcome, SessionKeyFilter keyFilter) {
         var result = OperationResult.newBuilder();
         switch (outcome) {
             case Outcome.Stored o -> result.setStored(OperationResult.Stored.getDefaultInstance());
@@ -114,7 +114,7 @@ final class Transactions {
             case Outcome.Found o -> {
                 var found = OperationResult.Found.newBuilder().setCount(o.count()).setMore(o.more());
                 for (KeyValue value : o.values()) {
-                    found.addValues(Views.value(namespace, value, viewer));
+                    found.addValues(Views.value(namespace, value, keyFilter));
                 }
                 result.setFound(found);
             }

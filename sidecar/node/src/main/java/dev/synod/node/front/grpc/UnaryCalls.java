@@ -7,7 +7,7 @@ import dev.synod.node.core.RequestFailedException;
 import dev.synod.node.rpc.CallDeadline;
 import dev.synod.node.rpc.Errors;
 import dev.synod.node.rpc.Uncaught;
-import dev.synod.node.rpc.Viewer;
+import dev.synod.node.rpc.SessionKeyFilter;
 import dev.synod.state.Command;
 import dev.synod.state.Reply;
 import dev.synod.state.StateMachine;
@@ -33,30 +33,30 @@ public final class UnaryCalls {
     private final Coordinator coordinator;
     private final Duration unaryTimeout;
     private final SessionIds sessions;
-    private final Supplier<Viewer> viewer;
+    private final Supplier<SessionKeyFilter> keyFilter;
 
     /**
      * Creates an object that passes calls to {@code coordinator}.
      *
      * @param attached see {@link SessionIds}
-     * @param viewer the client of the call that is being handled
+     * @param keyFilter that of the client whose call is being handled
      */
     UnaryCalls(Coordinator coordinator, Duration unaryTimeout, LongUnaryOperator attached,
-            Supplier<Viewer> viewer) {
+            Supplier<SessionKeyFilter> keyFilter) {
         this.coordinator = coordinator;
         this.unaryTimeout = unaryTimeout;
         this.sessions = new SessionIds(this, attached);
-        this.viewer = viewer;
+        this.keyFilter = keyFilter;
     }
 
     /** The fields of the current call, which does not act for a session. */
     RequestFields fields() {
-        return new RequestFields(sessions, Map.of(), viewer.get());
+        return new RequestFields(sessions, Map.of(), keyFilter.get());
     }
 
     /** The client of the call that is being handled. */
-    Viewer viewer() {
-        return viewer.get();
+    SessionKeyFilter keyFilter() {
+        return keyFilter.get();
     }
 
     /** Answers a call with the result of {@code question}, or with the status that it throws. */
@@ -88,11 +88,11 @@ public final class UnaryCalls {
      */
     <T extends @Nullable Object> CompletableFuture<T> ask(
             Function<RequestFields, CompletableFuture<T>> question) {
-        return ask(question, Map.of(), viewer.get());
+        return ask(question, Map.of(), keyFilter.get());
     }
 
     private <T extends @Nullable Object> CompletableFuture<T> ask(
-            Function<RequestFields, CompletableFuture<T>> question, Map<Long, Long> found, Viewer client) {
+            Function<RequestFields, CompletableFuture<T>> question, Map<Long, Long> found, SessionKeyFilter client) {
         try {
             return question.apply(new RequestFields(sessions, found, client));
         } catch (UnknownSessionsException e) {
@@ -104,7 +104,7 @@ public final class UnaryCalls {
 
     private <T extends @Nullable Object> CompletableFuture<T> later(
             Function<RequestFields, CompletableFuture<T>> question, Map<Long, Long> found, Set<Long> unknown,
-            Viewer client) {
+            SessionKeyFilter client) {
         var result = new CompletableFuture<T>();
         Context context = Context.current();
         // The lookup outlives a cancelled call, and must not keep its request, which is no longer counted.

@@ -22,7 +22,7 @@ import dev.synod.member.WatchTarget;
 import dev.synod.node.core.Coordinator;
 import dev.synod.node.rpc.Backlog;
 import dev.synod.node.rpc.Errors;
-import dev.synod.node.rpc.Viewer;
+import dev.synod.node.rpc.SessionKeyFilter;
 import dev.synod.paxos.Bytes;
 import dev.synod.state.Command;
 import dev.synod.state.Compare;
@@ -66,7 +66,7 @@ final class ValueService extends ValueServiceGrpc.ValueServiceImplBase {
                 Reply.Ranged ranged = ranged(state, wanted, revision);
                 var response = GetValueResponse.newBuilder().setRevision(ranged.revision());
                 for (KeyValue value : ranged.found().values()) {
-                    response.setFound(true).setValue(Views.value(namespace, value, fields.viewer()));
+                    response.setFound(true).setValue(Views.value(namespace, value, fields.keyFilter()));
                 }
                 return response.build();
             });
@@ -96,18 +96,18 @@ final class ValueService extends ValueServiceGrpc.ValueServiceImplBase {
             var wanted = new Operation.Range(rest, size, request.getKeysOnly());
             long revision = page == null ? asked : page.revision();
             return calls.read(consistency, state -> values(
-                    namespace, ranged(state, wanted, revision), listed, fields.viewer()));
+                    namespace, ranged(state, wanted, revision), listed, fields.keyFilter()));
         });
     }
 
     private static ListValuesResponse values(Namespace namespace, Reply.Ranged ranged, String listed,
-            Viewer viewer) {
+            SessionKeyFilter keyFilter) {
         var response = ListValuesResponse.newBuilder()
                 .setRevision(ranged.revision())
                 .setCount(ranged.found().count());
         List<KeyValue> values = ranged.found().values();
         for (KeyValue value : values) {
-            response.addValues(Views.value(namespace, value, viewer));
+            response.addValues(Views.value(namespace, value, keyFilter));
         }
         if (ranged.found().more()) {
             response.setNextPageToken(
@@ -223,7 +223,7 @@ final class ValueService extends ValueServiceGrpc.ValueServiceImplBase {
                     .setSucceeded(committed.succeeded())
                     .setRevision(committed.revision());
             for (Outcome outcome : committed.outcomes()) {
-                response.addResults(Transactions.result(namespace, outcome, fields.viewer()));
+                response.addResults(Transactions.result(namespace, outcome, fields.keyFilter()));
             }
             return response.build();
         });
@@ -252,14 +252,14 @@ final class ValueService extends ValueServiceGrpc.ValueServiceImplBase {
             Duration bookmarks = fields.duration("bookmark_interval", request.getBookmarkInterval());
             fields.check();
             return new Watch.Plan<>(new WatchTarget.Values(range, from), new ValueWords(namespace),
-                    fields.viewer(), bookmarks);
+                    fields.keyFilter(), bookmarks);
         });
     }
 
     /** The messages of a watch of values. */
     private record ValueWords(Namespace namespace) implements Watch.Words<WatchValuesResponse> {
         @Override
-        public WatchValuesResponse started(StateMachine state, long revision, Viewer viewer) {
+        public WatchValuesResponse started(StateMachine state, long revision, SessionKeyFilter keyFilter) {
             return WatchValuesResponse.newBuilder()
                     .setCreated(WatchValuesResponse.Created.getDefaultInstance())
                     .setRevision(revision)
@@ -268,11 +268,11 @@ final class ValueService extends ValueServiceGrpc.ValueServiceImplBase {
 
         @Override
         public WatchValuesResponse changes(StateMachine state, long revision, Iterable<StateEvent> events,
-                Viewer viewer) {
+                SessionKeyFilter keyFilter) {
             var changes = WatchValuesResponse.Changes.newBuilder();
             for (StateEvent event : events) {
                 if (event instanceof StateEvent.OfValue of) {
-                    changes.addEvents(Views.valueEvent(namespace, of, viewer));
+                    changes.addEvents(Views.valueEvent(namespace, of, keyFilter));
                 }
             }
             return WatchValuesResponse.newBuilder().setChanges(changes).setRevision(revision).build();

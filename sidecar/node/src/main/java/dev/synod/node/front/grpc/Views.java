@@ -17,7 +17,7 @@ import dev.synod.coordination.v1.LockMode;
 import dev.synod.coordination.v1.LockWaiter;
 import dev.synod.coordination.v1.Session;
 import dev.synod.coordination.v1.ValueEvent;
-import dev.synod.node.rpc.Viewer;
+import dev.synod.node.rpc.SessionKeyFilter;
 import dev.synod.paxos.Bytes;
 import dev.synod.state.Claim;
 import dev.synod.state.ElectionView;
@@ -47,8 +47,8 @@ final class Views {
         return Duration.newBuilder().setSeconds(duration.getSeconds()).setNanos(duration.getNano()).build();
     }
 
-    static Session session(dev.synod.state.Session session, Viewer viewer) {
-        return session(session, viewer.shown(session.id()));
+    static Session session(dev.synod.state.Session session, SessionKeyFilter keyFilter) {
+        return session(session, keyFilter.shown(session.id()));
     }
 
     static Session session(dev.synod.state.Session session, long shownId) {
@@ -66,9 +66,9 @@ final class Views {
     /**
      * A claimant, with the identity and labels of its session if {@code state} is given and has the session.
      */
-    static Claimant claimant(dev.synod.state.Claimant claimant, @Nullable StateMachine state, Viewer viewer) {
+    static Claimant claimant(dev.synod.state.Claimant claimant, @Nullable StateMachine state, SessionKeyFilter keyFilter) {
         var view = Claimant.newBuilder()
-                .setSessionId(viewer.shown(claimant.session()))
+                .setSessionId(keyFilter.shown(claimant.session()))
                 .setOwnerId(claimant.owner());
         dev.synod.state.Session session = state == null ? null : state.session(claimant.session());
         if (session != null) {
@@ -100,44 +100,44 @@ final class Views {
         };
     }
 
-    static LockHolder holder(Holder holder, @Nullable StateMachine state, Viewer viewer) {
+    static LockHolder holder(Holder holder, @Nullable StateMachine state, SessionKeyFilter keyFilter) {
         Claim claim = holder.claim();
         return LockHolder.newBuilder()
-                .setClaimant(claimant(claim.claimant(), state, viewer))
+                .setClaimant(claimant(claim.claimant(), state, keyFilter))
                 .setMode(mode(claim.mode()))
                 .setMaxHolders(claim.holdersMax())
                 .setFencingToken(holder.token())
                 .build();
     }
 
-    private static LockWaiter waiter(Waiter waiter, int position, StateMachine state, Viewer viewer) {
+    private static LockWaiter waiter(Waiter waiter, int position, StateMachine state, SessionKeyFilter keyFilter) {
         Claim claim = waiter.claim();
         return LockWaiter.newBuilder()
-                .setClaimant(claimant(claim.claimant(), state, viewer))
+                .setClaimant(claimant(claim.claimant(), state, keyFilter))
                 .setMode(mode(claim.mode()))
                 .setMaxHolders(claim.holdersMax())
                 .setPosition(position)
                 .build();
     }
 
-    static Lock lock(Namespace namespace, LockView lock, StateMachine state, Viewer viewer) {
+    static Lock lock(Namespace namespace, LockView lock, StateMachine state, SessionKeyFilter keyFilter) {
         var view = Lock.newBuilder().setName(namespace.shown(lock.name()));
         for (Holder holder : lock.holders()) {
-            view.addHolders(holder(holder, state, viewer));
+            view.addHolders(holder(holder, state, keyFilter));
         }
         for (Waiter waiter : lock.queue()) {
-            view.addQueue(waiter(waiter, view.getQueueCount() + 1, state, viewer));
+            view.addQueue(waiter(waiter, view.getQueueCount() + 1, state, keyFilter));
         }
         return view.build();
     }
 
-    static LockEvent lockEvent(StateEvent.OfLock event, StateMachine state, Viewer viewer) {
+    static LockEvent lockEvent(StateEvent.OfLock event, StateMachine state, SessionKeyFilter keyFilter) {
         var view = LockEvent.newBuilder();
         switch (event) {
-            case StateEvent.LockQueued e -> view.setQueued(waiter(e.waiter(), 0, state, viewer));
-            case StateEvent.LockGranted e -> view.setGranted(holder(e.holder(), state, viewer));
+            case StateEvent.LockQueued e -> view.setQueued(waiter(e.waiter(), 0, state, keyFilter));
+            case StateEvent.LockGranted e -> view.setGranted(holder(e.holder(), state, keyFilter));
             case StateEvent.LockLeft e -> view.setLeft(LockEvent.Left.newBuilder()
-                    .setClaimant(claimant(e.claimant(), state, viewer))
+                    .setClaimant(claimant(e.claimant(), state, keyFilter))
                     .setFencingToken(e.token())
                     .setCause(cause(e.cause()))
                     .setReason(e.reason()));
@@ -145,10 +145,10 @@ final class Views {
         return view.build();
     }
 
-    static Leader leader(dev.synod.state.Leader leader, StateMachine state, Viewer viewer,
+    static Leader leader(dev.synod.state.Leader leader, StateMachine state, SessionKeyFilter keyFilter,
             boolean withValue) {
         var view = Leader.newBuilder()
-                .setClaimant(claimant(leader.claimant(), state, viewer))
+                .setClaimant(claimant(leader.claimant(), state, keyFilter))
                 .setFencingToken(leader.token());
         if (withValue) {
             view.setValue(bytes(leader.value()));
@@ -157,9 +157,9 @@ final class Views {
     }
 
     private static Candidate candidate(dev.synod.state.Candidate candidate, int position, StateMachine state,
-            Viewer viewer, boolean withValue) {
+            SessionKeyFilter keyFilter, boolean withValue) {
         var view = Candidate.newBuilder()
-                .setClaimant(claimant(candidate.claimant(), state, viewer))
+                .setClaimant(claimant(candidate.claimant(), state, keyFilter))
                 .setPosition(position);
         if (withValue) {
             view.setValue(bytes(candidate.value()));
@@ -168,48 +168,48 @@ final class Views {
     }
 
     static Election election(Namespace namespace, ElectionView election, StateMachine state,
-            Viewer viewer, boolean withValues) {
+            SessionKeyFilter keyFilter, boolean withValues) {
         var view = Election.newBuilder().setName(namespace.shown(election.name()));
         if (election.leader() != null) {
-            view.setLeader(leader(election.leader(), state, viewer, withValues));
+            view.setLeader(leader(election.leader(), state, keyFilter, withValues));
         }
         for (dev.synod.state.Candidate candidate : election.candidates()) {
             view.addCandidates(
-                    candidate(candidate, view.getCandidatesCount() + 1, state, viewer, withValues));
+                    candidate(candidate, view.getCandidatesCount() + 1, state, keyFilter, withValues));
         }
         return view.build();
     }
 
-    static ElectionEvent electionEvent(StateEvent.OfElection event, StateMachine state, Viewer viewer) {
+    static ElectionEvent electionEvent(StateEvent.OfElection event, StateMachine state, SessionKeyFilter keyFilter) {
         var view = ElectionEvent.newBuilder();
         switch (event) {
             case StateEvent.CandidateQueued e ->
-                    view.setQueued(candidate(e.candidate(), 0, state, viewer, true));
-            case StateEvent.LeaderElected e -> view.setElected(leader(e.leader(), state, viewer, true));
-            case StateEvent.LeaderProclaimed e -> view.setProclaimed(leader(e.leader(), state, viewer, true));
+                    view.setQueued(candidate(e.candidate(), 0, state, keyFilter, true));
+            case StateEvent.LeaderElected e -> view.setElected(leader(e.leader(), state, keyFilter, true));
+            case StateEvent.LeaderProclaimed e -> view.setProclaimed(leader(e.leader(), state, keyFilter, true));
             case StateEvent.ElectionLeft e -> view.setLeft(ElectionEvent.Left.newBuilder()
-                    .setClaimant(claimant(e.claimant(), state, viewer))
+                    .setClaimant(claimant(e.claimant(), state, keyFilter))
                     .setFencingToken(e.token())
                     .setCause(cause(e.cause())));
         }
         return view.build();
     }
 
-    static KeyValue value(Namespace namespace, dev.synod.state.KeyValue value, Viewer viewer) {
+    static KeyValue value(Namespace namespace, dev.synod.state.KeyValue value, SessionKeyFilter keyFilter) {
         return KeyValue.newBuilder()
                 .setKey(namespace.shown(value.key()))
                 .setValue(bytes(value.value()))
                 .setCreateRevision(value.createRevision())
                 .setModRevision(value.modRevision())
                 .setVersion(value.version())
-                .setBoundSessionId(viewer.shown(value.session()))
+                .setBoundSessionId(keyFilter.shown(value.session()))
                 .build();
     }
 
-    static ValueEvent valueEvent(Namespace namespace, StateEvent.OfValue event, Viewer viewer) {
+    static ValueEvent valueEvent(Namespace namespace, StateEvent.OfValue event, SessionKeyFilter keyFilter) {
         var view = ValueEvent.newBuilder();
         switch (event) {
-            case StateEvent.ValuePut e -> view.setPut(value(namespace, e.value(), viewer));
+            case StateEvent.ValuePut e -> view.setPut(value(namespace, e.value(), keyFilter));
             case StateEvent.ValueDeleted e -> view.setDeletion(ValueEvent.Deletion.newBuilder()
                     .setKey(namespace.shown(e.key())).setRevision(e.revision()));
         }

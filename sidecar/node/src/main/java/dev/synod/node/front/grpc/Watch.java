@@ -9,7 +9,7 @@ import dev.synod.node.core.Coordinator;
 import dev.synod.node.rpc.Backlog;
 import dev.synod.node.rpc.Errors;
 import dev.synod.node.rpc.Feed;
-import dev.synod.node.rpc.Viewer;
+import dev.synod.node.rpc.SessionKeyFilter;
 import dev.synod.state.StateEvent;
 import dev.synod.state.StateMachine;
 import io.grpc.StatusRuntimeException;
@@ -23,10 +23,10 @@ final class Watch<T extends MessageLite> {
     /** Builds the messages of a watch. Equal instances build equal messages from the same changes. */
     interface Words<T> {
         /** The first message, and the first one after a gap. */
-        T started(StateMachine state, long revision, Viewer viewer);
+        T started(StateMachine state, long revision, SessionKeyFilter keyFilter);
 
         /** A message with changes. */
-        T changes(StateMachine state, long revision, Iterable<StateEvent> events, Viewer viewer);
+        T changes(StateMachine state, long revision, Iterable<StateEvent> events, SessionKeyFilter keyFilter);
 
         /** A bookmark. */
         T bookmark(long revision);
@@ -37,7 +37,7 @@ final class Watch<T extends MessageLite> {
      *
      * @param bookmarkInterval the shortest time between two bookmarks
      */
-    record Plan<T>(WatchTarget target, Words<T> words, Viewer viewer, Duration bookmarkInterval) {}
+    record Plan<T>(WatchTarget target, Words<T> words, SessionKeyFilter keyFilter, Duration bookmarkInterval) {}
 
     /**
      * After this many revisions, a client gets a bookmark even if it asked for fewer. If its watch breaks, it
@@ -48,7 +48,7 @@ final class Watch<T extends MessageLite> {
     private final Feed<T> feed;
     private final Backlog backlog;
     private final Words<T> words;
-    private final Viewer viewer;
+    private final SessionKeyFilter keyFilter;
     private final long bookmarkNanos;
     private long sentNanos = System.nanoTime();
     private long sentRevision;
@@ -59,7 +59,7 @@ final class Watch<T extends MessageLite> {
         this.feed = new Feed<>(out, backlog, this::close);
         this.backlog = backlog;
         this.words = plan.words;
-        this.viewer = plan.viewer;
+        this.keyFilter = plan.keyFilter;
         this.bookmarkNanos = plan.bookmarkInterval.toNanos();
     }
 
@@ -88,11 +88,11 @@ final class Watch<T extends MessageLite> {
         sentRevision = state.revision();
         switch (notice) {
             case WatchNotice.Started n ->
-                    feed.add(words.started(state, n.revision(), viewer), 1, n.revision());
+                    feed.add(words.started(state, n.revision(), keyFilter), 1, n.revision());
             case WatchNotice.Changes n -> feed.add(changes(state, n), n.events().size(), n.revision());
             case WatchNotice.Bookmark n -> feed.addIfIdle(words.bookmark(n.revision()), n.revision());
             case WatchNotice.Reset n ->
-                    feed.add(words.started(state, n.revision(), viewer), 1, n.revision());
+                    feed.add(words.started(state, n.revision(), keyFilter), 1, n.revision());
             case WatchNotice.Ended n -> feed.fail(ended(n.reason(), n.current()));
         }
     }
@@ -104,8 +104,8 @@ final class Watch<T extends MessageLite> {
 
     /** Builds a message with changes. Clients share it if the changes affect none of their own sessions. */
     private T changes(StateMachine state, WatchNotice.Changes notice) {
-        Supplier<T> made = () -> words.changes(state, notice.revision(), notice.events(), viewer);
-        return viewer.isConcernedBy(notice.events())
+        Supplier<T> made = () -> words.changes(state, notice.revision(), notice.events(), keyFilter);
+        return keyFilter.isConcernedBy(notice.events())
                 ? made.get()
                 : backlog.worded(words, notice.revision(), notice.events(), made);
     }

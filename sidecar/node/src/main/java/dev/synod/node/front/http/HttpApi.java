@@ -8,7 +8,7 @@ import dev.synod.node.http.PacedAnswer;
 import dev.synod.node.rpc.CallLimits;
 import dev.synod.node.rpc.LocalClient;
 import dev.synod.node.rpc.ServedApi;
-import dev.synod.node.rpc.Viewer;
+import dev.synod.node.rpc.SessionKeyFilter;
 import dev.synod.node.socket.EndOfInput;
 import dev.synod.node.socket.Sockets;
 import dev.synod.paxos.Bytes;
@@ -57,7 +57,7 @@ public final class HttpApi {
 
     HttpApi(ServedApi api, long patienceMillis) {
         this.patienceMillis = patienceMillis;
-        Attributes attributes = api.transportFilter().transportReady(Viewer.OF_MANY);
+        Attributes attributes = api.transportFilter().transportReady(SessionKeyFilter.OF_MANY);
         this.routes = new Routes(api, new Services(api, ServedApi.Trust.TOKEN, attributes));
         this.probes = new Routes(api, new Services(api, ServedApi.Trust.PROBE, attributes));
         this.streams = new StreamConnection.Api(new LocalClient.Factory(api.services(), api.common()),

@@ -7,8 +7,8 @@ import dev.synod.node.core.ExitCode;
 import dev.synod.node.core.StartException;
 import dev.synod.node.front.FrontEnd;
 import dev.synod.node.front.HeapPart;
-import dev.synod.node.front.Offers;
-import dev.synod.node.front.Sidecar;
+import dev.synod.node.front.ServiceRegistry;
+import dev.synod.node.front.FrontEndContext;
 import dev.synod.node.loop.MemberHost;
 import dev.synod.node.settings.Setting;
 import dev.synod.node.settings.Settings;
@@ -65,30 +65,30 @@ public final class ZooKeeperFrontEnd implements FrontEnd {
     }
 
     @Override
-    public void atMember(Sidecar sidecar, MemberHost member) {
+    public void atMember(FrontEndContext sidecar, MemberHost member) {
         // A member without the port has the tree too.
         var trees = new MemberTree(member.loop());
         sidecar.metrics().gaugeOfLoop("synod.tree.nodes", "nodes of the tree for ZooKeeper clients",
                 () -> trees.counts().nodes());
         sidecar.metrics().gaugeOfLoop("synod.tree.watches", "watches of ZooKeeper clients on this member",
                 () -> trees.counts().watches());
-        sidecar.offers().forAdministrators.add(new Imports(member).method());
+        sidecar.served().forAdministrators.add(new Imports(member).method());
         if (isOn(sidecar.settings())) {
             var port = new ZooKeeperPort(member.coordinator(), trees, settingsOf(sidecar.settings()),
                     sidecar.api().common().access(), sidecar.api().common().audit(), member.loop()::status,
                     sidecar.metrics().registry(), sidecar.loops().next());
-            sidecar.offers().forAgents.add(port.tunnels());
-            sidecar.offers().ports.add(
-                    new Offers.TcpPort(Setting.LISTEN_ZOOKEEPER,
+            sidecar.served().forAgents.add(port.tunnels());
+            sidecar.served().ports.add(
+                    new ServiceRegistry.TcpPort(Setting.LISTEN_ZOOKEEPER,
                             address -> port.listen(address, sidecar.loops())));
         }
     }
 
     @Override
-    public void atAgent(Sidecar sidecar, Upstream members) {
+    public void atAgent(FrontEndContext sidecar, Upstream members) {
         if (isOn(sidecar.settings())) {
             var tunnels = new Tunnels(members);
-            sidecar.offers().ports.add(new Offers.TcpPort(Setting.LISTEN_ZOOKEEPER,
+            sidecar.served().ports.add(new ServiceRegistry.TcpPort(Setting.LISTEN_ZOOKEEPER,
                     address -> tunnels.listen(address, sidecar.loops())));
         }
     }

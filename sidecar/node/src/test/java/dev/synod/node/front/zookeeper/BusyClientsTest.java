@@ -47,7 +47,7 @@ final class BusyClientsTest {
     private static final int EPHEMERAL = 1;
     private static final String LONG_NAME = "x".repeat(4_000);
 
-    enum Sidecar {
+    enum Form {
         MEMBER, AGENT
     }
 
@@ -75,18 +75,18 @@ final class BusyClientsTest {
         }
     }
 
-    private static RawClient open(Sidecar sidecar) throws IOException {
+    private static RawClient open(Form sidecar) throws IOException {
         return open(sidecar, TIMEOUT_MILLIS);
     }
 
-    private static RawClient open(Sidecar sidecar, int timeoutMillis) throws IOException {
-        int port = sidecar == Sidecar.AGENT
+    private static RawClient open(Form sidecar, int timeoutMillis) throws IOException {
+        int port = sidecar == Form.AGENT
                 ? agent.ports().port(Setting.LISTEN_ZOOKEEPER)
                 : member.zooKeeperPort();
         return new RawClient(port, new ConnectRequest(0, 0, timeoutMillis, 0, new byte[16], false));
     }
 
-    private RawClient connect(Sidecar sidecar) throws IOException {
+    private RawClient connect(Form sidecar) throws IOException {
         clients.add(open(sidecar));
         return clients.getLast();
     }
@@ -97,7 +97,7 @@ final class BusyClientsTest {
 
     @Test
     void clientsKeepTheirConnectionsThroughAPauseAfterWhichTheAgentLeavesItsMember() throws Exception {
-        for (Sidecar sidecar : Sidecar.values()) {
+        for (Form sidecar : Form.values()) {
             connect(sidecar);
         }
         ThreadPause pause = member.standStill();
@@ -114,7 +114,7 @@ final class BusyClientsTest {
 
     @ParameterizedTest
     @EnumSource
-    void sixtyClientsReadOneLargeNodeAtOnce(Sidecar sidecar) throws IOException {
+    void sixtyClientsReadOneLargeNodeAtOnce(Form sidecar) throws IOException {
         byte[] data = new byte[800_000];
         data[data.length - 1] = 1;
         connect(sidecar).ask(Opcode.CREATE, new CreateRequest("/large", data, OPEN, EPHEMERAL));
@@ -132,7 +132,7 @@ final class BusyClientsTest {
 
     @ParameterizedTest
     @EnumSource
-    void clientsGetAllNotificationsWhenASessionWithManyNodesEnds(Sidecar sidecar) throws IOException {
+    void clientsGetAllNotificationsWhenASessionWithManyNodesEnds(Form sidecar) throws IOException {
         int nodes = 1_000;
         RawClient owner = open(sidecar);
         for (int i = 0; i < nodes; i++) {
@@ -151,7 +151,7 @@ final class BusyClientsTest {
 
     @ParameterizedTest
     @EnumSource
-    void theLimitOfWatchesHitsTheClientThatHasThem(Sidecar sidecar) throws IOException {
+    void theLimitOfWatchesHitsTheClientThatHasThem(Form sidecar) throws IOException {
         RawClient large = connect(sidecar);
         int error = ErrorCode.NO_NODE.number();
         for (int i = 0; error == ErrorCode.NO_NODE.number(); i++) {
@@ -166,7 +166,7 @@ final class BusyClientsTest {
 
     @ParameterizedTest
     @EnumSource
-    void aSessionWhoseWatchesCannotBeSetAgainEndsAfterItsClientsTrust(Sidecar sidecar) throws IOException {
+    void aSessionWhoseWatchesCannotBeSetAgainEndsAfterItsClientsTrust(Form sidecar) throws IOException {
         RawClient other = connect(sidecar);
         try (RawClient large = open(sidecar, 6_000)) {
             large.ask(Opcode.CREATE, new CreateRequest("/lock", null, OPEN, EPHEMERAL));

@@ -1,7 +1,7 @@
 package dev.synod.operator.leader;
 
 import dev.synod.spec.inject.AgentPod;
-import dev.synod.spec.inject.Candidacy;
+import dev.synod.spec.inject.LeaderInjection;
 import io.fabric8.kubernetes.api.model.ContainerPort;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
@@ -22,7 +22,7 @@ import java.util.Set;
  * @param labelled whether it has the leader's label
  * @param cost its deletion cost; empty if it has none
  */
-record Candidate(Group group, String name, String uid, String version, String address, int port,
+record CandidatePod(Group group, String name, String uid, String version, String address, int port,
         boolean labelled, String cost, boolean ready, boolean terminating, Set<Feature> features) {
     /** A ReplicaSet deletes the pods with the lowest value first. */
     static final String COST = "controller.kubernetes.io/pod-deletion-cost";
@@ -45,7 +45,7 @@ record Candidate(Group group, String name, String uid, String version, String ad
      */
     record Group(String namespace, String source, String synodNamespace, String election) {}
 
-    static Candidate of(Pod pod) {
+    static CandidatePod of(Pod pod) {
         ObjectMeta meta = pod.getMetadata();
         Map<String, String> labels = meta.getLabels();
         Map<String, String> annotations = meta.getAnnotations();
@@ -56,13 +56,13 @@ record Candidate(Group group, String name, String uid, String version, String ad
         // The address of a pod that has ended, or that uses the network of its node, belongs to others.
         boolean hasAgent = port > 0 && !Boolean.TRUE.equals(pod.getSpec().getHostNetwork())
                 && !"Succeeded".equals(status.getPhase()) && !"Failed".equals(status.getPhase());
-        return new Candidate(
+        return new CandidatePod(
                 new Group(meta.getNamespace(), labels.getOrDefault(AgentPod.AGENT_OF, ""),
-                        shortened(annotations.getOrDefault(Candidacy.NAMESPACE, namespaceOfAgent(pod))),
-                        shortened(annotations.getOrDefault(Candidacy.ELECTION, ""))),
+                        shortened(annotations.getOrDefault(LeaderInjection.NAMESPACE, namespaceOfAgent(pod))),
+                        shortened(annotations.getOrDefault(LeaderInjection.ELECTION, ""))),
                 meta.getName(), meta.getUid(), meta.getResourceVersion(),
                 hasAgent ? Objects.requireNonNullElse(status.getPodIP(), "") : "", port,
-                "true".equals(labels.get(Candidacy.LEADER)), shortened(annotations.getOrDefault(COST, "")),
+                "true".equals(labels.get(LeaderInjection.LEADER)), shortened(annotations.getOrDefault(COST, "")),
                 status.getConditions().stream()
                         .anyMatch(it -> "Ready".equals(it.getType()) && "True".equals(it.getStatus())),
                 pod.isMarkedForDeletion(), features(pod));
@@ -70,13 +70,13 @@ record Candidate(Group group, String name, String uid, String version, String ad
 
     private static Set<Feature> features(Pod pod) {
         Set<Feature> features = EnumSet.noneOf(Feature.class);
-        if (pod.getMetadata().getAnnotations().containsKey(Candidacy.PORT)) {
+        if (pod.getMetadata().getAnnotations().containsKey(LeaderInjection.PORT)) {
             features.add(Feature.GATE);
         }
-        if ("true".equals(pod.getMetadata().getAnnotations().get(Candidacy.ROUTE))) {
+        if ("true".equals(pod.getMetadata().getAnnotations().get(LeaderInjection.ROUTE))) {
             features.add(Feature.ROUTE);
         }
-        if (pod.getSpec().getVolumes().stream().anyMatch(it -> Candidacy.VOLUME.equals(it.getName()))) {
+        if (pod.getSpec().getVolumes().stream().anyMatch(it -> LeaderInjection.VOLUME.equals(it.getName()))) {
             features.add(Feature.HANDOVER);
         }
         return features;

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One request for a run. It is asked for, granted, dropped and ended, in this order. */
-final class JobHold {
+final class RunRequest {
     private static final int ERROR_LENGTH_MAX = 200;
 
     final HoldRequest.Hold request;
@@ -46,7 +46,7 @@ final class JobHold {
     private volatile boolean stopped;
     private volatile long signalledNanos;
 
-    JobHold(Client client, HoldRequest.Hold request) {
+    RunRequest(Client client, HoldRequest.Hold request) {
         this.client = client;
         this.request = request;
         listeners = client.callbacks().newQueue();

@@ -7,7 +7,7 @@ import java.util.List;
  * sent by a correct member. It is dropped before it has any effect, so that the invariants of this member do
  * not depend on its peers.
  */
-final class Plausible {
+final class MessageValidation {
     /**
      * Real indexes and rounds stay far below this limit, and numbers that continue from it can still be
      * encoded.
@@ -16,7 +16,7 @@ final class Plausible {
     /** The same for epochs and members' numbers. */
     private static final int NATURAL_INT_MAX = ByteWriter.NATURAL_INT_MAX / 2;
 
-    private Plausible() {}
+    private MessageValidation() {}
 
     /** Whether a cluster can have reached this position. */
     static boolean configuration(Configuration configuration) {

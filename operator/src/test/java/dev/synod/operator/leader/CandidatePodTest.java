@@ -6,9 +6,9 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import org.junit.jupiter.api.Test;
 
-final class CandidateTest {
-    private static Candidate.Group group(String annotation, String variable) {
-        return Candidate.of(Serialization.unmarshal("""
+final class CandidatePodTest {
+    private static CandidatePod.Group group(String annotation, String variable) {
+        return CandidatePod.of(Serialization.unmarshal("""
                 metadata:
                   namespace: billing
                   annotations: {synod.dev/election: web, %s}

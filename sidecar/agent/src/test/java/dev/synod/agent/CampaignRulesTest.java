@@ -2,15 +2,15 @@ package dev.synod.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.synod.agent.Candidate.Standing;
-import dev.synod.agent.Candidate.Step;
+import dev.synod.agent.CampaignRules.Status;
+import dev.synod.agent.CampaignRules.Step;
 import dev.synod.member.Moment;
 import org.junit.jupiter.api.Test;
 
-final class CandidateTest {
+final class CampaignRulesTest {
     private static final long SECOND_NANOS = 1_000_000_000;
 
-    private final Candidate candidate = new Candidate(20 * SECOND_NANOS);
+    private final CampaignRules candidate = new CampaignRules(20 * SECOND_NANOS);
 
     private static Moment at(long seconds) {
         return Moment.of(seconds * SECOND_NANOS, seconds * 1_000);
@@ -29,7 +29,7 @@ final class CandidateTest {
         candidate.guaranteed(at(0), 10 * SECOND_NANOS, at(1));
         candidate.granted();
         assertThat(candidate.advance(at(1))).isEqualTo(Step.NONE);
-        assertThat(candidate.standing(at(1))).isEqualTo(Standing.LEADING);
+        assertThat(candidate.status(at(1))).isEqualTo(Status.LEADING);
     }
 
     @Test
@@ -38,7 +38,7 @@ final class CandidateTest {
         assertThat(check(true)).isEqualTo(Step.JOIN);
         assertThat(check(false, false, true, false, false)).isEqualTo(Step.NONE);
         assertThat(check(false)).isEqualTo(Step.LEAVE);
-        assertThat(candidate.standing(at(0))).isEqualTo(Standing.UNHEALTHY);
+        assertThat(candidate.status(at(0))).isEqualTo(Status.UNHEALTHY);
     }
 
     @Test
@@ -66,12 +66,12 @@ final class CandidateTest {
         check(true, true);
         candidate.granted();
         assertThat(candidate.advance(at(1))).isEqualTo(Step.NONE);
-        assertThat(candidate.standing(at(1))).isEqualTo(Standing.UNAVAILABLE);
+        assertThat(candidate.status(at(1))).isEqualTo(Status.UNAVAILABLE);
 
         candidate.guaranteed(at(1), 10 * SECOND_NANOS, at(1));
         candidate.advance(at(1));
 
-        assertThat(candidate.standing(at(1))).isEqualTo(Standing.LEADING);
+        assertThat(candidate.status(at(1))).isEqualTo(Status.LEADING);
     }
 
     @Test
@@ -87,7 +87,7 @@ final class CandidateTest {
 
         candidate.guaranteed(at(1), 10 * SECOND_NANOS, at(1));
         candidate.advance(at(1));
-        assertThat(candidate.standing(at(1))).isEqualTo(Standing.STANDBY);
+        assertThat(candidate.status(at(1))).isEqualTo(Status.STANDBY);
     }
 
     private void drain() {
@@ -133,7 +133,7 @@ final class CandidateTest {
         lead();
         candidate.resign();
         drain();
-        assertThat(candidate.standing(at(1))).isEqualTo(Standing.RESIGNED);
+        assertThat(candidate.status(at(1))).isEqualTo(Status.RESIGNED);
         candidate.left();
 
         assertThat(check(true, true)).isEqualTo(Step.NONE);

@@ -17,7 +17,7 @@ import dev.synod.member.Moment;
  *
  * <p>Call {@link #advance} after each event, and regularly. Not thread-safe.
  */
-public final class Candidate {
+public final class CampaignRules {
     private static final int SUCCESSES_TO_JOIN = 2;
     private static final int FAILURES_TO_LEAVE = 3;
     /** Every client subtracts this part of the TTL from its guarantee. */
@@ -35,7 +35,7 @@ public final class Candidate {
     }
 
     /** Whether the agent leads, or why it does not. */
-    public enum Standing {
+    public enum Status {
         LEADING, STANDBY, UNHEALTHY, UNAVAILABLE, RESIGNED
     }
 
@@ -75,7 +75,7 @@ public final class Candidate {
     private boolean isLost;
 
     /** Creates a candidate whose sessions have this TTL. */
-    public Candidate(long ttlNanos) {
+    public CampaignRules(long ttlNanos) {
         marginNanos = ttlNanos / MARGIN_PART;
     }
 
@@ -182,16 +182,16 @@ public final class Candidate {
     }
 
     /** Whether the agent leads at this moment, or why it does not. */
-    public Standing standing(Moment now) {
+    public Status status(Moment now) {
         if (permit().allows(now)) {
-            return Standing.LEADING;
+            return Status.LEADING;
         }
         if (hasResigned) {
-            return Standing.RESIGNED;
+            return Status.RESIGNED;
         }
         if (!isHealthy) {
-            return Standing.UNHEALTHY;
+            return Status.UNHEALTHY;
         }
-        return stage == Stage.JOINED && guarantee.allows(now) ? Standing.STANDBY : Standing.UNAVAILABLE;
+        return stage == Stage.JOINED && guarantee.allows(now) ? Status.STANDBY : Status.UNAVAILABLE;
     }
 }

@@ -29,11 +29,11 @@ import org.slf4j.LoggerFactory;
  * connection and of the process, refuses new calls when the process is stopping, and reports exceptions of
  * handlers.
  */
-final class Gate {
+final class CallAdmission {
     /** How often a stopping process checks whether it may exit. */
     private static final int DRAIN_CHECK_MILLIS = 10;
 
-    private static final Logger LOG = LoggerFactory.getLogger(Gate.class);
+    private static final Logger LOG = LoggerFactory.getLogger(CallAdmission.class);
 
     private final CallLimits limits;
     private final Access access;
@@ -63,7 +63,7 @@ final class Gate {
     /** The kind of a method, and the check of its calls. */
     private record Entry(CallKind kind, CallCheck check) {}
 
-    Gate(CallLimits limits, Access access, AuditLog audit, ScheduledExecutorService eventLoop) {
+    CallAdmission(CallLimits limits, Access access, AuditLog audit, ScheduledExecutorService eventLoop) {
         this.limits = limits;
         this.access = access;
         this.audit = audit;
@@ -87,8 +87,8 @@ final class Gate {
             ServerCallHandler<Q, R> next, Connection connection, Caller caller) {
         Entry method = methods.computeIfAbsent(call.getMethodDescriptor(), this::entry);
         CallKind kind = method.kind;
-        Viewer viewer = Viewer.of(connection, headers);
-        List<Object> client = viewer.client(caller);
+        SessionKeyFilter keyFilter = SessionKeyFilter.of(connection, headers);
+        List<Object> client = keyFilter.client(caller);
         connection.enters();
         StatusRuntimeException wrong = wrong(kind, connection, client);
         if (wrong == null && kind == CallKind.PUBLIC) {
@@ -97,7 +97,7 @@ final class Gate {
                     connection::leaves);
         }
         if (wrong == null) {
-            var opened = new OpenCall<>(this, call, kind, viewer, client,
+            var opened = new OpenCall<>(this, call, kind, keyFilter, client,
                     new Authorization(caller, method.check, audit, refused), next);
             wrong = places.take(opened);
             if (wrong == null) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The stream of a campaign. If it breaks, the reports stop, but the candidate still stands in the election.
  */
-final class Candidacy {
+final class CampaignCall {
     private final UnaryCalls calls;
     private final Feed<CampaignResponse> feed;
     /** Notices without a revision wait until one has been read, and later notices wait for them. */
@@ -24,7 +24,7 @@ final class Candidacy {
     private Coordinator.@Nullable Registration registration;
     private boolean over;
 
-    Candidacy(ServerCallStreamObserver<CampaignResponse> out, Backlog backlog, UnaryCalls calls) {
+    CampaignCall(ServerCallStreamObserver<CampaignResponse> out, Backlog backlog, UnaryCalls calls) {
         this.calls = calls;
         this.feed = new Feed<>(out, backlog, this::close);
     }

@@ -14,7 +14,7 @@ import java.util.List;
  * attached over its connection. An agent has one connection for many applications, and identifies the
  * application in a header of each call.
  */
-public final class Viewer {
+public final class SessionKeyFilter {
     private static final Metadata.Key<String> APPLICATION =
             Metadata.Key.of("synod-application", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -32,19 +32,19 @@ public final class Viewer {
     private final Connection connection;
     private final long application;
 
-    private Viewer(Connection connection, long application) {
+    private SessionKeyFilter(Connection connection, long application) {
         this.connection = connection;
         this.application = application;
     }
 
     /** The client of calls without the header. */
-    static Viewer of(Connection connection) {
-        return new Viewer(connection, ALONE);
+    static SessionKeyFilter of(Connection connection) {
+        return new SessionKeyFilter(connection, ALONE);
     }
 
     /** All clients of a shared connection. */
-    static Viewer ofMany(Connection connection) {
-        return new Viewer(connection, MANY);
+    static SessionKeyFilter ofMany(Connection connection) {
+        return new SessionKeyFilter(connection, MANY);
     }
 
     static boolean isShared(Attributes attributes) {
@@ -52,9 +52,9 @@ public final class Viewer {
     }
 
     /** The client of a call with these headers. */
-    static Viewer of(Connection connection, Metadata headers) {
+    static SessionKeyFilter of(Connection connection, Metadata headers) {
         String named = headers.get(APPLICATION);
-        return named == null ? connection.viewer() : new Viewer(connection, number(named));
+        return named == null ? connection.keyFilter() : new SessionKeyFilter(connection, number(named));
     }
 
     private static long number(String named) {

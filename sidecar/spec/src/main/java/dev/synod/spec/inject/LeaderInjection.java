@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Makes a pod with the annotation {@value #ELECTION} a candidate for the label {@value #LEADER}. */
-public final class Candidacy {
+public final class LeaderInjection {
     /** The annotation with the name of the election. */
     public static final String ELECTION = "synod.dev/election";
     /** The annotation with the Synod namespace of the election, if that is not the one of the pod. */
@@ -55,7 +55,7 @@ public final class Candidacy {
     private final Agent.Ports ports;
 
     /** @param agent the container, with all its other fields */
-    Candidacy(Map<String, Object> pod, Map<String, Object> agent, Agent.Ports ports) {
+    LeaderInjection(Map<String, Object> pod, Map<String, Object> agent, Agent.Ports ports) {
         this.labels = Fields.createdObject(Fields.createdObject(pod, "metadata"), "labels");
         this.annotations = Fields.object(pod, "metadata", "annotations");
         this.spec = Fields.object(pod, "spec");

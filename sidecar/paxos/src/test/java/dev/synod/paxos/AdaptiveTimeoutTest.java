@@ -8,9 +8,9 @@ import org.junit.jupiter.api.Test;
 /**
  * All times are in milliseconds, with the default options: 100 ms between heartbeats, and a timeout of 1 s.
  */
-final class PunctualityTest {
+final class AdaptiveTimeoutTest {
     private long now = 5_000;
-    private final Punctuality punctuality = new Punctuality(Options.DEFAULT, nanos(now));
+    private final AdaptiveTimeout leaderTimeout = new AdaptiveTimeout(Options.DEFAULT, nanos(now));
 
     @Test
     void afterAStartEveryLeaderGetsTheWholeTimeout() {
@@ -21,11 +21,11 @@ final class PunctualityTest {
 
     @Test
     void aMemberThatJoinsALeaderCountsOnlyTheDelaysThatItMeasures() {
-        punctuality.joinsLeader();
+        leaderTimeout.joinsLeader();
         assertThat(silence()).isEqualTo(400);
         hear(1, 200);
         hear(100, 100);
-        punctuality.joinsLeader();
+        leaderTimeout.joinsLeader();
         assertThat(silence()).isEqualTo(1_000);
     }
 
@@ -69,31 +69,31 @@ final class PunctualityTest {
     private void replaceAfter(long silenceMillis) {
         UUID first = ScriptedGroup.uuid("1");
         hear(100, 100);
-        punctuality.heard(first, nanos(now));
-        punctuality.heard(ScriptedGroup.uuid("2"), nanos(now + 500));
+        leaderTimeout.heard(first, nanos(now));
+        leaderTimeout.heard(ScriptedGroup.uuid("2"), nanos(now + 500));
         assertThat(silence()).isEqualTo(400);
-        punctuality.heardReplaced(first, nanos(now + silenceMillis));
+        leaderTimeout.heardReplaced(first, nanos(now + silenceMillis));
     }
 
     @Test
     void theTimeIsNeverLongerThanTheTimeout() {
         Options tight = new Options(100_000_000, 300_000_000, 1, 1, 1, 1, 1);
-        assertThat(new Punctuality(tight, 0).silenceNanos()).isEqualTo(300_000_000);
+        assertThat(new AdaptiveTimeout(tight, 0).silenceNanos()).isEqualTo(300_000_000);
     }
 
     private void hear(int times, long everyMillis) {
         for (int i = 0; i < times; i++) {
             now += everyMillis;
-            punctuality.heard(nanos(now), nanos(everyMillis));
+            leaderTimeout.heard(nanos(now), nanos(everyMillis));
         }
     }
 
     private long silence() {
-        return punctuality.silenceNanos() / 1_000_000;
+        return leaderTimeout.silenceNanos() / 1_000_000;
     }
 
     private long spread() {
-        return punctuality.spreadNanos() / 1_000_000;
+        return leaderTimeout.spreadNanos() / 1_000_000;
     }
 
     private static long nanos(long millis) {

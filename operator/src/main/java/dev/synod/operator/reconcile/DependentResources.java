@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * The part of a pass that writes the objects and Secrets that need no step of the plan. If one write fails,
  * the independent ones are still tried.
  */
-final class Keeping {
+final class DependentResources {
     private final Pass.Tools tools;
     private final CoordinationCluster cluster;
     private final Reading read;
@@ -51,7 +51,7 @@ final class Keeping {
         }
     }
 
-    private Keeping(Pass.Tools tools, CoordinationCluster cluster, Reading read) {
+    private DependentResources(Pass.Tools tools, CoordinationCluster cluster, Reading read) {
         this.tools = tools;
         this.cluster = cluster;
         this.read = read;
@@ -60,7 +60,7 @@ final class Keeping {
 
     /** Writes what differs, as far as the state of the cluster allows. */
     static Kept keep(Pass.Tools tools, CoordinationCluster cluster, Reading read) {
-        return new Keeping(tools, cluster, read).keep();
+        return new DependentResources(tools, cluster, read).keep();
     }
 
     private Kept keep() {

@@ -14,5 +14,5 @@ import io.netty.channel.EventLoopGroup;
  * @param metrics the metrics of the process
  * @param offers collects what the front end wants to serve
  */
-public record Sidecar(Settings settings, ServedApi api, EventLoopGroup loops, Metrics metrics,
-        Offers offers) {}
+public record FrontEndContext(Settings settings, ServedApi api, EventLoopGroup loops, Metrics metrics,
+        ServiceRegistry served) {}

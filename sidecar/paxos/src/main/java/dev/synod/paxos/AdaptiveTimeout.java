@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>No rule of the protocol relies on this time. If it is too short, an election is unnecessary, but safe.
  */
-final class Punctuality {
+final class AdaptiveTimeout {
     private static final int HEARTBEATS_MIN = 4;
     /** The shortest silence is at least this part of an election timeout. */
     private static final double TIMEOUT_MIN = 0.4;
@@ -37,14 +37,14 @@ final class Punctuality {
     private boolean foundLeader;
 
     /** Members that start together keep a machine busy, so a leader gets the whole timeout for one period. */
-    Punctuality(Options options, long nowNanos) {
+    AdaptiveTimeout(Options options, long nowNanos) {
         this.options = options;
         this.periodFromNanos = nowNanos;
         this.longestBeforeNanos = options.electionTimeoutNanos();
     }
 
-    Punctuality copy() {
-        Punctuality copy = new Punctuality(options, periodFromNanos);
+    AdaptiveTimeout copy() {
+        AdaptiveTimeout copy = new AdaptiveTimeout(options, periodFromNanos);
         copy.longestNanos = longestNanos;
         copy.longestBeforeNanos = longestBeforeNanos;
         copy.leader = leader;

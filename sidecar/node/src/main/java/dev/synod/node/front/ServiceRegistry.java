@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** What the front ends want to serve. The process opens the ports after all of them have added their part. */
-public final class Offers {
+public final class ServiceRegistry {
     /** A port or socket for applications, whose address is the value of a setting. */
     public sealed interface Port {}
 

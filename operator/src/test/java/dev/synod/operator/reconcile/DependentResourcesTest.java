@@ -34,7 +34,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** When the members get a change of {@code spec.agents.allow}. */
-final class KeepingTest {
+final class DependentResourcesTest {
     private static final OperatorSettings SETTINGS = Clusters.desired("voters: {}").settings();
     private static final String SECRETS = "/api/v1/namespaces/shop/secrets/";
     private static final String RULES =
@@ -118,7 +118,7 @@ final class KeepingTest {
                 new MemberRequests(members, requests, problems, () -> now),
                 new ObjectKeeper(api.client, random), new Steps(api.client, members, UUID::randomUUID),
                 members, SETTINGS, () -> true, () -> 0);
-        assertThat(Keeping.keep(tools, cluster, Reading.of(cluster, reader, SETTINGS)).failures()).isEmpty();
+        assertThat(DependentResources.keep(tools, cluster, Reading.of(cluster, reader, SETTINGS)).failures()).isEmpty();
         return CertificateSecrets.allowedAgents(
                 api.client.secrets().inNamespace("shop").withName("orders-member-tls").require());
     }

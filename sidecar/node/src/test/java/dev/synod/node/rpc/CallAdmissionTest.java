@@ -47,13 +47,13 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 @ParameterizedClass
 @EnumSource(Form.class)
-class GateTest {
+class CallAdmissionTest {
     private static final GetLockRequest GET = GetLockRequest.newBuilder().setName("orders").build();
 
     private final Form form;
     private ServedCoordinator served;
 
-    GateTest(Form form) {
+    CallAdmissionTest(Form form) {
         this.form = form;
         served = new ServedCoordinator(form);
     }

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * A connection to a sidecar for a few calls. Of several endpoints, it uses the first that is ready, or else
  * the first that answers. Thread-safe.
  */
-public final class Sidecar implements AutoCloseable {
+public final class SidecarConnection implements AutoCloseable {
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -62,7 +62,7 @@ public final class Sidecar implements AutoCloseable {
     private record Connection(ManagedChannel managed, Channel channel) {}
 
     /** Connects when it is first used. Several endpoints are separated by commas. */
-    Sidecar(String endpoints, @Nullable Path tokenFile, Duration timeout) {
+    SidecarConnection(String endpoints, @Nullable Path tokenFile, Duration timeout) {
         this.endpoints = endpoints;
         this.timeout = timeout;
         try {

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the annotations for the leader's Service add to a pod, and which of them are refused. */
-final class CandidacyTest {
+final class LeaderInjectionTest {
     private static final Agent AGENT = agent(new Agent.Ports(7_400, 7_404, 9_000, 0), "");
 
     private final Map<String, Object> app = Fields.of("name", "app");

@@ -20,7 +20,7 @@ import javax.crypto.spec.SecretKeySpec;
  * with a proof that it has the key which the leader has announced, once it has reached its application. So
  * a pod that gets the address of a dead leader receives no byte of a client. Used on the {@link GateLoop}.
  */
-final class Link {
+final class LinkHandshake {
     /** An X25519 key in the format of X.509. */
     private static final int KEY_BYTES = 44;
     private static final int NONCE_BYTES = 16;
@@ -65,7 +65,7 @@ final class Link {
     /** By the public key of the other pod, because the agreement takes much longer than a connection. */
     private final LinkedHashMap<String, Mac> shared = new LinkedHashMap<>(16, 0.75f, true);
 
-    Link() {
+    LinkHandshake() {
         try {
             own = KeyPairGenerator.getInstance(CURVE).generateKeyPair();
         } catch (GeneralSecurityException e) {

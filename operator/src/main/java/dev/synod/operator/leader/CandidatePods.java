@@ -1,6 +1,6 @@
 package dev.synod.operator.leader;
 
-import dev.synod.spec.inject.Candidacy;
+import dev.synod.spec.inject.LeaderInjection;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
@@ -14,14 +14,14 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Watches the pods that are candidates, in one namespace or in all. Thread-safe. */
-final class Candidates implements AutoCloseable {
+final class CandidatePods implements AutoCloseable {
     /** One page of whole pods is in memory at a time, and a tenant can make each as large as 1.5 MiB. */
     private static final long PAGE = 10;
 
-    private final Map<String, Candidate> pods = new ConcurrentHashMap<>();
+    private final Map<String, CandidatePod> pods = new ConcurrentHashMap<>();
     private final SharedIndexInformer<Pod> informer;
 
-    private Candidates(SharedIndexInformer<Pod> informer) {
+    private CandidatePods(SharedIndexInformer<Pod> informer) {
         this.informer = informer;
     }
 
@@ -30,16 +30,16 @@ final class Candidates implements AutoCloseable {
      *
      * @param namespaces empty for all
      */
-    static List<Candidates> watch(KubernetesClient client, Set<String> namespaces) {
+    static List<CandidatePods> watch(KubernetesClient client, Set<String> namespaces) {
         return namespaces.isEmpty()
-                ? List.of(start(client, client.pods().inAnyNamespace().withLabel(Candidacy.CANDIDATE)
+                ? List.of(start(client, client.pods().inAnyNamespace().withLabel(LeaderInjection.CANDIDATE)
                         .withLimit(PAGE).runnableInformer(0)))
                 : namespaces.stream().map(namespace -> start(client, client.pods().inNamespace(namespace)
-                        .withLabel(Candidacy.CANDIDATE).withLimit(PAGE).runnableInformer(0))).toList();
+                        .withLabel(LeaderInjection.CANDIDATE).withLimit(PAGE).runnableInformer(0))).toList();
     }
 
-    private static Candidates start(KubernetesClient client, SharedIndexInformer<Pod> informer) {
-        Candidates candidates = new Candidates(informer);
+    private static CandidatePods start(KubernetesClient client, SharedIndexInformer<Pod> informer) {
+        CandidatePods candidates = new CandidatePods(informer);
         informer.removeNamespaceIndex()
                 .itemStore(new ReducedStateItemStore<>(ReducedStateItemStore.NAME_KEY_STATE, Pod.class,
                         client.getKubernetesSerialization()))
@@ -49,7 +49,7 @@ final class Candidates implements AutoCloseable {
     }
 
     /** None while the first list is being read, because a missing pod may have the label. */
-    Collection<Candidate> all() {
+    Collection<CandidatePod> all() {
         return informer.hasSynced() ? pods.values() : List.of();
     }
 
@@ -61,7 +61,7 @@ final class Candidates implements AutoCloseable {
     private final class Changes implements ResourceEventHandler<Pod> {
         @Override
         public void onAdd(Pod pod) {
-            pods.put(Cache.metaNamespaceKeyFunc(pod), Candidate.of(pod));
+            pods.put(Cache.metaNamespaceKeyFunc(pod), CandidatePod.of(pod));
         }
 
         @Override
