@@ -19,10 +19,12 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * A distant host inside this network namespace. A TUN device returns each packet late, with its two addresses
- * exchanged, so a connection to {@link #FAR} reaches a local port. It needs no netem, which some kernels lack,
- * and lasts until the process ends.
+ * exchanged, so a connection to {@link #FAR} reaches a local port. It needs no netem, which some kernels
+ * lack, and lasts until the process ends.
  */
 final class DelayedLink {
+    /** The address of this host, which is reached without a delay. */
+    static final InetAddress NEAR = InetAddress.ofLiteral("192.0.2.1");
     static final InetAddress FAR = InetAddress.ofLiteral("192.0.2.2");
 
     private static final String DEVICE = "delay";

@@ -26,8 +26,9 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * Compares the latency and the rate of an agent's gate with those of HAProxy, and measures its memory when all
- * its buffers are full. {@code bench/run --gate} starts this in a separate network namespace, where all ports are free.
+ * Compares the latency and the rate of an agent's gate with those of HAProxy, and measures its memory when
+ * all its buffers are full. {@code bench/run --gate} starts this in a separate network namespace, where all
+ * ports are free.
  */
 public final class GateBenchmark {
     private static final String HOST = "127.0.0.1";
@@ -41,7 +42,7 @@ public final class GateBenchmark {
     private static final Duration ROUND_TRIP = Duration.ofMillis(20);
     private static final int DOWNLOAD_ROUNDS = 3;
     private static final double RATE_RATIO_MIN = 0.5;
-    private static final int GOALS = 4;
+    private static final int GOALS = 5;
     private static final int ROUNDS = 9;
     private static final int EXCHANGES = 5_000;
     private static final int MESSAGE_BYTES = 256;
@@ -63,6 +64,10 @@ public final class GateBenchmark {
     public static void main(String[] arguments) {
         try {
             int failed = run(Path.of(arguments[0]), Distribution.in(arguments[1]), arguments[2]);
+            if (!new HandoverBenchmark().run(Path.of(arguments[0], "handover"),
+                    Distribution.in(arguments[1]))) {
+                failed++;
+            }
             System.out.printf(Locale.ROOT, "%n%d passed, %d failed%n", GOALS - failed, failed);
             System.exit(Integer.signum(failed));
         } catch (Exception e) {
@@ -120,7 +125,7 @@ public final class GateBenchmark {
                 .redirectOutput(folder.resolve("log").toFile()).start();
     }
 
-    private interface Conversation {
+    interface Conversation {
         void hold(Socket socket) throws IOException;
     }
 
@@ -136,7 +141,7 @@ public final class GateBenchmark {
         }
     }
 
-    private static void serve(ServerSocket application, Conversation conversation) {
+    static void serve(ServerSocket application, Conversation conversation) {
         try {
             while (true) {
                 Socket socket = application.accept();
@@ -214,7 +219,7 @@ public final class GateBenchmark {
         }
         Ratio ratio = Ratio.of(gate, haproxy, true);
         System.out.printf(Locale.ROOT,
-                "One download %s: %.0f MB/s directly, %.0f through HAProxy, %.0f through the gate: %s; goal: %.1f.%n",
+                "A download %s: directly %.0f MB/s, HAProxy %.0f, the gate %.0f: %s; goal: %.1f.%n",
                 where, Ratio.median(direct.values()), Ratio.median(haproxy.values()),
                 Ratio.median(gate.values()), ratio, RATE_RATIO_MIN);
         return ratio.median() >= RATE_RATIO_MIN;

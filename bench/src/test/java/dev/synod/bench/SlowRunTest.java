@@ -34,7 +34,8 @@ final class SlowRunTest {
 
     @Test
     void aSessionInDoubtIsNeitherLostNorSteady() {
-        Result result = of(List.of(SessionHealth.LOST, SessionHealth.DOUBTED, SessionHealth.STEADY, SessionHealth.STEADY));
+        Result result = of(List.of(SessionHealth.LOST, SessionHealth.DOUBTED, SessionHealth.STEADY,
+                SessionHealth.STEADY));
         assertThat(result.lost()).isEqualTo(1);
         assertThat(result.steady()).isEqualTo(2);
     }

@@ -311,7 +311,8 @@ public final class SynodCluster implements Cluster {
         public void hold(String lock) throws InterruptedException {
             coordination.lock(lock).acquire(PATIENCE).onLost(_ -> note(SessionHealth.LOST)).ensureHeld();
             if (!listens.getAndSet(true)) {
-                coordination.session().onState(_ -> note(SessionHealth.DOUBTED)); // any change leaves ACTIVE first
+                // Any change leaves ACTIVE first.
+                coordination.session().onState(_ -> note(SessionHealth.DOUBTED));
             }
         }
 

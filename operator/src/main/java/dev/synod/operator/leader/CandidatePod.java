@@ -62,7 +62,8 @@ record CandidatePod(Group group, String name, String uid, String version, String
                         shortened(annotations.getOrDefault(LeaderInjection.ELECTION, ""))),
                 meta.getName(), meta.getUid(), meta.getResourceVersion(),
                 hasAgent ? Objects.requireNonNullElse(status.getPodIP(), "") : "", port,
-                "true".equals(labels.get(LeaderInjection.LEADER)), shortened(annotations.getOrDefault(COST, "")),
+                "true".equals(labels.get(LeaderInjection.LEADER)),
+                shortened(annotations.getOrDefault(COST, "")),
                 status.getConditions().stream()
                         .anyMatch(it -> "Ready".equals(it.getType()) && "True".equals(it.getStatus())),
                 pod.isMarkedForDeletion(), features(pod));

@@ -49,8 +49,10 @@ public final class LeaderLabels implements AutoCloseable {
     /** Longer than a handover with the default TTL. */
     private static final Duration WARN_AFTER = Duration.ofSeconds(20);
     private static final Duration WARN_AGAIN = Duration.ofMinutes(10);
-    /** A new leader may be unready for a moment, and a kubelet needs time to show an annotation. */
+    /** A new leader may be unready for a moment. */
     private static final Duration HAND_OVER_AFTER = Duration.ofSeconds(3);
+    /** An agent of release 0.4.0 never reacts. */
+    private static final Duration HAND_OVER_AGAIN = Duration.ofSeconds(30);
     private static final int WAITING_EVENTS_MAX = 1_000;
     private static final String ACTION = "LabelLeader";
 
@@ -107,7 +109,7 @@ public final class LeaderLabels implements AutoCloseable {
                 handOverNanos = nowNanos + HAND_OVER_AFTER.toNanos();
             } else if (nowNanos - handOverNanos >= 0
                     && startPatches(leader.group(), () -> patch(leader, () -> askToHandOver(leader)))) {
-                handOverNanos = nowNanos + HAND_OVER_AFTER.toNanos();
+                handOverNanos = nowNanos + HAND_OVER_AGAIN.toNanos();
             }
         }
 
@@ -272,8 +274,9 @@ public final class LeaderLabels implements AutoCloseable {
         ObjectNode metadata = JsonNodeFactory.instance.objectNode();
         metadata.putObject("annotations").put(LeaderInjection.HANDOVER, pod.version());
         patches.metadata(pod.reference(), metadata);
-        note(pod, "HandingOver", "the pod leads the election %s, but is not ready, so a standby takes over"
-                .formatted(pod.group().election()));
+        note(pod, "HandingOver",
+                "the pod leads the election %s, but is not ready, so it is asked to hand over"
+                        .formatted(pod.group().election()));
     }
 
     private void note(CandidatePod pod, String reason, String note) {

@@ -79,9 +79,11 @@ final class LeaderRule {
         }
         if (leader.isPresent()) {
             return isLeader(pod) && !pod.ready()
-                    ? Optional.of(new Problem("LeaderNotReady", """
-                            the pod leads the election %s, but is not ready, so its Service does not use it; \
-                            check its readiness probe""".formatted(pod.group().election())))
+                    ? Optional.of(new Problem("LeaderNotReady",
+                            """
+                                    the pod leads the election %s, but is not ready, and has not handed over \
+                                    to a ready standby; check its readiness probe"""
+                                    .formatted(pod.group().election())))
                     : Optional.empty();
         }
         String cause = switch (answerOf(pod)) {

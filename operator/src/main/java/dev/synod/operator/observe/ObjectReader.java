@@ -125,7 +125,9 @@ public final class ObjectReader {
             return Observed.SidecarState.NOT_YET;
         }
         String waits = now.getWaiting() == null ? null : now.getWaiting().getReason();
-        return waits == null || STARTING.contains(waits) ? Observed.SidecarState.ENDED : Observed.SidecarState.FAILING;
+        return waits == null || STARTING.contains(waits)
+                ? Observed.SidecarState.ENDED
+                : Observed.SidecarState.FAILING;
     }
 
     private static boolean isOneOf(Map<String, String> replaced, ContainerStatus container) {

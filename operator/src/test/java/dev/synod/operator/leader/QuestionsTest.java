@@ -52,7 +52,8 @@ final class QuestionsTest {
         private static Answer ask(Questions questions, String headers) throws IOException {
             try (ServerSocket agent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
                 Thread.startVirtualThread(() -> answer(agent, headers));
-                return questions.ask(new CandidatePod(new CandidatePod.Group("billing", "shared", "", "web"), "a",
+                return questions.ask(new CandidatePod(new CandidatePod.Group("billing", "shared", "", "web"),
+                        "a",
                         "a", "1", agent.getInetAddress().getHostAddress(), agent.getLocalPort(), false, "",
                         true,
                         false, Set.of())).join();

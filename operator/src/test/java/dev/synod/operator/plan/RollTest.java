@@ -109,7 +109,8 @@ final class RollTest {
     void theNextApplicationWaitsUntilTheLastOneRuns() {
         Scene scene = Scene.of(3, 0).wantsImages("b");
         Observed.Pod old = Objects.requireNonNull(scene.pods.get(Slot.voter(0)));
-        scene.pods.put(Slot.voter(0), new Observed.Pod(old.uid(), "h", "b", SidecarState.RUNNING, false, false));
+        scene.pods.put(Slot.voter(0),
+                new Observed.Pod(old.uid(), "h", "b", SidecarState.RUNNING, false, false));
         assertWaits(scene, Reason.ChangingAppImages);
     }
 

@@ -118,7 +118,8 @@ final class DependentResourcesTest {
                 new MemberRequests(members, requests, problems, () -> now),
                 new ObjectKeeper(api.client, random), new Steps(api.client, members, UUID::randomUUID),
                 members, SETTINGS, () -> true, () -> 0);
-        assertThat(DependentResources.keep(tools, cluster, Reading.of(cluster, reader, SETTINGS)).failures()).isEmpty();
+        assertThat(DependentResources.keep(tools, cluster, Reading.of(cluster, reader, SETTINGS)).failures())
+                .isEmpty();
         return CertificateSecrets.allowedAgents(
                 api.client.secrets().inNamespace("shop").withName("orders-member-tls").require());
     }

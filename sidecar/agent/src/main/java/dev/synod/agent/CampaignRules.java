@@ -89,7 +89,7 @@ public final class CampaignRules {
         }
     }
 
-    /** The server has stopped or restarted. It may have lost its state, so the next one begins anew. */
+    /** The server has stopped or restarted. It may have lost its state, so it must pass the checks again. */
     public void serverChanged() {
         isHealthy = false;
         contraryChecks = 0;

@@ -440,7 +440,7 @@ final class LeaderGateTest {
                 && before.getAndSet(a.application.flooded.get()) == before.get());
 
         // This includes the buffers of the test itself, and the spare memory of the gate.
-        assertThat(a.application.flooded.get()).isBetween(1L, readers * (256L << 10) + (24 << 20));
+        assertThat(a.application.flooded.get()).isBetween(1L, readers * (256L << 10) + (24L << 20));
         assertThat(ask(connect(a.gate()), "hello")).isEqualTo("a");
         HoldLines other = own(new HoldLines(a.agent.ports().ofHttp())).open("other");
         assertThat(other.ping()).isPositive();

@@ -106,7 +106,8 @@ final class LeaderElection {
     }
 
     private void probeSoon() {
-        setTimer(Math.min(deadlineNanos - core.nowNanos, jitter(AdaptiveTimeout.spreadNanosMin(core.options))));
+        setTimer(Math.min(deadlineNanos - core.nowNanos,
+                jitter(AdaptiveTimeout.spreadNanosMin(core.options))));
     }
 
     /** Writes a promise, and stops the timer until it is durable. */

@@ -29,7 +29,8 @@ public final class EventStream<Q, R> {
     private @Nullable BlockingClientCall<Q, R> call;
 
     /** Opens the stream when the first message is read; it ends when the sidecar is closed. */
-    public EventStream(SidecarConnection sidecar, SidecarOptions options, MethodDescriptor<Q, R> method, Q request) {
+    public EventStream(SidecarConnection sidecar, SidecarOptions options, MethodDescriptor<Q, R> method,
+            Q request) {
         this.sidecar = sidecar;
         this.endpoint = options.endpoint();
         this.method = method;

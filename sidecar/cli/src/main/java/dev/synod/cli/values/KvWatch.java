@@ -72,7 +72,8 @@ final class KvWatch implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        try (SidecarConnection sidecar = options.open()) { // without a sidecar, this fails, but the client would wait
+        // Without a sidecar, this fails, but the client would wait.
+        try (SidecarConnection sidecar = options.open()) {
             sidecar.values().listValues(ListValuesRequest.newBuilder().setNamespace(options.namespace())
                     .setRange(Values.range(key, prefix)).setKeysOnly(true).setPageSize(1).build());
         }

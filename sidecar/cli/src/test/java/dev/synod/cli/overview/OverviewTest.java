@@ -45,8 +45,9 @@ final class OverviewTest {
             Predicate<GetOverviewResponse> condition, String... options) {
         List<String> all = new ArrayList<>(List.of("--endpoint=" + endpoint, "--timeout=60s"));
         all.addAll(List.of(options));
-        try (SidecarConnection sidecar = CommandLine.populateCommand(new SidecarOptions(), all.toArray(String[]::new))
-                .open()) {
+        try (SidecarConnection sidecar =
+                CommandLine.populateCommand(new SidecarOptions(), all.toArray(String[]::new))
+                        .open()) {
             return await().atMost(PATIENCE).pollDelay(Duration.ZERO)
                     .until(OverviewSource.of(sidecar, prefix)::read, condition);
         }

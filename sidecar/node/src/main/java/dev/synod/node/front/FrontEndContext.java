@@ -12,7 +12,7 @@ import io.netty.channel.EventLoopGroup;
  * @param api the services of the native API, with their access rules and limits
  * @param loops the group with the one event loop on which all requests run
  * @param metrics the metrics of the process
- * @param offers collects what the front end wants to serve
+ * @param served collects what the front end wants to serve
  */
 public record FrontEndContext(Settings settings, ServedApi api, EventLoopGroup loops, Metrics metrics,
         ServiceRegistry served) {}

@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the application every second: it must listen on all its ports, and answer an HTTP request if there
- * is a path. A connection that leaves without a word disturbs servers; MariaDB blocks its address after 100.
- * So the check connects only to a port without a visible socket, which may be redirected.
+ * is a path. A connection that closes without sending data disturbs servers; MariaDB blocks its address after
+ * 100. So the check connects only once to each server, which shows that it serves the address of the pod, and
+ * to a port without a visible socket, which may be redirected.
  */
 final class ApplicationCheck {
     /** The time between two checks, and the limit for each. */
@@ -29,6 +30,8 @@ final class ApplicationCheck {
     private final ServerSockets sockets;
     private final String path;
     private final byte[] answer = new byte[ANSWER_BYTES_MAX];
+    /** The generation of the sockets that have accepted a connection. */
+    private long reached = -1;
 
     /** @param path empty for no request */
     ApplicationCheck(List<InetSocketAddress> application, ServerSockets sockets, String path) {
@@ -62,13 +65,15 @@ final class ApplicationCheck {
             InetSocketAddress address = application.get(i);
             boolean listens = !seen.inodes().get(i).isEmpty();
             String asked = i == 0 ? path : "";
-            String problem = listens && asked.isEmpty() ? null : problem(address, asked, endNanos);
+            boolean isKnown = listens && asked.isEmpty() && reached == seen.generation();
+            String problem = isKnown ? null : problem(address, asked, endNanos);
             if (problem != null) {
                 return !listens && seen.elsewhere().contains(address.getPort())
-                        ? problem + "; it listens only on another address, so let it listen on 0.0.0.0"
+                        ? problem + "; it listens only on another address, so let it listen on all"
                         : problem;
             }
         }
+        reached = seen.generation();
         return null;
     }
 

@@ -7,10 +7,12 @@ import java.util.concurrent.TimeUnit;
  * latest bytes, and has then been silent for longer than it pauses within an answer.
  */
 final class Exchanges {
+    /** After this silence, a {@linkplain #isRegular regular} connection is idle. */
+    static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     /** Handshakes, as of TLS, have several turns, and the server may then take long for its real answer. */
     private static final int TURNS_TO_KNOW = 4;
     private static final long SILENCE_OF_NEW_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
-    private static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private long latestNanos;
     private long longestPauseNanos;
@@ -26,6 +28,7 @@ final class Exchanges {
     void read(boolean fromClient, long nowNanos) {
         if (!fromClient && awaitsAnswer) {
             turns = Math.min(turns + 1, TURNS_TO_KNOW);
+            longestPauseNanos /= 2; // one stall must not mark a connection forever
         } else if (!fromClient && wasAnswered) {
             longestPauseNanos = Math.max(longestPauseNanos, nowNanos - latestNanos);
         }
@@ -34,7 +37,7 @@ final class Exchanges {
         latestNanos = nowNanos;
     }
 
-    /** Whether there were several answers, and each came without a noticeable pause. */
+    /** Whether there were several answers, and the latest came without a noticeable pause. */
     boolean isRegular() {
         return silenceNanos() == SILENCE_NANOS;
     }

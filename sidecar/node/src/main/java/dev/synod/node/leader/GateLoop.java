@@ -192,7 +192,7 @@ final class GateLoop implements Executor {
             return;
         }
         try {
-            prepare(client);
+            register(prepare(client), 0, key -> {}); // so that it is closed when the loop stops
         } catch (IOException e) {
             reset(client);
             return;
@@ -246,9 +246,11 @@ final class GateLoop implements Executor {
 
     private static void close(SocketChannel socket, int lingerSeconds) {
         try (socket) {
-            socket.setOption(StandardSocketOptions.SO_LINGER, lingerSeconds);
+            if (socket.isOpen()) {
+                socket.setOption(StandardSocketOptions.SO_LINGER, lingerSeconds);
+            }
         } catch (IOException e) {
-            LOG.debug("a socket of the gate was already closed: {}", e.toString());
+            LOG.debug("a socket of the gate cannot be closed: {}", e.toString());
         }
     }
 

@@ -44,6 +44,8 @@ final class LeaderWatch implements LocalStream.Receiver<ObserveElectionResponse>
     private final String election;
     private Leader leader = Leader.getDefaultInstance();
     private @Nullable Handled handled;
+    /** Only the thread of the gate uses it. */
+    private long followedToken;
     private boolean isWorking;
     private boolean wasAnswered;
     /** Only changes are logged. */
@@ -132,14 +134,16 @@ final class LeaderWatch implements LocalStream.Receiver<ObserveElectionResponse>
 
     /** Runs on the thread of the gate. */
     private void follow(Leader other) throws GeneralSecurityException {
-        Announcement verified = null;
-        try {
-            if (!other.getValue().isEmpty()) {
-                verified = Announcement.verify(other.getValue().toStringUtf8(), namespace + "/" + election,
-                        other.getFencingToken(), security);
-            }
-        } finally {
-            ports.follow(verified);
+        long token = other.getFencingToken();
+        // If a later value of the same leader fails, the verified one stays in force.
+        if (token != followedToken) {
+            ports.follow(null);
+            followedToken = token;
+        }
+        if (!other.getValue().isEmpty()) {
+            ports.follow(
+                    Announcement.verify(other.getValue().toStringUtf8(), namespace + "/" + election, token,
+                            security));
         }
     }
 

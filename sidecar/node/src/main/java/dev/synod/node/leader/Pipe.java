@@ -18,6 +18,8 @@ import org.slf4j.LoggerFactory;
  */
 final class Pipe implements GateLoop.Ready {
     private static final Logger LOG = LoggerFactory.getLogger(Pipe.class);
+    /** The least that a client must read of a large buffer between two sweeps. That causes no event. */
+    private static final int SWEEP_BYTES = 256 << 10;
 
     private final Side client;
     private final Side server;
@@ -35,7 +37,8 @@ final class Pipe implements GateLoop.Ready {
     private long deadlineNanos;
     /** Whether the client was told that the server has ended. */
     private boolean isShut;
-    private boolean wasActive;
+    /** The sweeps since the latest event. */
+    private int quietSweeps;
 
     private static final class Side {
         final SocketChannel socket;
@@ -74,7 +77,7 @@ final class Pipe implements GateLoop.Ready {
 
     @Override
     public void ready(SelectionKey key) {
-        wasActive = true;
+        quietSweeps = 0;
         Side ready = key == client.key ? client : server;
         try {
             if (key.isWritable()) {
@@ -118,8 +121,10 @@ final class Pipe implements GateLoop.Ready {
             }
             return;
         }
-        exchanges.read(from == client, System.nanoTime());
-        if (from == server && isDraining && exchanges.isRegular()) {
+        long nowNanos = System.nanoTime();
+        exchanges.read(from == client, nowNanos);
+        if (from == server && isDraining && exchanges.isRegular()
+                && deadlineNanos - nowNanos > 2 * Exchanges.SILENCE_NANOS) {
             held = ByteBuffer.allocate(count).put(buffer.flip()).flip();
         } else {
             send(buffer.flip(), to);
@@ -167,8 +172,10 @@ final class Pipe implements GateLoop.Ready {
         }
         if (isShut && (client.hasEnded || isDraining)) {
             GateLoop.close(client.socket);
-            GateLoop.close(server.socket);
-            end();
+            if (client.hasEnded) {
+                GateLoop.close(server.socket);
+            }
+            reset(); // a server that still reads must not take a part of a request for the whole
         } else {
             client.await(server, sendBuffer.isShrinking());
             server.await(client, false);
@@ -208,17 +215,26 @@ final class Pipe implements GateLoop.Ready {
     }
 
     /**
-     * Closes the connection if the server has ended and nothing has happened since the previous call.
-     * Otherwise clients that never close would keep their places forever.
+     * Takes back what a quiet connection does not use: its large buffer if others need one, and its place if
+     * the server has ended. Otherwise clients that never close would keep their places forever.
      */
-    void closeIfAbandoned() {
-        if (server.hasEnded && !wasActive) {
+    void sweep() {
+        if (quietSweeps++ == 0) {
+            return;
+        }
+        if (server.hasEnded && quietSweeps > sendBuffer.borrowedBytes() / SWEEP_BYTES) {
             if (isShut) {
                 GateLoop.close(client.socket); // it may still read the rest
             }
             reset();
+        } else if (sendBuffer.isWanted()) {
+            try {
+                sendBuffer.shrink();
+                proceed();
+            } catch (IOException e) {
+                fail(e);
+            }
         }
-        wasActive = false;
     }
 
     private void fail(IOException cause) {
@@ -226,14 +242,10 @@ final class Pipe implements GateLoop.Ready {
         reset();
     }
 
-    /** Resets both sides. */
+    /** Resets the sides that are still open. */
     void reset() {
         GateLoop.reset(client.socket);
         GateLoop.reset(server.socket);
-        end();
-    }
-
-    private void end() {
         sendBuffer.release();
         ended.accept(this);
     }

@@ -34,7 +34,7 @@ final class Pipes {
     private void ended(Pipe pipe) {
         open.remove(pipe);
         if (open.isEmpty()) {
-            loop.lookSoon(); // somebody may wait for that
+            loop.lookSoon(); // a drain may be waiting for this
         }
     }
 
@@ -59,7 +59,7 @@ final class Pipes {
         }
         if (nowNanos - sweptNanos >= sweepNanos) {
             sweptNanos = nowNanos;
-            List.copyOf(open).forEach(Pipe::closeIfAbandoned);
+            List.copyOf(open).forEach(Pipe::sweep);
         }
         if (isDraining) {
             isDraining = false;

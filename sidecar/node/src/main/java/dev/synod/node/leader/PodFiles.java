@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the downward API shows of this pod. Only those who may change the pod can change it, whereas every pod
+ * What the downward API shows of this pod. Only users who may change the pod can change it, whereas every pod
  * can reach the agent's probe port.
  *
  * @param isCandidate whether it has the label {@code synod.dev/candidate}, which a debug copy lacks

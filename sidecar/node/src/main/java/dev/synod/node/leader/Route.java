@@ -102,7 +102,7 @@ final class Route implements GateLoop.Part {
             if (!isHere && to != null) {
                 connect(client, to);
             } else {
-                gate.connect(client.socket, client.port, new byte[0], this::accepted,
+                gate.connect(client.socket, client.port, new byte[0], client.deadlineNanos, this::accepted,
                         failure -> refused(client, "the application of this pod", failure));
             }
         }

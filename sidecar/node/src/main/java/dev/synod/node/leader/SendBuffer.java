@@ -66,6 +66,15 @@ final class SendBuffer {
         return isShrinking;
     }
 
+    /** Whether this buffer has memory that others need. */
+    boolean isWanted() {
+        return borrowedBytes > 0 && spareBytes.availablePermits() < GateLoop.SPARE_BYTES / 4;
+    }
+
+    int borrowedBytes() {
+        return borrowedBytes;
+    }
+
     void release() {
         spareBytes.release(borrowedBytes);
         borrowedBytes = 0;

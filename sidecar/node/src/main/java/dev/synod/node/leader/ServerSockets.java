@@ -62,9 +62,9 @@ final class ServerSockets {
             return seen;
         }
         try {
-            Seen next = read();
-            // A table is not read in one step, so a row can be missed while other sockets come and go.
-            seen = next.generation == seen.generation ? next : read();
+            Seen next = read(false);
+            // A row can be missed while other sockets come and go, and gVisor lists them in any order.
+            seen = next.generation == seen.generation && !next.inodes.contains(Set.of()) ? next : read(true);
         } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException e) {
             LOG.debug("the sockets of the application cannot be read: {}", e.toString());
         }
@@ -72,12 +72,12 @@ final class ServerSockets {
         return seen;
     }
 
-    private Seen read() throws IOException {
+    private Seen read(boolean toTheEnd) throws IOException {
         List<Set<String>> inodes = new ArrayList<>();
         application.forEach(port -> inodes.add(new HashSet<>()));
         Set<Integer> elsewhere = new HashSet<>();
         for (Path table : tables) {
-            for (String[] row : listening(table)) {
+            for (String[] row : listening(table, toTheEnd)) {
                 String local = row[LOCAL_COLUMN];
                 int port = Integer.parseInt(local.substring(local.indexOf(':') + 1), HEX);
                 InetAddress address = address(local.substring(0, local.indexOf(':')));
@@ -99,18 +99,19 @@ final class ServerSockets {
         return new Seen(seen.generation + (isSame ? 0 : 1), inodes, elsewhere);
     }
 
-    /** Linux lists listening sockets first. The rest can have many thousand rows, so it is not read. */
-    private static List<String[]> listening(Path table) throws IOException {
+    /** Linux lists listening sockets first. The rest can have many thousand rows. */
+    private static List<String[]> listening(Path table, boolean toTheEnd) throws IOException {
         List<String[]> rows = new ArrayList<>();
         try (InputStream in = Files.newInputStream(table);
                 var lines = new BufferedReader(new InputStreamReader(in, StandardCharsets.US_ASCII))) {
             lines.readLine(); // the names of the columns
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 String[] row = line.strip().split(" +", INODE_COLUMN + 2);
-                if (!row[STATE_COLUMN].equals(LISTEN)) {
+                if (row[STATE_COLUMN].equals(LISTEN)) {
+                    rows.add(row);
+                } else if (!toTheEnd) {
                     break;
                 }
-                rows.add(row);
             }
         } catch (NoSuchFileException e) {
             return List.of(); // there is no IPv6, or this is not Linux

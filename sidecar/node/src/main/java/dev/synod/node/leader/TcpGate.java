@@ -57,19 +57,19 @@ final class TcpGate implements GateLoop.Part {
 
     /** Serves a client of the gate's own port with this index, and resets it unless the gate is open. */
     void accept(SocketChannel client, int port) {
-        connect(client, port, NOTHING, () -> {}, failure -> GateLoop.reset(client));
+        connect(client, port, NOTHING, after(CONNECT_TIME_MAX), () -> {}, failure -> GateLoop.reset(client));
     }
 
     /** Serves the route of another pod, which first sends a {@link LinkHandshake.Greeting}. */
     void acceptLink(SocketChannel route, LinkHandshake link) {
-        handshakes.read(route, LinkHandshake.GREETING_BYTES, System.nanoTime() + GREETING_TIME_MAX.toNanos(),
+        handshakes.read(route, LinkHandshake.GREETING_BYTES, after(GREETING_TIME_MAX),
                 (socket, bytes) -> {
                     LinkHandshake.Greeting greeting = LinkHandshake.Greeting.parse(bytes);
                     if (!isOpen() || greeting.token() != leadership.token()
                             || greeting.port() >= application.size()) {
                         throw new IOException("the route asks for another leader or port");
                     }
-                    connect(route, greeting.port(), link.proof(greeting), () -> {},
+                    connect(route, greeting.port(), link.proof(greeting), after(CONNECT_TIME_MAX), () -> {},
                             failure -> GateLoop.reset(route));
                 });
     }
@@ -79,13 +79,13 @@ final class TcpGate implements GateLoop.Part {
      *
      * @param proof what the client gets first
      */
-    void connect(SocketChannel client, int port, byte[] proof, Runnable accepted,
+    void connect(SocketChannel client, int port, byte[] proof, long deadlineNanos, Runnable accepted,
             Consumer<IOException> failed) {
         if (!isOpen()) {
             failed.accept(new IOException("this agent does not lead"));
             return;
         }
-        handshakes.connect(application.get(port), NOTHING, 0, System.nanoTime() + CONNECT_TIME_MAX.toNanos(),
+        handshakes.connect(application.get(port), NOTHING, 0, deadlineNanos,
                 (server, nothing) -> {
                     // After the connection is made, so that a server that has just restarted gets no byte.
                     if (!leadership.isSameServer() || !isOpen()) {
@@ -115,10 +115,14 @@ final class TcpGate implements GateLoop.Part {
             if (within.isZero()) {
                 pipes.reset();
             }
-            pipes.drain(System.nanoTime() + within.toNanos());
+            pipes.drain(after(within));
             drains.add(done);
         });
         return done;
+    }
+
+    private static long after(Duration time) {
+        return System.nanoTime() + time.toNanos();
     }
 
     @Override

@@ -90,7 +90,8 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         }
     }
 
-    OpenCall(CallAdmission gate, ServerCall<Q, R> call, CallKind kind, SessionKeyFilter keyFilter, List<Object> client,
+    OpenCall(CallAdmission gate, ServerCall<Q, R> call, CallKind kind, SessionKeyFilter keyFilter,
+            List<Object> client,
             Authorization authorization, ServerCallHandler<Q, R> handler) {
         super(call);
         this.gate = gate;

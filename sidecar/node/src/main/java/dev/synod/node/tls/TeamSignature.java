@@ -45,9 +45,15 @@ final class TeamSignature {
         if (length <= 0 || end >= signed.length) {
             throw new SignatureException("its value is not signed");
         }
-        X509Certificate[] chain = CertificateFactory.getInstance("X.509")
-                .generateCertificates(new ByteArrayInputStream(signed, end, signed.length - end))
-                .toArray(X509Certificate[]::new);
+        X509Certificate[] chain;
+        try {
+            chain = CertificateFactory.getInstance("X.509")
+                    .generateCertificates(new ByteArrayInputStream(signed, end, signed.length - end))
+                    .toArray(X509Certificate[]::new);
+        } catch (RuntimeException | StackOverflowError e) {
+            // Any client can choose these bytes, and the parser of the JDK recurses for each nested value.
+            throw new CertificateException("its certificates are damaged", e);
+        }
         if (chain.length == 0 || !names(chain[0]).equals(names(own.chain()[0]))) {
             throw new CertificateException("it has the certificate of another team");
         }

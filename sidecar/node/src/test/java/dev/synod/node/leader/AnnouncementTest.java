@@ -10,7 +10,10 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -74,6 +77,17 @@ final class AnnouncementTest {
                 "10.0.0.1:80 0a AAEAAA==", "10.0.0.1:80 0a /////w==", "a b c d")) {
             assertRefused(value, ELECTION, 7, "");
         }
+    }
+
+    @Test
+    void deeplyNestedBytesDoNotEndTheThread() throws Exception {
+        byte[] nested = HexFormat.of().parseHex("000100" + "3080".repeat(12_000));
+        var verifying = new FutureTask<>(() -> assertRefused(
+                "10.0.0.1:80 0a " + Base64.getEncoder().encodeToString(nested), ELECTION, 7, ""), true);
+
+        Thread.ofPlatform().stackSize(256 << 10).start(verifying);
+
+        assertThat(verifying.get()).isTrue();
     }
 
     @Test

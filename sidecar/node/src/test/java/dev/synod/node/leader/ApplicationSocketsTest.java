@@ -44,7 +44,7 @@ final class ApplicationSocketsTest {
 
     private ServerSocket listen(int index, String address) throws IOException {
         var server = new ServerSocket(application.get(index).getPort(), 10, InetAddress.ofLiteral(address));
-        server.setSoTimeout(1);
+        server.setSoTimeout(1_000);
         return server;
     }
 
@@ -53,14 +53,18 @@ final class ApplicationSocketsTest {
     }
 
     @Test
-    void theCheckNeedsAllPortsAndMakesNoConnection() throws Exception {
-        try (ServerSocket first = listen(0, "127.0.0.2")) {
+    void theCheckNeedsAllPortsAndThenMakesNoMoreConnections() throws Exception {
+        try (ServerSocket _ = listen(0, "127.0.0.2")) {
             assertThat(problem()).contains(":" + application.get(1).getPort() + " does not answer");
             try (ServerSocket second = listen(1, "127.0.0.2")) {
                 soon().until(() -> !sockets.look().inodes().get(1).isEmpty());
+                var check = new ApplicationCheck(application, sockets, "");
 
-                assertThat(problem()).isNull();
-                assertThatThrownBy(first::accept).isInstanceOf(SocketTimeoutException.class);
+                for (int i = 0; i < 3; i++) {
+                    assertThat(check.problem(System.nanoTime() + PATIENCE.toNanos())).isNull();
+                }
+
+                second.accept().close();
                 assertThatThrownBy(second::accept).isInstanceOf(SocketTimeoutException.class);
             }
         }

@@ -16,7 +16,8 @@ final class ExchangesTest {
             a long wait for the first byte,           c1 s2 c3 s4 c5 s6 c7 s9000,      9100
             a server that greets late,                s5000 c5001 s5002,               6502
             a download in bursts,                     c1 s2 s1002 s2002,               4002
-            a pool whose answers can pause,           c1 s2 s302 c303 s304 c305 s306 c307 s308, 908
+            a pool whose answers can pause,           c1 s2 c3 s4 c5 s6 s306 c307 s308, 608
+            a pool long after a stall,                c1 s2 s302 c303 s304 c305 s306 c307 s308, 408
             a request without an answer,              c1 s2 c3 s4 c5 s6 c7 s8 c9,      -1
             """)
     void aConnectionIsIdleAfterASilenceThatFitsItsHistory(String what, String events, long idleAtMillis) {

@@ -2,6 +2,7 @@ package dev.synod.node.leader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -47,8 +48,10 @@ final class RouteTest {
     @Test
     void clientsWaitForALeaderAndReachTheirOwnPorts() throws Exception {
         Socket first = request(0, 10);
+        await().dontCatchUncaughtExceptions().atMost(Duration.ofMinutes(1)).until(() -> CompletableFuture
+                .supplyAsync(standby.route::connections, standby.loop).get() == 1);
         Socket second = request(1, 20);
-        assertThatThrownBy(() -> standby.connectToRoute(0).getInputStream().read()).as("one too many")
+        assertThatThrownBy(() -> standby.connectToRoute(1).getInputStream().read()).as("one too many")
                 .isInstanceOf(SocketException.class);
 
         standby.follow(leader.announcement(1));
@@ -87,7 +90,8 @@ final class RouteTest {
             Socket client = request(0, 10);
             try (Socket link = stranger.accept()) {
                 byte[] greeting = link.getInputStream().readNBytes(LinkHandshake.GREETING_BYTES);
-                link.getOutputStream().write(new LinkHandshake().proof(LinkHandshake.Greeting.parse(greeting)));
+                link.getOutputStream()
+                        .write(new LinkHandshake().proof(LinkHandshake.Greeting.parse(greeting)));
                 assertReset(link);
             }
 

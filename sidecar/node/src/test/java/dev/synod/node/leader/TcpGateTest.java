@@ -242,6 +242,21 @@ final class TcpGateTest {
     }
 
     @Test
+    void aQuietConnectionReturnsItsMemoryWhenThatIsShort() throws Exception {
+        pod.close();
+        pod = new TestPod(2, Duration.ofMillis(1), TestPod.LONG);
+        Socket client = connect();
+        Socket server = accept();
+        server.getOutputStream().write(new byte[64 << 10]);
+        assertThat(client.getInputStream().readNBytes(64 << 10)).hasSize(64 << 10);
+
+        pod.loop.spareMemory().drainPermits();
+
+        pod.loop.spareMemory().acquire();
+        exchange(client, server);
+    }
+
+    @Test
     void withoutSpareMemoryADownloadStillArrives() throws Exception {
         pod.loop.spareMemory().drainPermits();
         Socket client = connect();

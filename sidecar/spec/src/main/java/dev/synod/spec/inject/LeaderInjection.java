@@ -18,7 +18,7 @@ public final class LeaderInjection {
     public static final String CANDIDATE = "synod.dev/candidate";
     /** The label that the operator gives to the pod that leads. Its value is {@code true}. */
     public static final String LEADER = "synod.dev/leader";
-    /** The annotation whose every new value lets a leader with a gate hand over. */
+    /** Changing this annotation makes a leader with a gate hand over. */
     public static final String HANDOVER = "synod.dev/handover";
     /** The annotation with the ports of the application, which gives the agent a gate. */
     public static final String PORT = "synod.dev/leader-port";
@@ -41,6 +41,8 @@ public final class LeaderInjection {
     private static final String POD_ADDRESS = "SYNOD_POD_ADDRESS";
     private static final String RESIGN = "/usr/bin/synod-resign";
     private static final int DEFAULT_CONNECTIONS = 1_024;
+    /** Each can keep 16 KiB on the heap of the agent, whose size does not follow its memory limit. */
+    private static final int CONNECTIONS_MAX = 4_096;
     private static final long CONNECTION_KIB = 160;
     /** The agent itself, and the spare memory of its gate. */
     private static final long OTHER_MIB = 96;
@@ -139,7 +141,7 @@ public final class LeaderInjection {
                         with the annotation %s, the agent needs port %d and the port name %s; change the \
                         port that uses one of them""".formatted(PORT, own.getValue(), own.getKey()));
             }
-            // Not on the agent: before Kubernetes 1.33, a Service does not find the ports of a native sidecar.
+            // Not on the agent: before Kubernetes 1.33, Services do not find the ports of native sidecars.
             if (!applications.isEmpty()) {
                 Fields.createdList(Fields.object(applications.getFirst()), "ports")
                         .add(Fields.of("name", own.getKey(), "containerPort", own.getValue()));
@@ -248,7 +250,8 @@ public final class LeaderInjection {
         require(ROUTE, value(ROUTE).matches("true|false"), "true or false");
         require(DRAIN, millis(DRAIN) >= 0 && millis(DRAIN) <= TIME_MILLIS_MAX,
                 "0s to 5m, with one of the units ms, s and m");
-        require(CONNECTIONS, connections() >= 1 && connections() <= 16_384, "1 to 16384");
+        require(CONNECTIONS, connections() >= 1 && connections() <= CONNECTIONS_MAX,
+                "1 to " + CONNECTIONS_MAX);
     }
 
     /** The pod must have the time for its drain, and the agent the memory for its connections. */

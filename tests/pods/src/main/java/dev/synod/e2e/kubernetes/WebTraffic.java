@@ -31,9 +31,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Two clients of the Service of a {@link WebExample} that never retry. One opens a connection for each request.
- * The other keeps its connection until the server has closed it, as a pool does. Each request contains the time
- * at which it was sent, so the log of nginx also shows the requests that arrived but whose answers did not.
+ * Two clients of the Service of a {@link WebExample} that never retry. One opens a connection for each
+ * request. The other keeps its connection until the server has closed it, as a pool does. Each request
+ * contains the time at which it was sent, so the log of nginx also shows the requests that arrived but whose
+ * answers did not.
  */
 public final class WebTraffic implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofMinutes(2);

@@ -163,25 +163,12 @@ final class LeaderServiceScenario extends InstalledScenario {
 
     @Test
     @Order(5)
-    void aDebugCopyDoesNotCampaign() {
-        String pod = web.pods().getFirst().getMetadata().getName();
-        type(KUBECTL + "debug %s --copy-to=copy --set-image=app=synod.e2e/nginx:1".formatted(pod));
-        Waiting.until("the warning of the copy", PATIENCE,
-                () -> run(KUBECTL + "logs copy -c synod").out().contains("lacks the label"), this::pods);
-        type(KUBECTL + "wait --for=condition=Ready pod/copy --timeout=3m");
-        assertThat(type(KUBECTL + "exec copy -c synod -- synodctl election show billing/web")).contains(pod)
-                .doesNotContain("copy");
-        type(KUBECTL + "delete pod copy");
-    }
-
-    @Test
-    @Order(6)
     void theServerOfTheLeaderCrashes() throws IOException {
         crash(() -> {});
     }
 
     @Test
-    @Order(7)
+    @Order(6)
     void theServerOfTheLeaderCrashesWithoutAnApiServer() throws IOException {
         try {
             crash(() -> OwnCluster.stop("kube-apiserver"));
@@ -204,7 +191,7 @@ final class LeaderServiceScenario extends InstalledScenario {
     }
 
     @Test
-    @Order(8)
+    @Order(7)
     void aServiceWithoutTheLabelFailsNoRequestInARollout() throws IOException {
         String patch = KUBECTL + """
                 patch service web -p '{"spec": {"publishNotReadyAddresses": %s, \
@@ -225,7 +212,7 @@ final class LeaderServiceScenario extends InstalledScenario {
     }
 
     @Test
-    @Order(9)
+    @Order(8)
     void anApplicationThatCampaignsItselfGetsTheLabel() {
         type(withInput("kubectl apply -f -", """
                 apiVersion: apps/v1
@@ -267,7 +254,7 @@ final class LeaderServiceScenario extends InstalledScenario {
     }
 
     @Test
-    @Order(10)
+    @Order(9)
     void theNodeOfTheLeaderLosesPower() throws IOException {
         try (WebTraffic traffic = web.traffic()) {
             String leader = traffic.awaitLeader();

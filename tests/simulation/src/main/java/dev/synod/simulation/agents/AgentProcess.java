@@ -98,7 +98,8 @@ final class AgentProcess implements Sidecar {
                 send(requests.remove(e.request()), new Frame.Goodbye(e.request()));
             }
             case AgentEffect.Cancel e -> send(requests.remove(e.request()), new Frame.Cancel(e.request()));
-            case AgentEffect.SendToStream e -> tell(Objects.requireNonNull(served.get(e.stream())), e.message());
+            case AgentEffect.SendToStream e ->
+                    tell(Objects.requireNonNull(served.get(e.stream())), e.message());
             case AgentEffect.RefuseStream e -> end(e.stream(), (Frame.End) e.status(), false);
             case AgentEffect.FailStream e -> end(e.stream(), FAILED, false);
             case AgentEffect.Answer e ->

@@ -4,10 +4,10 @@ import dev.synod.agent.CampaignRules;
 import dev.synod.member.Moment;
 
 /**
- * A gate with the production {@link CampaignRules}, which follows the campaigns of a {@link Worker}. Its checks
- * succeed while the worker wants to lead. It has no timers, so it learns nothing while its pod is paused or
- * isolated, and its permit must end by itself. It drains during every second leadership, until the worker
- * resigns.
+ * A gate with the production {@link CampaignRules}, which follows the campaigns of a {@link Worker}. Its
+ * checks succeed while the worker wants to lead. It has no timers, so it learns nothing while its pod is
+ * paused or isolated, and its permit must end by itself. It drains during every second leadership, until the
+ * worker resigns.
  */
 final class GateModel {
     private static final int CHECKS = 3;

@@ -187,7 +187,8 @@ final class AttachedSessions implements LocalSessions {
 
     /** Handles a client that has left. An agent reports that only after it has waited for the grace time. */
     void left(Attachment attachment) {
-        Duration grace = SessionKeyFilter.isBehindAgent(attachment.application) ? Duration.ZERO : attachment.grace;
+        Duration grace =
+                SessionKeyFilter.isBehindAgent(attachment.application) ? Duration.ZERO : attachment.grace;
         if (!attachment.over) {
             linger.outlast(grace);
         }

@@ -23,8 +23,8 @@ import dev.synod.member.Consistency;
 import dev.synod.member.WatchTarget;
 import dev.synod.node.core.Coordinator;
 import dev.synod.node.rpc.Backlog;
-import dev.synod.node.rpc.Uncaught;
 import dev.synod.node.rpc.SessionKeyFilter;
+import dev.synod.node.rpc.Uncaught;
 import dev.synod.paxos.Bytes;
 import dev.synod.state.Command;
 import dev.synod.state.KeyRange;
@@ -211,9 +211,11 @@ final class ElectionService extends ElectionServiceGrpc.ElectionServiceImplBase 
     private record ElectionWords(Namespace namespace, String name)
             implements Watch.Words<ObserveElectionResponse> {
         @Override
-        public ObserveElectionResponse started(StateMachine state, long revision, SessionKeyFilter keyFilter) {
+        public ObserveElectionResponse started(StateMachine state, long revision,
+                SessionKeyFilter keyFilter) {
             return ObserveElectionResponse.newBuilder().setRevision(revision)
-                    .setState(Views.election(namespace, state.election(name), state, keyFilter, true)).build();
+                    .setState(Views.election(namespace, state.election(name), state, keyFilter, true))
+                    .build();
         }
 
         @Override

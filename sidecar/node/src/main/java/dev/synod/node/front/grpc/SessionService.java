@@ -19,8 +19,8 @@ import dev.synod.member.Failure;
 import dev.synod.node.core.Coordinator;
 import dev.synod.node.rpc.Backlog;
 import dev.synod.node.rpc.Errors;
-import dev.synod.node.rpc.Uncaught;
 import dev.synod.node.rpc.SessionKeyFilter;
+import dev.synod.node.rpc.Uncaught;
 import dev.synod.paxos.Bytes;
 import dev.synod.state.Command;
 import dev.synod.state.Label;
@@ -60,7 +60,8 @@ final class SessionService extends SessionServiceGrpc.SessionServiceImplBase {
             int ttlMillis = request.hasTtl() ? fields.ttlMillis(request.getTtl()) : TTL_MILLIS_DEFAULT;
             String identity = fields.text("identity", request.getIdentity());
             List<Label> labels =
-                    fields.keyFilter().connection().peer().sessionLabels(fields.labels(request.getLabelsMap()));
+                    fields.keyFilter().connection().peer()
+                            .sessionLabels(fields.labels(request.getLabelsMap()));
             Duration grace = grace(
                     fields, request.hasOnDisconnectGrace(), request.getOnDisconnectGrace());
             if (request.hasOnDisconnectGrace() && grace.toMillis() > ttlMillis) {
@@ -139,7 +140,8 @@ final class SessionService extends SessionServiceGrpc.SessionServiceImplBase {
         });
     }
 
-    private static ListSessionsResponse sessions(StateMachine state, long after, int size, SessionKeyFilter keyFilter) {
+    private static ListSessionsResponse sessions(StateMachine state, long after, int size,
+            SessionKeyFilter keyFilter) {
         var response = ListSessionsResponse.newBuilder().setRevision(state.revision());
         var limit = new PageLimit(size);
         for (Session session : state.sessions()) {

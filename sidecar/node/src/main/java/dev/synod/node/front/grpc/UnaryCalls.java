@@ -6,8 +6,8 @@ import dev.synod.node.core.Coordinator;
 import dev.synod.node.core.RequestFailedException;
 import dev.synod.node.rpc.CallDeadline;
 import dev.synod.node.rpc.Errors;
-import dev.synod.node.rpc.Uncaught;
 import dev.synod.node.rpc.SessionKeyFilter;
+import dev.synod.node.rpc.Uncaught;
 import dev.synod.state.Command;
 import dev.synod.state.Reply;
 import dev.synod.state.StateMachine;
@@ -92,7 +92,8 @@ public final class UnaryCalls {
     }
 
     private <T extends @Nullable Object> CompletableFuture<T> ask(
-            Function<RequestFields, CompletableFuture<T>> question, Map<Long, Long> found, SessionKeyFilter client) {
+            Function<RequestFields, CompletableFuture<T>> question, Map<Long, Long> found,
+            SessionKeyFilter client) {
         try {
             return question.apply(new RequestFields(sessions, found, client));
         } catch (UnknownSessionsException e) {

@@ -66,7 +66,8 @@ final class Views {
     /**
      * A claimant, with the identity and labels of its session if {@code state} is given and has the session.
      */
-    static Claimant claimant(dev.synod.state.Claimant claimant, @Nullable StateMachine state, SessionKeyFilter keyFilter) {
+    static Claimant claimant(dev.synod.state.Claimant claimant, @Nullable StateMachine state,
+            SessionKeyFilter keyFilter) {
         var view = Claimant.newBuilder()
                 .setSessionId(keyFilter.shown(claimant.session()))
                 .setOwnerId(claimant.owner());
@@ -110,7 +111,8 @@ final class Views {
                 .build();
     }
 
-    private static LockWaiter waiter(Waiter waiter, int position, StateMachine state, SessionKeyFilter keyFilter) {
+    private static LockWaiter waiter(Waiter waiter, int position, StateMachine state,
+            SessionKeyFilter keyFilter) {
         Claim claim = waiter.claim();
         return LockWaiter.newBuilder()
                 .setClaimant(claimant(claim.claimant(), state, keyFilter))
@@ -180,13 +182,15 @@ final class Views {
         return view.build();
     }
 
-    static ElectionEvent electionEvent(StateEvent.OfElection event, StateMachine state, SessionKeyFilter keyFilter) {
+    static ElectionEvent electionEvent(StateEvent.OfElection event, StateMachine state,
+            SessionKeyFilter keyFilter) {
         var view = ElectionEvent.newBuilder();
         switch (event) {
             case StateEvent.CandidateQueued e ->
                     view.setQueued(candidate(e.candidate(), 0, state, keyFilter, true));
             case StateEvent.LeaderElected e -> view.setElected(leader(e.leader(), state, keyFilter, true));
-            case StateEvent.LeaderProclaimed e -> view.setProclaimed(leader(e.leader(), state, keyFilter, true));
+            case StateEvent.LeaderProclaimed e ->
+                    view.setProclaimed(leader(e.leader(), state, keyFilter, true));
             case StateEvent.ElectionLeft e -> view.setLeft(ElectionEvent.Left.newBuilder()
                     .setClaimant(claimant(e.claimant(), state, keyFilter))
                     .setFencingToken(e.token())

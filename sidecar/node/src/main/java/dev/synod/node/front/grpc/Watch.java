@@ -37,7 +37,8 @@ final class Watch<T extends MessageLite> {
      *
      * @param bookmarkInterval the shortest time between two bookmarks
      */
-    record Plan<T>(WatchTarget target, Words<T> words, SessionKeyFilter keyFilter, Duration bookmarkInterval) {}
+    record Plan<T>(WatchTarget target, Words<T> words, SessionKeyFilter keyFilter,
+            Duration bookmarkInterval) {}
 
     /**
      * After this many revisions, a client gets a bookmark even if it asked for fewer. If its watch breaks, it

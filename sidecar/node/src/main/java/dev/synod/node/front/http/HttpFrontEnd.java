@@ -2,8 +2,8 @@ package dev.synod.node.front.http;
 
 import dev.synod.node.agent.Upstream;
 import dev.synod.node.front.FrontEnd;
-import dev.synod.node.front.ServiceRegistry;
 import dev.synod.node.front.FrontEndContext;
+import dev.synod.node.front.ServiceRegistry;
 import dev.synod.node.loop.MemberHost;
 import dev.synod.node.probe.ProbeAnswer;
 import dev.synod.node.settings.Setting;
