@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the application every second: it must listen on all its ports, and answer an HTTP request if there
- * is a path. A connection that closes without sending data disturbs servers; MariaDB blocks its address after
- * 100. So the check connects only once to each server, which shows that it serves the address of the pod, and
- * to a port without a visible socket, which may be redirected.
+ * is a path. A connection that closes without sending data disturbs servers; MariaDB blocks its address
+ * after 100. So the check connects only once to each server, which shows that it serves the address of the
+ * pod, and to a port without a visible socket, which may be redirected.
  */
 final class ApplicationCheck {
     /** The time between two checks, and the limit for each. */

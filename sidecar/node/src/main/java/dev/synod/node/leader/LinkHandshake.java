@@ -17,8 +17,8 @@ import javax.crypto.spec.SecretKeySpec;
 
 /**
  * The handshake between a route and the gate of another pod. The route sends a greeting. The gate answers
- * with a proof that it has the key which the leader has announced, once it has reached its application. So
- * a pod that gets the address of a dead leader receives no byte of a client. Used on the {@link GateLoop}.
+ * with a proof that it has the key which the leader has announced, once it has reached its application. So a
+ * pod that gets the address of a dead leader receives no byte of a client. Used on the {@link GateLoop}.
  */
 final class LinkHandshake {
     /** An X25519 key in the format of X.509. */
