@@ -10,12 +10,14 @@ import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Deletes clusters and their parts. Their data is deleted only if the spec says so. */
 @Order(2)
 final class DeletedAndMadeAgainScenario extends Scenario {
     @Test
+    @Tag(LONG)
     void volumesOfADeletedClusterAreRejectedUnlessTheSpecAdoptsThem() {
         ClusterUnderTest cluster = cluster("again", 3);
         cluster.create(3, "");

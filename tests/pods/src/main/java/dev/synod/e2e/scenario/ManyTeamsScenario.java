@@ -188,8 +188,9 @@ final class ManyTeamsScenario extends InstalledScenario {
         web.create(spec -> spec.setReplicas(2));
         try (WebTraffic traffic = web.traffic()) {
             String leader = traffic.awaitLeader();
-            type("kubectl -n billing debug %s --copy-to=copy --profile=restricted --set-image=app=%s"
-                    .formatted(leader, WebExample.IMAGE));
+            type("""
+                    kubectl -n billing debug %s --copy-to=copy --profile=restricted --image=%s \
+                    --image-pull-policy=Never -- sleep 600""".formatted(leader, WebExample.IMAGE));
             type("kubectl -n billing delete pod --wait=false " + leader);
             traffic.awaitSuccessor(leader);
             traffic.awaitEnd(leader);
@@ -199,7 +200,7 @@ final class ManyTeamsScenario extends InstalledScenario {
             Waiting.until("the debug copy to refuse to campaign", Duration.ofMinutes(3),
                     () -> run(log).out().contains("lacks the label"), () -> run(log).toString());
         } finally {
-            run("kubectl -n billing delete pod copy --wait=false");
+            run("kubectl -n billing delete pod copy --wait=false --now");
             web.leaveTraces("ManyTeamsScenario.web");
             web.delete();
         }

@@ -17,9 +17,11 @@ import java.util.Base64;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two of three volumes are lost permanently. The volumes are encrypted. */
+@Tag(Scenario.LONG)
 @Order(1)
 final class QuorumIsLostScenario extends Scenario {
     private static final Duration UNTOUCHED = Duration.ofSeconds(FULL ? 600 : 30);
