@@ -13,8 +13,8 @@ package dev.synod.member;
  * </ol>
  *
  * <p>{@code dev.synod.api.SessionClock} applies the same rules to the answers of a sidecar, for clients. It
- * belongs to the published API and needs gRPC, which this module must not use. A test of {@code sidecar/node}
- * compares both.
+ * belongs to the published API and needs gRPC, which this module must not use. Both are tested with
+ * {@code tests/clients/guarantee-cases.txt}, and a test of {@code sidecar/node} compares their states.
  */
 public final class Guarantee {
     private static final long MILLISECOND_NANOS = 1_000_000;
@@ -49,6 +49,7 @@ public final class Guarantee {
 
     /** A member answered the heartbeat that an agent sent at this moment, and guaranteed this much time. */
     public void acknowledged(Moment sent, Moment now, long guaranteedNanos) {
+        compare(now); // first, or the previous guarantee would keep the time of a sleep
         if (isLong(now.sleptNanosSince(sent))) {
             return;
         }
