@@ -6,8 +6,9 @@ import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Measures how long the locks and leaderships of one session are guaranteed. The Java client counts with it
- * what its sidecar guarantees. Members and agents follow the same rules with a class of their own.
+ * Measures how long the locks and leaderships of one session are guaranteed. The Java client uses it, and so
+ * does an agent for the jobs of its pod. For the sessions of their clients, members and agents use
+ * {@code dev.synod.member.Guarantee}. Both are tested with {@code tests/clients/guarantee-cases.txt}.
  *
  * <ol>
  *   <li>A guarantee counts from when the answered heartbeat was <em>sent</em>, and not from when the answer
@@ -46,10 +47,8 @@ public final class SessionClock {
     private long guaranteedUntilNanos;
     /** When the newest answered heartbeat was sent. */
     private long answeredSentNanos;
-    /** Answers to earlier heartbeats do not count, because the machine slept since. */
-    private long trustedFromNanos;
     private SessionState reported = SessionState.SESSION_STATE_JEOPARDY;
-    /** The sum of all short sleeps. */
+    /** The sum of all sleeps. */
     private long sleptNanos;
     private long comparedNanos;
     private long comparedWallMillis;
@@ -65,7 +64,6 @@ public final class SessionClock {
         this.marginNanos = marginNanos;
         guaranteedUntilNanos = nowNanos;
         answeredSentNanos = nowNanos;
-        trustedFromNanos = nowNanos;
         comparedNanos = nowNanos;
         comparedWallMillis = wallMillis;
     }
@@ -128,7 +126,7 @@ public final class SessionClock {
         Sent sent = unanswered.remove();
         long sleptSinceNanos = sleptNanos - sent.sleptNanos;
         reported = state;
-        if (sent.nanos - trustedFromNanos < 0 || isLong(sleptSinceNanos)) {
+        if (isLong(sleptSinceNanos)) {
             return;
         }
         long sentNanos = sent.nanos - sleptSinceNanos;
@@ -177,12 +175,11 @@ public final class SessionClock {
         if (sleepNanos >= 0 && sleepNanos < SLEEP_NANOS_MIN) {
             return;
         }
+        sleptNanos += Math.max(0, sleepNanos);
         if (isLong(sleepNanos)) {
-            trustedFromNanos = nowNanos;
             endBy(nowNanos);
         } else if (sleepNanos > 0) {
             // The last answer is longer ago than the monotonic clock shows.
-            sleptNanos += sleepNanos;
             guaranteedUntilNanos -= sleepNanos;
             answeredSentNanos -= sleepNanos;
         }
