@@ -25,25 +25,24 @@ type session struct {
 	idle    context.Context // ends when no work runs under its holds, and none can start
 	setIdle context.CancelFunc
 
-	mu       sync.Mutex
-	socket   *socket
-	number   int64
-	key      int64 // secret
-	hasJobs  bool
-	outbox   []*pb.HoldRequest
-	holds    map[int64]*Hold
-	lastID   int64
-	pings    []time.Time // when the unanswered pings were sent
-	answered int64       // the sequence number before that of pings[0]
-	until    time.Time   // the end of the guarantee
-	expiry   *time.Timer
-	closing  bool // whether the client is closed
+	mu      sync.Mutex
+	socket  *socket
+	number  int64
+	key     int64 // secret
+	hasJobs bool
+	outbox  []*pb.HoldRequest
+	holds   map[int64]*Hold
+	lastID  int64
+	expiry  *time.Timer
+	closing bool // whether the client is closed
 
 	hasJobControl bool
+	guarantee     guarantee
 }
 
 func newSession(c *Client) *session {
 	s := &session{client: c, wake: make(chan struct{}, 1), opened: make(chan struct{}), holds: map[int64]*Hold{}}
+	s.guarantee = newGuarantee(c.ttl)
 	s.life, s.stop = context.WithCancelCause(context.Background())
 	s.idle, s.setIdle = context.WithCancel(context.Background())
 	s.expiry = time.AfterFunc(unlimited, func() { s.locked(s.check) })
@@ -61,7 +60,8 @@ func (s *session) pingInterval() time.Duration { return min(s.client.ttl/10, tim
 func (s *session) isSilent() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.answered == 0 || len(s.pings) > 0 && time.Since(s.pings[0]) > pongDelayMax
+	pings := s.guarantee.pings
+	return s.guarantee.answered == 0 || len(pings) > 0 && time.Since(pings[0].steady) > pongDelayMax
 }
 
 // The following methods need the mutex.
@@ -102,13 +102,12 @@ func (s *session) ping() {
 	if s.life.Err() != nil {
 		return
 	}
-	silence := time.Duration(len(s.pings)) * s.pingInterval()
+	silence := time.Duration(len(s.guarantee.pings)) * s.pingInterval()
 	if silence > patience && !s.hasWork() || silence > s.client.ttl+patience {
 		s.end(s.client.silent())
 		return
 	}
-	s.pings = append(s.pings, time.Now())
-	ping := &pb.HoldRequest_Ping{Sequence: s.answered + int64(len(s.pings))}
+	ping := &pb.HoldRequest_Ping{Sequence: s.guarantee.ping(now())}
 	s.send(&pb.HoldRequest{Message: &pb.HoldRequest_Ping_{Ping: ping}})
 }
 
@@ -140,31 +139,21 @@ func (s *session) handle(response *pb.HoldResponse) {
 	}
 }
 
-// pong counts the guarantee from when the ping was sent, because the pong may be old.
 func (s *session) pong(pong *pb.HoldResponse_Pong) {
-	count := pong.Sequence - s.answered
-	if count < 1 || count > int64(len(s.pings)) {
-		return
-	}
-	until := s.pings[count-1].Add(pong.GuaranteedFor.AsDuration() - s.client.ttl/20)
-	s.pings, s.answered = s.pings[count:], pong.Sequence
 	s.check() // a loss is final, even if this pong would hide it
-	if until.After(s.until) {
-		s.until = until
-		s.expiry.Reset(time.Until(until))
+	if s.guarantee.pong(pong.Sequence, pong.GuaranteedFor.AsDuration()) {
+		s.expiry.Reset(time.Until(s.guarantee.until.steady))
 	}
 	for _, h := range s.holds {
 		s.handOut(h)
 	}
 }
 
-// guaranteedFor also reads the time of day, because the monotonic clock may stop while the machine sleeps.
 func (s *session) guaranteedFor() time.Duration {
 	if s.socket != nil && s.socket.closed.Load() {
 		return 0
 	}
-	now := time.Now()
-	return max(0, min(s.until.Sub(now), s.until.Round(0).Sub(now.Round(0))))
+	return s.guarantee.left(now())
 }
 
 func (s *session) handOut(h *Hold) {

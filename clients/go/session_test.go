@@ -27,8 +27,7 @@ func granted(t *testing.T) (*session, *Hold) {
 func answer(s *session, ago time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.pings = append(s.pings, time.Now().Add(-ago))
-	s.pong(&pb.HoldResponse_Pong{Sequence: s.answered + 1, GuaranteedFor: durationpb.New(time.Hour)})
+	s.pong(&pb.HoldResponse_Pong{Sequence: s.guarantee.ping(now().add(-ago)), GuaranteedFor: durationpb.New(time.Hour)})
 }
 
 func TestAGrantWaitsForAPongThatIsNotTooOld(t *testing.T) {
@@ -44,7 +43,7 @@ func TestAGrantWaitsForAPongThatIsNotTooOld(t *testing.T) {
 func TestALaterPongDoesNotUndoALoss(t *testing.T) {
 	s, h := granted(t)
 	answer(s, 0)
-	s.until = time.Now()
+	s.guarantee.until = now()
 	answer(s, 0)
 	if err := h.EnsureHeld(); !errors.Is(err, ErrLockLost) || h.GuaranteedFor() != 0 {
 		t.Fatalf("got %v, want a loss", err)
@@ -54,7 +53,7 @@ func TestALaterPongDoesNotUndoALoss(t *testing.T) {
 func TestALostHoldIsDroppedOnlyWhenItIsReleased(t *testing.T) {
 	s, h := granted(t)
 	answer(s, 0)
-	if s.until = time.Now(); h.Held() || len(s.outbox) > 0 {
+	if s.guarantee.until = now(); h.Held() || len(s.outbox) > 0 {
 		t.Fatalf("got %v, want a loss without a drop", s.outbox)
 	}
 	if err := h.Release(); !errors.Is(err, ErrLockLost) || s.outbox[0].GetDrop().GetId() != 1 {
@@ -115,7 +114,7 @@ func TestASilentSidecarEndsTheSessionWhileSendBlocks(t *testing.T) {
 	s.locked(func() {
 		s.send(large)
 		s.send(large)
-		s.pings = make([]time.Time, (c.ttl+patience)/s.pingInterval()) // skips most of the silence
+		s.guarantee.pings = make([]moment, (c.ttl+patience)/s.pingInterval()) // skips most of the silence
 	})
 	if pause(s.life, time.Minute) {
 		t.Fatal("the session has not ended")
