@@ -5,6 +5,8 @@ work=${1:?give a folder outside the checkout}
 # shellcheck source=clients/tools.sh
 . "$(dirname "${BASH_SOURCE[0]}")/tools.sh"
 mkdir -p "$work"/{drivers,jobs,tests}
+# shellcheck disable=SC2034 # for the tests that run outside the checkout
+guarantee_cases=$clients/../tests/clients/guarantee-cases.txt
 
 # program FILE FOLDER COMMAND...: writes an executable that runs the command in the folder.
 program() {

@@ -1,53 +1,33 @@
 import assert from "node:assert/strict";
-import { beforeEach, test } from "node:test";
+import { readFileSync } from "node:fs";
+import { test } from "node:test";
 import { Guarantee } from "../src/guarantee.js";
 
-let steady, wall, guarantee;
+// The table that all implementations share.
+const [names, ...rows] = readFileSync(new URL("../../../tests/clients/guarantee-cases.txt", import.meta.url), "utf8")
+  .split("\n")
+  .filter((line) => line && !line.startsWith("#"))
+  .map((line) => line.split(/ *\| */));
 
-beforeEach((t) => {
-  [steady, wall, guarantee] = [1000, 5000, new Guarantee(10_000)];
-  t.mock.method(performance, "now", () => steady);
-  t.mock.method(Date, "now", () => wall);
-});
+for (const row of rows) {
+  test(`a guarantee counts as the table says: ${row[1]}`, (t) => {
+    let [steady, wall] = [1_000_000, 5_000_000];
+    t.mock.method(performance, "now", () => steady);
+    t.mock.method(Date, "now", () => wall);
+    const guarantee = new Guarantee(Number(row[0]));
+    const events = {
+      send: () => guarantee.ping(),
+      answer: (sequence, ms) => guarantee.pong(sequence, ms),
+      pass: (ms) => ([steady, wall] = [steady + ms, wall + ms]),
+      sleep: (ms) => (wall += ms),
+      back: (ms) => (wall -= ms),
+    };
 
-test("it counts from the ping and keeps a margin", () => {
-  const sequence = guarantee.ping();
-  assert.equal(guarantee.leftMs(), 0);
-  steady += 4000;
-  wall += 4000;
-  guarantee.pong(sequence, 9000);
-  assert.equal(guarantee.leftMs(), 4500);
-});
+    for (const event of row[1].split(", ")) {
+      const [name, ...numbers] = event.split(" ");
+      events[name](...numbers.map(Number));
+    }
 
-test("an unknown or repeated pong extends nothing", () => {
-  guarantee.pong(guarantee.ping(), 2000);
-  guarantee.pong(1, 9000);
-  guarantee.pong(7, 9000);
-  assert.equal(guarantee.leftMs(), 1500);
-});
-
-test("a sleep of the machine ends it until a later ping is answered", () => {
-  guarantee.pong(guarantee.ping(), 9000);
-  const before = guarantee.ping();
-  wall += 60_000;
-  guarantee.pong(before, 9000);
-  assert.equal(guarantee.leftMs(), 0);
-  guarantee.pong(guarantee.ping(), 9000);
-  assert.equal(guarantee.leftMs(), 8500);
-});
-
-test("a clock that is set back does not extend it", () => {
-  guarantee.pong(guarantee.ping(), 9000);
-  wall -= 60_000;
-  steady += 9000;
-  assert.equal(guarantee.leftMs(), 0);
-});
-
-test("a sleep also ends it after the clock was set back", () => {
-  guarantee.pong(guarantee.ping(), 9000);
-  wall -= 3_600_000;
-  steady += 1000;
-  guarantee.pong(guarantee.ping(), 9000);
-  wall += 60_000;
-  assert.equal(guarantee.leftMs(), 0);
-});
+    assert.equal(guarantee.leftMs(), Number(row[names.indexOf("node")]));
+  });
+}

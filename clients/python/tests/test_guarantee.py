@@ -1,72 +1,41 @@
+import os
+import re
+from pathlib import Path
+
 import pytest
 
 from synod_client import _guarantee
 
 
-class Clocks:
-    steady = 1000.0
-    wall = 5000.0
-
-    def monotonic(self):
-        return self.steady
-
-    def time(self):
-        return self.wall
-
-    def advance(self, seconds):
-        self.steady += seconds
-        self.wall += seconds
+def cases():
+    """The rows of the table that all implementations share."""
+    table = os.environ.get("GUARANTEE_CASES") or Path(__file__).parent / "../../../tests/clients/guarantee-cases.txt"
+    lines = Path(table).read_text(encoding="utf-8").splitlines()
+    names, *rows = [re.split(r" *\| *", line) for line in lines if line and not line.startswith("#")]
+    return [dict(zip(names, row, strict=True)) for row in rows]
 
 
-@pytest.fixture
-def clocks(monkeypatch):
-    clocks = Clocks()
-    monkeypatch.setattr(_guarantee, "now", clocks.monotonic)
-    monkeypatch.setattr(_guarantee, "time_of_day", clocks.time)
-    return clocks
+@pytest.mark.parametrize("case", cases(), ids=lambda case: case["events"])
+def test_a_guarantee_counts_as_the_table_says(case, monkeypatch):
+    steady, wall = 1_000_000, 5_000_000
+    monkeypatch.setattr(_guarantee, "now", lambda: steady / 1000)
+    monkeypatch.setattr(_guarantee, "time_of_day", lambda: wall / 1000)
+    guarantee = _guarantee.Guarantee(ttl=int(case["ttl"]) / 1000)
 
+    for event in case["events"].split(", "):
+        match event.split():
+            case ["send"]:
+                guarantee.ping()
+            case ["answer", sequence, millis]:
+                guarantee.pong(int(sequence), int(millis) / 1000)
+            case ["pass", millis]:
+                steady += int(millis)
+                wall += int(millis)
+            case ["sleep", millis]:
+                wall += int(millis)
+            case ["back", millis]:
+                wall -= int(millis)
+            case _:
+                pytest.fail(f"the event is unknown: {event}")
 
-@pytest.fixture
-def guarantee(clocks):
-    return _guarantee.Guarantee(ttl=10)
-
-
-def test_it_counts_from_the_ping_and_keeps_a_margin(clocks, guarantee):
-    sequence = guarantee.ping()
-    assert guarantee.left() == 0
-    clocks.advance(4)
-    guarantee.pong(sequence, 9)
-    assert guarantee.left() == 4.5
-
-
-def test_an_unknown_or_repeated_pong_extends_nothing(guarantee):
-    guarantee.pong(guarantee.ping(), 2)
-    guarantee.pong(1, 9)
-    guarantee.pong(7, 9)
-    assert guarantee.left() == 1.5
-
-
-def test_a_sleep_of_the_machine_ends_it_until_a_later_ping_is_answered(clocks, guarantee):
-    guarantee.pong(guarantee.ping(), 9)
-    before = guarantee.ping()
-    clocks.wall += 60
-    guarantee.pong(before, 9)
-    assert guarantee.left() == 0
-    guarantee.pong(guarantee.ping(), 9)
-    assert guarantee.left() == 8.5
-
-
-def test_a_clock_that_is_set_back_does_not_extend_it(clocks, guarantee):
-    guarantee.pong(guarantee.ping(), 9)
-    clocks.wall -= 60
-    clocks.advance(9)
-    assert guarantee.left() == 0
-
-
-def test_a_sleep_is_noticed_after_the_clock_was_set_back(clocks, guarantee):
-    guarantee.pong(guarantee.ping(), 9)
-    clocks.wall -= 3600
-    clocks.advance(1)
-    guarantee.pong(guarantee.ping(), 9)
-    clocks.wall += 60
-    assert guarantee.left() == 0
+    assert round(guarantee.left() * 1000) == int(case["python"])

@@ -20,7 +20,7 @@ import dev.synod.member.Moment;
 public final class CampaignRules {
     private static final int SUCCESSES_TO_JOIN = 2;
     private static final int FAILURES_TO_LEAVE = 3;
-    /** Every client subtracts this part of the TTL from its guarantee. */
+    /** The gate subtracts this part of the TTL; see {@code tests/clients/guarantee-cases.txt}. */
     private static final int MARGIN_PART = 20;
 
     /** What the agent must do next. */
