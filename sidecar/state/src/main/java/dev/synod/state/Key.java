@@ -5,10 +5,15 @@ import dev.synod.paxos.ByteWriter;
 import dev.synod.paxos.LittleEndian;
 import java.util.Arrays;
 
-/** The key of a value, or a bound of a range. In pages it has the form of a name: a length and ASCII. */
+/**
+ * The key of a value, or the start or end of a range of keys. A page stores a key as it stores a name: two
+ * bytes for the length, and then one byte for each character.
+ */
 final class Key {
     /**
-     * Stands for every character that is not ASCII. Only bounds have them, and they follow all keys alike.
+     * The byte that replaces each character outside ASCII. Keys are ASCII, so only the start or end of a
+     * range can contain such a character. One byte is enough for all of them, because each sorts after every
+     * character of a key.
      */
     private static final int NOT_ASCII = 0x80;
 
