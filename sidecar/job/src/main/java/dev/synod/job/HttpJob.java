@@ -23,7 +23,6 @@ public record HttpJob(String line, String name, JobSettings settings, int port, 
             "attempts", "retries", "time-limit", "finish-within", "check");
     private static final Pattern FIELD =
             Pattern.compile("\\s+([^\\s=]+)=(?:\"([^\"]*)\"|'([^']*)'|([^\\s\"']*))");
-    private static final Pattern DURATION = Pattern.compile("([0-9]{1,9})(s|m|h)");
 
     /** Reads jobs with line breaks or semicolons between them. */
     public static List<HttpJob> parseAll(String text) throws InvalidJobException {
@@ -114,15 +113,11 @@ public record HttpJob(String line, String name, JobSettings settings, int port, 
     }
 
     private static long millis(Map<String, String> fields, String key) throws InvalidJobException {
-        Matcher duration = DURATION.matcher(fields.getOrDefault(key, "0s"));
-        if (!duration.matches()) {
-            throw invalid(fields, key, "a number with s, m or h, such as 90s or 5m");
+        long millis = DurationText.millis(fields.getOrDefault(key, "0s"));
+        if (millis < 0 || millis % 1_000 != 0) {
+            throw invalid(fields, key, "whole seconds, such as 90s, 5m or 1h30m");
         }
-        return Long.parseLong(duration.group(1)) * switch (duration.group(2)) {
-            case "s" -> 1_000;
-            case "m" -> 60_000;
-            default -> 3_600_000;
-        };
+        return millis;
     }
 
     private static String path(Map<String, String> fields, String key) throws InvalidJobException {

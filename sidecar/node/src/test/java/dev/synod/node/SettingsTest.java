@@ -114,6 +114,13 @@ final class SettingsTest {
     }
 
     @Test
+    void aDurationMayHaveFractionsAndHours() throws Exception {
+        Settings settings = of("--election-timeout", "1.5s", "--zookeeper-session-max", "1h");
+        assertThat(settings.duration(Setting.ELECTION_TIMEOUT)).isEqualTo(Duration.ofMillis(1_500));
+        assertThat(settings.duration(Setting.ZOOKEEPER_SESSION_MAX)).isEqualTo(Duration.ofHours(1));
+    }
+
+    @Test
     void aMisspeltFlagIsRefused() {
         refused("--elction-timeout", "1s").hasMessageContainingAll("--elction-timeout", "--help");
     }

@@ -18,18 +18,8 @@ public final class SettingFlags {
     public static List<String> of(Map<String, String> tuning) {
         return tuning.entrySet().stream().map(field -> "--%s=%s"
                 .formatted(field.getKey().replaceAll("[A-Z]", "-$0").toLowerCase(Locale.ROOT),
-                        value(field.getValue())))
+                        Durations.forEveryRelease(field.getValue())))
                 .toList();
-    }
-
-    /**
-     * Members read only a whole number of ms, s or m, so other durations are converted. These stay as they
-     * are, because another text would restart the members.
-     */
-    private static String value(String text) {
-        return text.matches("[0-9]{1,9}(ms|s|m)")
-                ? text
-                : Durations.parse(text).map(duration -> duration.toMillis() + "ms").orElse(text);
     }
 
     /** Returns the member's variable for a field, such as {@code SYNOD_POLLING} for {@code polling}. */

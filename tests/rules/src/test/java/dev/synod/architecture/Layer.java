@@ -26,7 +26,7 @@ enum Layer {
             "java.util.function", "java.security"), // secrets are compared in constant time
     CLAIM("dev.synod.claim", "java.lang..", "java.util", "java.util.function"),
     JOB("dev.synod.job", "dev.synod.claim", "java.lang..", "java.util", "java.util.function",
-            "java.util.regex", "java.util.stream", "java.time.."),
+            "java.util.regex", "java.util.stream", "java.time..", "java.math"),
     SIMULATION("dev.synod.simulation..", "dev.synod.paxos", "dev.synod.state..",
             "dev.synod.storage", "dev.synod.member..", "dev.synod.agent", "dev.synod.claim",
             "dev.synod.job", "java..", "javax.tools", "com.sun.management", "picocli", "com.google.gson");

@@ -1,33 +1,23 @@
 package dev.synod.cli.command;
 
+import dev.synod.spec.schema.Durations;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Locale;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Durations as users write them: 250ms, 10s, 1m, 2h. */
+/** Durations as users write them: 250ms, 1.5s, 1m, 1h30m. */
 public final class Spans implements ITypeConverter<Duration> {
     /** The allowed forms, for messages that say "allowed:". */
-    public static final String ALLOWED = "a number with ms, s, m or h, such as 250ms, 10s or 1m";
+    public static final String ALLOWED = "numbers with ms, s, m or h, such as 250ms, 1.5s or 1h30m";
 
-    private static final Pattern SPAN = Pattern.compile("([0-9]{1,9})(ms|s|m|h)");
+    private static final Duration LONGEST = Duration.ofHours(999_999_999);
 
-    /** Parses a duration; null if the text is not a duration. */
+    /** Parses a duration, in whole milliseconds; null if the text is not a duration. */
     public static @Nullable Duration parse(String text) {
-        Matcher matcher = SPAN.matcher(text);
-        if (!matcher.matches()) {
-            return null;
-        }
-        long count = Long.parseLong(matcher.group(1));
-        return switch (matcher.group(2)) {
-            case "ms" -> Duration.ofMillis(count);
-            case "s" -> Duration.ofSeconds(count);
-            case "m" -> Duration.ofMinutes(count);
-            default -> Duration.ofHours(count);
-        };
+        return Durations.parse(text, LONGEST).map(span -> span.truncatedTo(ChronoUnit.MILLIS)).orElse(null);
     }
 
     /** Writes a duration in the shortest form. */

@@ -1,5 +1,6 @@
 package dev.synod.node.settings;
 
+import dev.synod.job.DurationText;
 import dev.synod.node.core.HostPort;
 import io.netty.util.NetUtil;
 import java.time.Duration;
@@ -168,11 +169,11 @@ public sealed interface Kind {
 
         @Override
         public @Nullable String wrong(String text) {
-            return outside(amount(text, MILLIS), minMillis, maxMillis);
+            return outside(DurationText.millis(text), minMillis, maxMillis);
         }
 
         Duration parse(String text) {
-            return Duration.ofMillis(amount(text, MILLIS));
+            return Duration.ofMillis(DurationText.millis(text));
         }
     }
 
@@ -242,8 +243,6 @@ public sealed interface Kind {
     Pattern PLAIN = Pattern.compile("(\\d{1,15})()");
     /** Units of {@link Size}. */
     Pattern BYTES = Pattern.compile("(\\d{1,15})(|B|KiB|MiB|GiB)");
-    /** Units of {@link Span}. */
-    Pattern MILLIS = Pattern.compile("(\\d{1,12})(ms|s|m)");
 
     private static long amount(String text, Pattern pattern) {
         Matcher matcher = pattern.matcher(text);
@@ -254,8 +253,6 @@ public sealed interface Kind {
             case "kib" -> 1 << 10;
             case "mib" -> 1 << 20;
             case "gib" -> 1 << 30;
-            case "s" -> 1_000;
-            case "m" -> 60_000;
             default -> 1;
         };
         try {

@@ -1,11 +1,11 @@
 package dev.synod.spec.inject;
 
+import dev.synod.spec.schema.Durations;
 import dev.synod.spec.schema.Quantities;
 import java.math.BigDecimal;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Makes a pod with the annotation {@value #ELECTION} a candidate for the label {@value #LEADER}. */
@@ -47,7 +47,7 @@ public final class LeaderInjection {
     /** The agent itself, and the spare memory of its gate. */
     private static final long OTHER_MIB = 96;
     private static final long TIME_MILLIS_MAX = 300_000;
-    private static final Pattern TIME = Pattern.compile("(\\d{1,6})(ms|s|m)");
+    private static final int TIME_LENGTH_MAX = 64;
 
     private final Map<String, Object> labels;
     private final Map<String, Object> annotations;
@@ -92,9 +92,7 @@ public final class LeaderInjection {
         labels.put(CANDIDATE, "true");
         List<Object> arguments = Fields.createdList(agent, "args");
         // Flags, because an agent of an earlier release refuses to start with them, but ignores variables.
-        // Kubernetes reads $$ as $.
-        ANNOTATIONS.stream().filter(this::has)
-                .forEach(name -> arguments.add(flag(name) + value(name).replace("$", "$$")));
+        ANNOTATIONS.stream().filter(this::has).forEach(name -> arguments.add(flag(name) + argument(name)));
         if (hasNamespace && !has(NAMESPACE)) {
             arguments.add(flag(NAMESPACE) + "$(SYNOD_NAMESPACE)");
         }
@@ -246,10 +244,10 @@ public final class LeaderInjection {
         require(CHECK, value(CHECK).matches("/[!-~]{0,1023}"),
                 "a path such as /healthz, with at most 1024 ASCII characters and no spaces");
         require(TTL, millis(TTL) >= 2_000 && millis(TTL) <= TIME_MILLIS_MAX,
-                "2s to 5m, with one of the units ms, s and m");
+                "2s to 5m, such as 2500ms, 10s or 1m30s");
         require(ROUTE, value(ROUTE).matches("true|false"), "true or false");
         require(DRAIN, millis(DRAIN) >= 0 && millis(DRAIN) <= TIME_MILLIS_MAX,
-                "0s to 5m, with one of the units ms, s and m");
+                "0s to 5m, such as 2500ms, 10s or 1m30s");
         require(CONNECTIONS, connections() >= 1 && connections() <= CONNECTIONS_MAX,
                 "1 to " + CONNECTIONS_MAX);
     }
@@ -280,12 +278,10 @@ public final class LeaderInjection {
 
     /** Negative if the annotation is missing or invalid. */
     private long millis(String annotation) {
-        Matcher time = TIME.matcher(value(annotation));
-        return !time.matches() ? -1 : Long.parseLong(time.group(1)) * switch (time.group(2)) {
-            case "ms" -> 1;
-            case "s" -> 1_000;
-            default -> 60_000;
-        };
+        String text = value(annotation);
+        return text.length() > TIME_LENGTH_MAX
+                ? -1
+                : Durations.parse(text).map(Duration::toMillis).orElse(-1L);
     }
 
     private void require(String name, boolean isValid, String allowed) throws InjectionException {
@@ -306,6 +302,12 @@ public final class LeaderInjection {
 
     private String value(String annotation) {
         return Fields.text(annotations, annotation);
+    }
+
+    private String argument(String annotation) {
+        return annotation.equals(TTL) || annotation.equals(DRAIN)
+                ? Durations.forEveryRelease(value(annotation))
+                : value(annotation).replace("$", "$$"); // Kubernetes reads $$ as $
     }
 
     private static String flag(String annotation) {

@@ -89,7 +89,9 @@ final class JobsAnnotationTest {
             JOB zone=Mars                              | "Mars" is unknown
             JOB retry=3                                | "retry" is unknown
             JOB port=81                                | port appears twice
-            JOB time-limit=5                           | a number with s, m or h
+            JOB time-limit=5                           | whole seconds, such as 90s
+            JOB catch-up=2500ms                        | whole seconds, such as 90s
+            JOB finish-within=0.5m1s                   | terminationGracePeriodSeconds to 36
             JOB finish-within=30s                      | terminationGracePeriodSeconds to 35
             JOB; JOB                                   | the job report appears twice
             """)

@@ -66,6 +66,14 @@ final class LeaderInjectionTest {
     }
 
     @Test
+    void durationsArePassedInAFormThatAgentsOfEveryReleaseRead() throws InjectionException {
+        annotate("election=0;leader-port=80;leader-ttl=1m30s;leader-drain=1.5s");
+        inject(AGENT);
+        assertThat(Fields.list(sidecar(), "args"))
+                .contains("--election=0", "--leader-ttl=90000ms", "--leader-drain=1500ms");
+    }
+
+    @Test
     void eachPortGetsAGateAndARouteAndTheAgentSeesItsPod() throws InjectionException {
         annotate("election=web;leader-port=80,81;leader-route=true;leader-drain=20s;leader-connections=2000");
         annotate("agent-memory-limit=409Mi");
