@@ -2,6 +2,7 @@ package dev.synod.bench;
 
 import dev.synod.bench.cluster.Cluster;
 import dev.synod.bench.cluster.SynodCluster;
+import dev.synod.launcher.SlowDisk;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,6 +30,8 @@ final class Benchmark {
     private static final Duration REST = Duration.ofSeconds(1);
     /** A peer needs up to 15 s for each fault, and only its median is compared. */
     private static final int FAULTS_OF_PEERS = 3;
+    /** What a sync takes longer on the volume of a cloud than on a local disk. */
+    private static final Duration NETWORK_SYNC = Duration.ofMillis(3);
     private static final int KEY_VALUE_BYTES = 10;
     private static final int NODE_BYTES = 300;
 
@@ -48,7 +51,7 @@ final class Benchmark {
     Benchmark(Systems systems, Options options, boolean terminal) throws Exception {
         this.systems = systems;
         this.options = options;
-        this.clusters = systems.create("loads", 0);
+        this.clusters = systems.create("loads", 0, false);
         this.scenarios = options.scenarios();
         this.time = Duration.ofSeconds(options.seconds());
         this.longTime = Duration.ofSeconds(options.longSeconds());
@@ -64,10 +67,8 @@ final class Benchmark {
             case GRPC -> cluster.servesGrpc();
             case ZOOKEEPER -> cluster.servesZooKeeper();
         };
-        if (scenario.isOnlyForSynod()) {
-            return applies && isSynod && !cluster.name().equals(Report.WITH_RULES) ? 1 : 0;
-        }
-        if (!applies) {
+        boolean isPlainSynod = isSynod && !cluster.name().equals(Report.WITH_RULES);
+        if (!applies || (scenario.isOnlyForSynod() && !isPlainSynod)) {
             return 0;
         }
         if (scenario.needsAnotherLeader()) {
@@ -81,6 +82,9 @@ final class Benchmark {
     private double seconds(Scenario scenario) {
         if (scenario.load().isPresent()) {
             return timeOf(scenario.load().get()).toSeconds() + 0.5;
+        }
+        if (scenario.isCold()) {
+            return longTime.toSeconds() + OBJECTS_SECONDS;
         }
         return scenario.objects().map(objects -> objects.count() / OBJECTS_PER_SECOND + OBJECTS_SECONDS
                 + longTime.toSeconds() / 2.0 + 2 * time.toSeconds())
@@ -129,9 +133,10 @@ final class Benchmark {
                 attempt("ending the members", cluster.name(), () -> Restart.kill(cluster));
             }
         }
+        cold();
         figures.beginRound(0);
         for (Scenario scenario : scenarios) {
-            if (scenario.needsNewCluster()) {
+            if (scenario.needsNewCluster() && !scenario.isCold()) {
                 onNewClusters(scenario);
             }
         }
@@ -164,31 +169,72 @@ final class Benchmark {
         }
     }
 
+    /** Each measurement has a new cluster, and no other one runs meanwhile. */
+    private void cold() throws Exception {
+        if (scenarios.contains(Scenario.COLD) || scenarios.contains(Scenario.COLD_3MS)) {
+            Duration warmUp = Duration.ofSeconds(options.warmUpSeconds()).dividedBy(2);
+            for (Cluster cluster : systems.create("cold-clients", 0, false)) {
+                attempt("warming up the client", cluster.name(),
+                        () -> alone(cluster, () -> ColdRun.warmUpClient(cluster, warmUp)));
+            }
+        }
+        for (int round = 0; round < options.rounds(); round++) {
+            figures.beginRound(round);
+            for (Scenario scenario : scenarios.stream().filter(Scenario::isCold).toList()) {
+                List<Cluster> turned =
+                        systems.create(scenario.id + "-" + round, 0, scenario == Scenario.COLD_3MS);
+                Collections.rotate(turned, -round);
+                turned.removeIf(cluster -> rounds(scenario, cluster) == 0);
+                for (Cluster cluster : turned) {
+                    measure(scenario, cluster, "round " + (round + 1) + " of new clusters",
+                            () -> alone(cluster, () -> cold(scenario, cluster)));
+                }
+            }
+        }
+    }
+
+    private void cold(Scenario scenario, Cluster cluster) throws Exception {
+        for (SlowDisk disk : systems.disksOf(cluster)) {
+            disk.delay(NETWORK_SYNC);
+        }
+        if (scenario == Scenario.AGENT) {
+            IdleAgent.measure((SynodCluster) cluster, longTime, figures);
+        } else {
+            ColdRun.measure(cluster, longTime, scenario, figures);
+        }
+    }
+
+    /** Starts a new cluster for one step. */
+    private static void alone(Cluster cluster, Step step) throws Exception {
+        try {
+            start(cluster);
+            step.run();
+        } finally {
+            Restart.kill(cluster);
+        }
+    }
+
     /** Only one cluster runs at a time. */
     private void onNewClusters(Scenario scenario) throws Exception {
         Optional<StoredObjects> objects = scenario.objects();
-        for (Cluster cluster : systems.create(scenario.id, objects.map(StoredObjects::stateMib).orElse(0))) {
+        int stateMib = objects.map(StoredObjects::stateMib).orElse(0);
+        for (Cluster cluster : systems.create(scenario.id, stateMib, false)) {
             if (rounds(scenario, cluster) == 0) {
                 continue;
             }
-            measure(scenario, cluster, "new clusters for " + scenario.id, () -> {
-                try {
-                    start(cluster);
-                    if (objects.isPresent()) {
-                        new ObjectsRun(cluster, objects.get())
-                                .measure(longTime.dividedBy(2), time, scenario, figures);
-                    } else if (scenario == Scenario.JOBS_1000) {
-                        figures.add(scenario, scenario.headline, cluster.name(),
-                                DueJobs.measure((SynodCluster) cluster));
-                    } else {
-                        figures.add(scenario, Quantity.OBJECTS, cluster.name(),
-                                Capacity.measure(cluster, scenario.protocol,
-                                        scenario == Scenario.CAPACITY_KEYS ? KEY_VALUE_BYTES : NODE_BYTES));
-                    }
-                } finally {
-                    Restart.kill(cluster);
+            measure(scenario, cluster, "new clusters for " + scenario.id, () -> alone(cluster, () -> {
+                if (objects.isPresent()) {
+                    new ObjectsRun(cluster, objects.get())
+                            .measure(longTime.dividedBy(2), time, scenario, figures);
+                } else if (scenario == Scenario.JOBS_1000) {
+                    figures.add(scenario, scenario.headline, cluster.name(),
+                            DueJobs.measure((SynodCluster) cluster));
+                } else {
+                    figures.add(scenario, Quantity.OBJECTS, cluster.name(),
+                            Capacity.measure(cluster, scenario.protocol,
+                                    scenario == Scenario.CAPACITY_KEYS ? KEY_VALUE_BYTES : NODE_BYTES));
                 }
-            });
+            }));
         }
     }
 
@@ -292,7 +338,6 @@ final class Benchmark {
                     new Outage(cluster).measure(Outage.Fault.STOP));
             case DROPPED -> figures.add(scenario, Quantity.OUTAGE, cluster.name(),
                     new Outage(cluster).measure(Outage.Fault.DROP));
-            case AGENT -> IdleAgent.measure((SynodCluster) cluster, figures);
             case START -> Restart.measure(cluster, scenario, figures);
             default -> throw new IllegalArgumentException(scenario + " is not a fault");
         }

@@ -4,8 +4,9 @@ import dev.synod.bench.cluster.Client;
 import dev.synod.bench.cluster.SynodCluster;
 import dev.synod.launcher.SidecarProcess;
 import java.time.Duration;
+import java.util.List;
 
-/** Measures an agent whose application has made a few calls, and then only keeps its session. */
+/** Measures a new agent whose application has made a few calls, and then only holds a lock. */
 final class IdleAgent {
     private static final int CALLS = 10;
     /** The JVM returns the free memory of its start to the system every 5 s. */
@@ -13,17 +14,24 @@ final class IdleAgent {
 
     private IdleAgent() {}
 
-    /** Adds the private and the resident memory of a new agent. */
-    static void measure(SynodCluster cluster, Figures figures) throws Exception {
-        try (SidecarProcess agent = cluster.startAgent(); Client client = cluster.connect(agent)) {
-            for (int i = 0; i < CALLS; i++) {
-                client.write("agent", LoadRun.VALUE).join();
-                client.read("agent").join();
-                client.lockAndUnlock("agent");
+    /** Adds the time of the start, the processor time while it is idle for this time, and the memory. */
+    static void measure(SynodCluster cluster, Duration time, Figures figures) throws Exception {
+        long began = System.nanoTime();
+        try (SidecarProcess agent = cluster.startAgent()) {
+            figures.add(Scenario.AGENT, Quantity.START, cluster.name(), (System.nanoTime() - began) / 1e9);
+            try (Client client = cluster.connect(agent)) {
+                for (int i = 0; i < CALLS; i++) {
+                    client.write("agent", LoadRun.VALUE).join();
+                    client.read("agent").join();
+                    client.lockAndUnlock("agent");
+                }
+                client.hold("agent");
+                Thread.sleep(REST);
+                Millicores idle = new Millicores(List.of(agent.handle()));
+                Thread.sleep(time);
+                figures.add(Scenario.AGENT, Quantity.AGENT_MILLICORES, cluster.name(), idle.average());
+                figures.add(Scenario.AGENT, Quantity.PRIVATE_MEMORY, cluster.name(), agent.ownMib());
             }
-            Thread.sleep(REST);
-            figures.add(Scenario.AGENT, Quantity.PRIVATE_MEMORY, cluster.name(), agent.ownMib());
-            figures.add(Scenario.AGENT, Quantity.MEMORY, cluster.name(), agent.residentMib());
         }
     }
 }

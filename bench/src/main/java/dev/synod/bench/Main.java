@@ -84,7 +84,8 @@ public final class Main {
                     copy, page);
             page = Files.copy(page, copy, StandardCopyOption.REPLACE_EXISTING);
         }
-        Document.SUMMARY.replace(page, Text.markdown(report.summary(), report.conditions()));
+        Document part = Options.areCold(options.scenarios()) ? Document.COLD : Document.SUMMARY;
+        part.replace(page, Text.markdown(report.summary(), report.conditions()));
         return !report.disturbed();
     }
 }

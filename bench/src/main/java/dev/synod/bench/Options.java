@@ -10,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -42,6 +43,7 @@ record Options(
     private static final int SECONDS = 2;
     private static final int LONG_SECONDS = 20;
     private static final int SLOW_SECONDS = 30;
+    private static final int COLD_SECONDS = 45;
     private static final List<String> WITH_SLOW =
             List.of("--slow", "--scenario", "--system", "--seconds", "--against", "--docs");
     private static final int WARM_UP_SECONDS = 25;
@@ -58,6 +60,7 @@ record Options(
         @Option(names = "--members") String members = "3";
         @Option(names = "--quick") boolean quick;
         @Option(names = "--slow") boolean slow;
+        @Option(names = "--cold") boolean cold;
         @Option(names = "--faults") Optional<String> faults = Optional.empty();
         @Option(names = "--tls") boolean tls;
         @Option(names = "--no-tls") boolean noTls;
@@ -94,15 +97,23 @@ record Options(
         int faults = given.faults.map(n -> number("--faults", n)).orElse(rounds);
         int warmUp = given.warmUp.map(n -> number("--warm-up", n))
                 .orElse(quick ? QUICK_SECONDS : WARM_UP_SECONDS);
-        return new Options(given.slow ? Set.of() : scenarios(given.scenarios, members, quick),
+        if (given.cold) {
+            Stream.of(Scenario.values()).filter(Scenario::isCold).forEach(it -> given.scenarios.add(it.id));
+        }
+        Set<Scenario> scenarios = given.slow ? Set.of() : scenarios(given.scenarios, members, quick);
+        int longSeconds = given.slow ? SLOW_SECONDS : areCold(scenarios) ? COLD_SECONDS : LONG_SECONDS;
+        return new Options(scenarios,
                 given.slow ? slowScenarios(given.scenarios) : Set.of(),
                 new LinkedHashSet<>(systems.isEmpty() ? SYSTEMS : systems),
-                rounds, seconds.orElse(SECONDS), seconds.orElse(given.slow ? SLOW_SECONDS : LONG_SECONDS),
-                faults,
-                warmUp, members,
+                rounds, seconds.orElse(SECONDS), seconds.orElse(longSeconds), faults, warmUp, members,
                 !given.noTls, given.rules, given.optimizingCompiler,
                 given.json.map(name -> file("--json", name)), given.html.map(name -> file("--html", name)),
                 given.against, given.docs.map(name -> file("--docs", name)));
+    }
+
+    /** Whether all scenarios are those of {@code --cold}. */
+    static boolean areCold(Set<Scenario> scenarios) {
+        return scenarios.stream().allMatch(Scenario::isCold);
     }
 
     /** The named scenarios, or all that fit the other options. */

@@ -77,6 +77,7 @@ record Report(Machine machine, Map<String, String> systems, Options options, Fig
         all.add(new Section("At a fixed rate, with the time from when each operation should have started",
                 true,
                 rows(Scenario.atFixedRate(), Quantity.RATE, Quantity.P50, Quantity.P99, Quantity.P999)));
+        all.add(cold());
         all.add(new Section("With many objects", true, rows(Scenario.withObjects(), Quantity.WRITES,
                 Quantity.READS, Quantity.LOCKS, Quantity.START, Quantity.MEMORY)));
         all.add(new Section("Speed with the client of ZooKeeper", false,
@@ -97,10 +98,18 @@ record Report(Machine machine, Map<String, String> systems, Options options, Fig
         return all.stream().map(this::measured).filter(section -> !section.rows().isEmpty()).toList();
     }
 
+    private static Section cold() {
+        List<Row> rows = new ArrayList<>(rows(List.of(Scenario.COLD, Scenario.COLD_3MS), Quantity.P50,
+                Quantity.P99, Quantity.MILLICORES, Quantity.IDLE_MILLICORES));
+        rows.addAll(rows(List.of(Scenario.AGENT), Quantity.AGENT_MILLICORES, Quantity.PRIVATE_MEMORY,
+                Quantity.START));
+        return new Section("New clusters and agents", true, rows);
+    }
+
     private static List<Row> headlines(boolean ofZooKeeper) {
         return Stream.of(Scenario.values())
                 .filter(scenario -> (scenario.protocol == Scenario.Protocol.ZOOKEEPER) == ofZooKeeper)
-                .filter(scenario -> scenario.objects().isEmpty())
+                .filter(scenario -> scenario.objects().isEmpty() && !scenario.isCold())
                 .filter(scenario -> !Scenario.atFixedRate().contains(scenario))
                 .map(Row::new).toList();
     }
@@ -135,7 +144,8 @@ record Report(Machine machine, Map<String, String> systems, Options options, Fig
                 Scenario.WATCH_1000,
                 Scenario.KILLED, Scenario.STOPPED).forEach(scenario -> rows.add(new Row(scenario)));
         rows.add(LOADED_MEMORY);
-        Section summary = measured(new Section("Summary", false, rows));
+        Section summary =
+                measured(Options.areCold(options.scenarios()) ? cold() : new Section("Summary", false, rows));
         return tables(summary.rows().isEmpty() ? List.of() : List.of(summary), true);
     }
 
@@ -220,7 +230,7 @@ record Report(Machine machine, Map<String, String> systems, Options options, Fig
 
     /** The median share of the processors that other processes used during the loads, in percent. */
     double othersPercent() {
-        return Ratio.median(Scenario.loads().stream()
+        return Ratio.median(Stream.of(Scenario.values())
                 .flatMap(load -> systems.keySet().stream()
                         .flatMap(name -> figures.of(load, Quantity.OTHERS, name).values().stream()))
                 .toList());
@@ -240,8 +250,11 @@ record Report(Machine machine, Map<String, String> systems, Options options, Fig
         sentences.add("%d %s of each and all clients on one machine: %s."
                 .formatted(options.members(), options.members() == 1 ? "member" : "members", machine));
         sentences.add("Members use " + (options.tls() ? "" : "no ") + "TLS between each other.");
-        sentences.add("Rounds: %d, with loads of %d s, and of %d s at a fixed rate."
-                .formatted(options.rounds(), options.seconds(), options.longSeconds()));
+        sentences.add(Options.areCold(options.scenarios())
+                ? "Rounds: %d, each with new clusters and %d s of load."
+                        .formatted(options.rounds(), options.longSeconds())
+                : "Rounds: %d, with loads of %d s, and of %d s at a fixed rate."
+                        .formatted(options.rounds(), options.seconds(), options.longSeconds()));
         sentences.add("Figures are medians; in brackets the lowest and the highest of several rounds.");
         if (!Double.isNaN(othersPercent())) {
             sentences.add("Other processes, idle members among them, took %.0f %% of the processors%s."

@@ -51,7 +51,9 @@ enum Scenario {
     STOPPED("stopped", "leader stopped (SIGSTOP), time without a write", Quantity.OUTAGE, null),
     DROPPED("dropped", "packets of the leader dropped, time without a write", Quantity.OUTAGE, null),
     START("start", "all members, start to serving", Quantity.START, null),
-    AGENT("agent", "private memory of an idle agent", Quantity.PRIVATE_MEMORY, null),
+    COLD("cold", "10 writes/s", Quantity.P50, null),
+    COLD_3MS("cold-3ms", "10 writes/s, syncs of 3 ms", Quantity.P50, null),
+    AGENT("agent", "an agent with one lock", Quantity.PRIVATE_MEMORY, null),
     CAPACITY_KEYS("capacity-keys", "keys of 20 bytes in the default state", Quantity.OBJECTS, null),
     CAPACITY_NODES("capacity-nodes", "ZooKeeper nodes of 300 bytes in the default state", Quantity.OBJECTS,
             null, Protocol.ZOOKEEPER),
@@ -124,7 +126,12 @@ enum Scenario {
 
     /** Whether the scenario needs a new cluster. That takes long, so it is measured only on request. */
     boolean needsNewCluster() {
-        return objects != null || headline == Quantity.OBJECTS || this == JOBS_1000;
+        return objects != null || headline == Quantity.OBJECTS || this == JOBS_1000 || isCold();
+    }
+
+    /** Whether the scenario measures processes in their first minute. */
+    boolean isCold() {
+        return this == COLD || this == COLD_3MS || this == AGENT;
     }
 
     /** Whether the peers have nothing like it. */
@@ -134,7 +141,7 @@ enum Scenario {
 
     /** Whether the scenario has only one round, because it takes long and hardly varies. */
     boolean isMeasuredOnce() {
-        return this == IDLE_1000 || this == IDLE_10000 || this == AGENT || needsNewCluster();
+        return this == IDLE_1000 || this == IDLE_10000 || (needsNewCluster() && !isCold());
     }
 
     /** Whether the scenario needs so many sessions that they would put load on other scenarios. */

@@ -37,7 +37,7 @@ final class SlowBenchmark {
 
     SlowBenchmark(Systems systems, Options options, boolean terminal) throws Exception {
         this.options = options;
-        clusters = systems.create("slow", 0);
+        clusters = systems.create("slow", 0, true);
         clusters.forEach(cluster -> running.add(new SlowRun(cluster, systems.disksOf(cluster))));
         progress = new Progress(terminal, START_SECONDS + options.slowScenarios().stream()
                 .mapToLong(scenario -> length(scenario).toSeconds() + EXTRA_SECONDS).sum());

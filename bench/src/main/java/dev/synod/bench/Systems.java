@@ -39,7 +39,7 @@ final class Systems {
      * @param work an empty folder
      * @param synod a folder distribution
      * @param etcd the program
-     * @param slowDisk the program that delays syncs; only used for slow scenarios
+     * @param slowDisk the program that delays syncs; only used for scenarios with slow disks
      */
     Systems(Options options, Path work, Path synod, Path etcd, Path slowDisk) throws Exception {
         this.options = options;
@@ -57,46 +57,47 @@ final class Systems {
      *
      * @param name the folder for all of them in the working folder
      * @param stateMib the size of Synod's state; 0 for the default
+     * @param slowDisks whether the syncs of the members can be delayed
      */
-    List<Cluster> create(String name, int stateMib) throws Exception {
+    List<Cluster> create(String name, int stateMib, boolean slowDisks) throws Exception {
         Path folder = work.resolve(name);
         List<Cluster> clusters = new ArrayList<>();
         if (options.systems().contains("synod")) {
-            clusters.add(synod(Report.SYNOD, synod, folder.resolve("synod"), 0, stateMib));
+            clusters.add(synod(Report.SYNOD, synod, folder.resolve("synod"), 0, stateMib, slowDisks));
         }
         if (options.against().isPresent()) {
             clusters.add(synod(Report.OTHER_BUILD, options.against().get(), folder.resolve("other"), 1,
-                    stateMib));
+                    stateMib, slowDisks));
         }
         if (options.rules()) {
-            clusters.add(synod(Report.WITH_RULES, synod, folder.resolve("rules"), 2, stateMib));
+            clusters.add(synod(Report.WITH_RULES, synod, folder.resolve("rules"), 2, stateMib, slowDisks));
         }
         if (options.optimizingCompiler()) {
-            clusters.add(synod(Report.OPTIMIZING, synod, folder.resolve("optimizing"), 3, stateMib));
+            clusters.add(synod(Report.OPTIMIZING, synod, folder.resolve("optimizing"), 3, stateMib, slowDisks));
         }
         if (options.systems().contains("etcd")) {
-            clusters.add(onDisks(folder.resolve("etcd"),
+            clusters.add(onDisks(folder.resolve("etcd"), slowDisks,
                     prefixes -> new EtcdCluster(etcd, folder.resolve("etcd"), prefixes, credentials)));
         }
         if (options.systems().contains("zookeeper")) {
-            clusters.add(onDisks(folder.resolve("zookeeper"),
+            clusters.add(onDisks(folder.resolve("zookeeper"), slowDisks,
                     prefixes -> new ZooKeeperCluster(folder.resolve("zookeeper"), prefixes, credentials)));
         }
         created.addAll(clusters);
         return clusters;
     }
 
-    private Cluster synod(String name, Path home, Path folder, int number, int stateMib) throws Exception {
+    private Cluster synod(String name, Path home, Path folder, int number, int stateMib, boolean slowDisks)
+            throws Exception {
         boolean rules = name.equals(Report.WITH_RULES);
         int port = rules ? 0 : zooKeeperPort(options, number);
-        return onDisks(folder, prefixes -> new SynodCluster(name, home, folder, prefixes,
+        return onDisks(folder, slowDisks, prefixes -> new SynodCluster(name, home, folder, prefixes,
                 new SynodCluster.Settings(credentials, rules, name.equals(Report.OPTIMIZING), port,
                         stateMib)));
     }
 
-    /** Creates a cluster whose members have slow disks if a scenario needs them. */
-    private Cluster onDisks(Path folder, Creation creation) throws IOException {
-        if (options.slowScenarios().isEmpty()) {
+    private Cluster onDisks(Path folder, boolean slowDisks, Creation creation) throws IOException {
+        if (!slowDisks) {
             return creation.with(Collections.nCopies(options.members(), List.of()));
         }
         List<SlowDisk> own = new ArrayList<>();

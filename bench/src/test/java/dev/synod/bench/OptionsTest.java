@@ -57,6 +57,13 @@ final class OptionsTest {
     }
 
     @Test
+    void coldScenariosReplaceTheOthersAndLastLonger() {
+        Options options = Options.parse(List.of("--cold"));
+        assertThat(options.scenarios()).containsExactly(Scenario.COLD, Scenario.COLD_3MS, Scenario.AGENT);
+        assertThat(options.longSeconds()).isEqualTo(45);
+    }
+
+    @Test
     void aQuickRunMayHaveMoreRounds() {
         Options options = Options.parse(List.of("--rounds", "4", "--quick"));
         assertThat(options.rounds()).isEqualTo(4);
