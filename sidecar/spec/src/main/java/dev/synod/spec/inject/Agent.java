@@ -105,7 +105,7 @@ public record Agent(Source source, String image, Ports ports, String synodNamesp
 
         /** Throws if a pod without annotations would be refused with these quantities. */
         public void check() throws InjectionException {
-            new PodAnnotations(Fields.of()).resize(Fields.of(), this);
+            new PodAnnotations(Fields.of()).resize(Fields.of(), this, false);
         }
     }
 }

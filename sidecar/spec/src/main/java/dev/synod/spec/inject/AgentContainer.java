@@ -34,8 +34,8 @@ final class AgentContainer {
      * @param container the existing agent, or an empty object
      * @param root whether the containers of the pod run as root by default
      */
-    static void write(Map<String, Object> container, Agent agent, PodAnnotations annotations, boolean root)
-            throws InjectionException {
+    static void write(Map<String, Object> container, Agent agent, PodAnnotations annotations,
+            AgentResources resources, boolean root) throws InjectionException {
         int probes = agent.ports().probes();
         container.putAll(Fields.of("name", NAME, "image", agent.image(), "restartPolicy", "Always"));
         container.put("args", arguments(agent, Fields.list(container, "args")));
@@ -44,9 +44,9 @@ final class AgentContainer {
         Fields.put(Fields.createdList(container, "ports"),
                 Fields.of("name", AgentPod.PROBES_PORT, "containerPort", probes));
         writeProbes(container, probes, annotations);
-        container.putIfAbsent("resources", Fields.of("requests", Fields.of("cpu", "100m", "memory", "64Mi"),
-                "limits", Fields.of("memory", "256Mi")));
-        annotations.resize(Fields.createdObject(container, "resources"), agent.resources());
+        boolean isNew = container.putIfAbsent("resources", resources.defaults()) == null;
+        annotations.resize(Fields.createdObject(container, "resources"), agent.resources(),
+                isNew && resources.isGuaranteed());
         Map<String, Object> security = Fields.createdObject(container, "securityContext");
         security.putAll(Fields.of("runAsNonRoot", true, "allowPrivilegeEscalation", false,
                 "readOnlyRootFilesystem", true, "capabilities", Fields.of("drop", List.of("ALL"))));

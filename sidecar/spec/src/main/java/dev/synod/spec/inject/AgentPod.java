@@ -73,7 +73,8 @@ public final class AgentPod {
      */
     public Optional<String> admit(Agent agent) throws InjectionException {
         Map<String, Object> fresh = Fields.of();
-        AgentContainer.write(fresh, agent, new PodAnnotations(pod), false);
+        // Without the other containers, which later webhooks may change.
+        AgentContainer.write(fresh, agent, new PodAnnotations(pod), new AgentResources(Fields.of()), false);
         String digest = UUID.nameUUIDFromBytes((agent.source() + " " + fresh).getBytes(UTF_8)).toString();
         Optional<String> warning = write(agent, hasAgent()
                 && digest.equals(Fields.text(Fields.object(pod, "metadata", "annotations"), INJECTED)));
@@ -117,10 +118,11 @@ public final class AgentPod {
 
         PodAnnotations annotations = new PodAnnotations(pod);
         boolean behindProxy = StartOrder.place(first, sidecar, annotations.startAfter());
+        AgentResources resources = new AgentResources(spec);
         if (isRepeated) {
             AgentContainer.repair(sidecar, agent, annotations, behindProxy);
         } else {
-            AgentContainer.write(sidecar, agent, annotations,
+            AgentContainer.write(sidecar, agent, annotations, resources,
                     Fields.text(spec.get("securityContext"), "runAsUser").equals("0"));
         }
         Map<String, String> variables = variables(agent.ports(), agent.synodNamespace());
@@ -144,8 +146,9 @@ public final class AgentPod {
         jobs.erase();
         new LeaderInjection(pod, sidecar, agent.ports()).write(hasNamespace(sidecar, agent));
         Optional<String> ofJobs = jobs.write(hasNamespace(sidecar, agent));
+        Optional<String> ofResources = resources.warning(Fields.object(sidecar, "resources"));
         lacksNamespace = withoutNamespace;
-        return withoutNamespace ? Optional.of(NO_NAMESPACE) : ofJobs;
+        return withoutNamespace ? Optional.of(NO_NAMESPACE) : ofJobs.or(() -> ofResources);
     }
 
     private void check(Map<String, Object> spec) throws InjectionException {

@@ -55,8 +55,13 @@ final class PodAnnotations {
         return Set.copyOf(List.of(Fields.text(annotations, START_AFTER).strip().split("[,\\s]+", -1)));
     }
 
-    /** Changes the resources of a container to the given ones, and then to those in the annotations. */
-    void resize(Map<String, Object> resources, Agent.Resources given) throws InjectionException {
+    /**
+     * Changes the resources of a container to the given ones, and then to those in the annotations.
+     *
+     * @param keepsEqual whether a request stays equal to its limit, unless the user has set both
+     */
+    void resize(Map<String, Object> resources, Agent.Resources given, boolean keepsEqual)
+            throws InjectionException {
         Map<String, String> askedRequests = asked(given.requests(), "request");
         Map<String, String> askedLimits = asked(given.limits(), "limit");
         Map<String, Object> requests = Fields.createdObject(resources, "requests");
@@ -66,7 +71,8 @@ final class PodAnnotations {
         for (String resource : List.of("cpu", "memory")) {
             String request = Fields.text(requests, resource);
             String limit = Fields.text(limits, resource);
-            if (limit.isEmpty() || amount(request).compareTo(amount(limit)) <= 0) {
+            boolean isTooHigh = !limit.isEmpty() && amount(request).compareTo(amount(limit)) > 0;
+            if (!isTooHigh && !keepsEqual) {
                 continue;
             }
             // A value that the user did not set follows the other one.
@@ -74,7 +80,7 @@ final class PodAnnotations {
                 limits.put(resource, request);
             } else if (!askedRequests.containsKey(resource)) {
                 requests.put(resource, limit);
-            } else {
+            } else if (isTooHigh) {
                 throw new InjectionException("""
                         the %s request of the agent is %s, which is above its limit of %s; lower the \
                         request, or raise the limit""".formatted(resource, request, limit));
@@ -85,6 +91,7 @@ final class PodAnnotations {
             throw new InjectionException("the memory limit of the agent is %s; allowed: 64Mi or more"
                     .formatted(Fields.text(limits, "memory")));
         }
+        resources.values().removeIf(Map.of()::equals);
     }
 
     private Map<String, String> asked(Map<String, String> given, String kind) throws InjectionException {

@@ -1,0 +1,94 @@
+package dev.synod.spec.inject;
+
+import dev.synod.spec.schema.Quantities;
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The default requests and limits of the agent in one pod. They keep the class Guaranteed of a pod, and fit
+ * into its {@code spec.resources}, because the API server would otherwise refuse the pod.
+ */
+final class AgentResources {
+    private static final String CPU = "20m";
+    /** A request that is also a limit must be enough for the start and for bursts of calls. */
+    private static final String GUARANTEED_CPU = "250m";
+    private static final String MEMORY = "64Mi";
+    private static final String MEMORY_LIMIT = "256Mi";
+
+    private static final String NOT_GUARANTEED = """
+            the agent changes the QoS class of the pod from Guaranteed to Burstable; to keep the class, give \
+            it requests that equal its limits: see docs/operate/injection.md""";
+    private static final String NO_REQUEST = """
+            the agent has no CPU request, so a busy application can starve it and lose its locks; set \
+            spec.resources.requests.cpu to %s more than the containers request""".formatted(CPU);
+
+    private final Map<String, Object> ofPod;
+    private final List<Map<String, Object>> ofOthers;
+
+    /** Reads the spec of a pod, with or without an agent. */
+    AgentResources(Map<String, Object> spec) {
+        ofPod = Fields.object(spec, "resources");
+        ofOthers = Stream.of("initContainers", "containers").flatMap(kind -> Fields.list(spec, kind).stream())
+                .filter(container -> !Fields.text(container, "name").equals(AgentContainer.NAME))
+                .map(container -> Fields.object(container, "resources")).toList();
+    }
+
+    /** The field {@code resources} of a new agent. */
+    Map<String, Object> defaults() {
+        if (hasOwnResources()) {
+            return hasRoomForCpu() ? Fields.of("requests", Fields.of("cpu", CPU)) : Fields.of();
+        }
+        return isGuaranteed()
+                ? Fields.of("requests", Fields.of("cpu", GUARANTEED_CPU, "memory", MEMORY_LIMIT),
+                        "limits", Fields.of("cpu", GUARANTEED_CPU, "memory", MEMORY_LIMIT))
+                : Fields.of("requests", Fields.of("cpu", CPU, "memory", MEMORY),
+                        "limits", Fields.of("memory", MEMORY_LIMIT));
+    }
+
+    /** Whether the pod has the class Guaranteed as long as the requests of its agent equal its limits. */
+    boolean isGuaranteed() {
+        return !hasOwnResources() && !ofOthers.isEmpty() && ofOthers.stream().allMatch(AgentResources::isFixed);
+    }
+
+    /** A warning if these resources of the agent have an effect that the user may not expect. */
+    Optional<String> warning(Map<String, Object> ofAgent) {
+        if (isGuaranteed() && !isFixed(ofAgent)) {
+            return Optional.of(NOT_GUARANTEED);
+        }
+        // Containers without a request have equal shares.
+        boolean isWeaker = request(ofAgent, "cpu").signum() == 0 && requestedCpu().signum() > 0;
+        return hasOwnResources() && isWeaker ? Optional.of(NO_REQUEST) : Optional.empty();
+    }
+
+    private boolean hasOwnResources() {
+        return !Fields.object(ofPod, "requests").isEmpty() || !Fields.object(ofPod, "limits").isEmpty();
+    }
+
+    /** With only a limit, the pod requests the sum of its containers, which the agent must not change. */
+    private boolean hasRoomForCpu() {
+        BigDecimal room = amount(ofPod, "requests", "cpu").subtract(requestedCpu());
+        return request(ofPod, "cpu").signum() == 0 || room.compareTo(Quantities.amount(CPU).orElseThrow()) >= 0;
+    }
+
+    private BigDecimal requestedCpu() {
+        return ofOthers.stream().map(other -> request(other, "cpu")).reduce(BigDecimal.ZERO, BigDecimal::add);
+    }
+
+    private static boolean isFixed(Map<String, Object> resources) {
+        return Stream.of("cpu", "memory").allMatch(name -> request(resources, name).signum() > 0
+                && request(resources, name).compareTo(amount(resources, "limits", name)) == 0);
+    }
+
+    /** Kubernetes sets a missing request to the limit. */
+    private static BigDecimal request(Map<String, Object> resources, String name) {
+        return amount(resources, Fields.object(resources, "requests").containsKey(name) ? "requests" : "limits",
+                name);
+    }
+
+    private static BigDecimal amount(Map<String, Object> resources, String kind, String name) {
+        return Quantities.amount(Fields.text(resources.get(kind), name)).orElse(BigDecimal.ZERO);
+    }
+}
