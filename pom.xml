@@ -186,6 +186,11 @@
         <dependencies>
             <dependency>
                 <groupId>dev.synod</groupId>
+                <artifactId>synod-bytes</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.synod</groupId>
                 <artifactId>synod-paxos</artifactId>
                 <version>${project.version}</version>
             </dependency>

@@ -14,10 +14,10 @@
     <description>The decisions of an agent as a pure state machine: sessions, moves, retries, held-back grants.</description>
 
     <dependencies>
-        <!-- Bytes and seeded random numbers. -->
+        <!-- Readers and writers of bytes. -->
         <dependency>
             <groupId>dev.synod</groupId>
-            <artifactId>synod-paxos</artifactId>
+            <artifactId>synod-bytes</artifactId>
         </dependency>
         <!-- The rules of guarantees. -->
         <dependency>

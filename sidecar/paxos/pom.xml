@@ -14,6 +14,11 @@
     <description>The protocol as a pure state machine, and the codec of its messages.</description>
 
     <dependencies>
+        <!-- Readers and writers of bytes. -->
+        <dependency>
+            <groupId>dev.synod</groupId>
+            <artifactId>synod-bytes</artifactId>
+        </dependency>
         <!-- Nullness annotations, compile time only. -->
         <dependency>
             <groupId>org.jspecify</groupId>

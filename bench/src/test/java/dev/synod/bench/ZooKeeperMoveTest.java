@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.cli.Main;
-import dev.synod.node.LoopbackMember;
 import dev.synod.node.settings.Setting;
+import dev.synod.node.testing.LoopbackMember;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

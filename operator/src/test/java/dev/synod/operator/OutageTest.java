@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.synod.crd.CoordinationCluster;
-import dev.synod.node.PortBlock;
+import dev.synod.node.testing.PortBlock;
 import dev.synod.operator.act.ScriptedApi;
 import dev.synod.operator.model.Clusters;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.synod.bytes.Bytes;
 import dev.synod.member.Answer;
 import dev.synod.member.Consistency;
 import dev.synod.node.Node;
@@ -12,7 +13,6 @@ import dev.synod.node.core.StartException;
 import dev.synod.node.settings.Setting;
 import dev.synod.node.settings.Settings;
 import dev.synod.operator.members.OwnAddress;
-import dev.synod.paxos.Bytes;
 import dev.synod.state.Command;
 import dev.synod.state.KeyRange;
 import dev.synod.state.LockMode;

@@ -1,6 +1,6 @@
 package dev.synod.bench.micro;
 
-import dev.synod.paxos.Bytes;
+import dev.synod.bytes.Bytes;
 import dev.synod.paxos.Codec;
 import dev.synod.paxos.Envelope;
 import java.util.Objects;

@@ -1,7 +1,8 @@
 package dev.synod.bench.micro;
 
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.SeededRandom;
 import dev.synod.paxos.Ballot;
-import dev.synod.paxos.Bytes;
 import dev.synod.paxos.Configuration;
 import dev.synod.paxos.Effects;
 import dev.synod.paxos.Event;
@@ -10,7 +11,6 @@ import dev.synod.paxos.Recovered;
 import dev.synod.paxos.Replica;
 import dev.synod.paxos.Role;
 import dev.synod.paxos.Seal;
-import dev.synod.paxos.SeededRandom;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

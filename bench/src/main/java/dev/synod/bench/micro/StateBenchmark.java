@@ -1,6 +1,6 @@
 package dev.synod.bench.micro;
 
-import dev.synod.paxos.Bytes;
+import dev.synod.bytes.Bytes;
 import dev.synod.state.Command;
 import dev.synod.state.CommandCodec;
 import dev.synod.state.LockMode;

@@ -2,12 +2,12 @@ package dev.synod.testkit;
 
 import dev.synod.client.Coordination;
 import dev.synod.client.Session;
-import dev.synod.node.LoopbackMember;
 import dev.synod.node.core.StartException;
 import dev.synod.node.loop.NodeStatus;
 import dev.synod.node.settings.ClientFolder;
 import dev.synod.node.settings.Setting;
 import dev.synod.node.settings.Settings;
+import dev.synod.node.testing.LoopbackMember;
 import dev.synod.paxos.Configuration;
 import dev.synod.paxos.Role;
 import dev.synod.spec.AccessRule;

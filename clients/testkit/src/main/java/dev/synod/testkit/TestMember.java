@@ -1,14 +1,14 @@
 package dev.synod.testkit;
 
 import dev.synod.client.Coordination;
-import dev.synod.node.LoopbackMember;
 import dev.synod.node.Node;
-import dev.synod.node.ThreadPause;
 import dev.synod.node.core.StartException;
 import dev.synod.node.loop.NodeStatus;
+import dev.synod.node.loop.ThreadPause;
 import dev.synod.node.settings.ClientFolder;
 import dev.synod.node.settings.Setting;
 import dev.synod.node.settings.Settings;
+import dev.synod.node.testing.LoopbackMember;
 import dev.synod.paxos.Role;
 import java.util.UUID;
 import java.util.concurrent.locks.ReentrantLock;

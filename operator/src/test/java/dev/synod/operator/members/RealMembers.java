@@ -2,11 +2,11 @@ package dev.synod.operator.members;
 
 import static org.awaitility.Awaitility.await;
 
-import dev.synod.node.LoopbackMember;
 import dev.synod.node.Node;
 import dev.synod.node.core.StartException;
 import dev.synod.node.settings.Setting;
 import dev.synod.node.settings.Settings;
+import dev.synod.node.testing.LoopbackMember;
 import dev.synod.node.tls.CertificateFiles;
 import dev.synod.operator.act.CertificateProblems;
 import dev.synod.operator.act.MemberIssuer;

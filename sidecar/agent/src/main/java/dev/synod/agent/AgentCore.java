@@ -1,8 +1,8 @@
 package dev.synod.agent;
 
+import dev.synod.bytes.SeededRandom;
 import dev.synod.member.Deadlines;
 import dev.synod.member.Moment;
-import dev.synod.paxos.SeededRandom;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.synod.agent;
 
-import dev.synod.paxos.Bytes;
+import dev.synod.bytes.Bytes;
 
 /** What the caller of {@link AgentCore#step} must do, in the order of the list. */
 public sealed interface AgentEffect {

@@ -1,6 +1,6 @@
 package dev.synod.agent;
 
-import dev.synod.paxos.Bytes;
+import dev.synod.bytes.Bytes;
 
 /**
  * An event for an agent. The caller numbers the <em>streams</em> and <em>calls</em> of applications from 1,

@@ -1,10 +1,10 @@
 package dev.synod.agent;
 
 import dev.synod.agent.AgentEvent.Ending;
+import dev.synod.bytes.Bytes;
 import dev.synod.member.Deadlines;
 import dev.synod.member.Moment;
 import dev.synod.member.SessionStatus;
-import dev.synod.paxos.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**

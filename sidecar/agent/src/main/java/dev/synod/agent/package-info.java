@@ -6,7 +6,7 @@
  * is attached, what is guaranteed to its application, when it ends, which calls are repeated, and when a
  * grant is reported.
  *
- * <p>It may touch values of {@code paxos}, {@code member} and {@code java.base}: no clock, thread, network,
+ * <p>It may touch values of {@code bytes}, {@code member} and {@code java.base}: no clock, thread, network,
  * logger, or randomness of its own.
  */
 @NullMarked

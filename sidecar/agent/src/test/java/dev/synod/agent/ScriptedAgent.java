@@ -1,9 +1,9 @@
 package dev.synod.agent;
 
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.SeededRandom;
 import dev.synod.member.Moment;
 import dev.synod.member.SessionStatus;
-import dev.synod.paxos.Bytes;
-import dev.synod.paxos.SeededRandom;
 import java.util.ArrayList;
 import java.util.List;
 

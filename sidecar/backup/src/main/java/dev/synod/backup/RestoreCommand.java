@@ -3,7 +3,7 @@ package dev.synod.backup;
 import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.admin.volume.Target;
-import dev.synod.paxos.Bytes;
+import dev.synod.bytes.Bytes;
 import dev.synod.paxos.Configuration;
 import dev.synod.paxos.Seal;
 import dev.synod.state.InitialState;

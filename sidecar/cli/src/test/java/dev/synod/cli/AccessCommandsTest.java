@@ -3,9 +3,9 @@ package dev.synod.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.admin.failure.ExitStatus;
-import dev.synod.node.LoopbackMember;
 import dev.synod.node.core.StartException;
 import dev.synod.node.settings.Setting;
+import dev.synod.node.testing.LoopbackMember;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;

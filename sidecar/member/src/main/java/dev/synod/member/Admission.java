@@ -1,7 +1,7 @@
 package dev.synod.member;
 
+import dev.synod.bytes.Bytes;
 import dev.synod.paxos.Ballot;
-import dev.synod.paxos.Bytes;
 import dev.synod.paxos.Payload;
 import dev.synod.state.Growth;
 import dev.synod.state.Limits;

@@ -1,9 +1,9 @@
 package dev.synod.member;
 
+import dev.synod.bytes.Bytes;
 import dev.synod.member.MemberEffects.SessionNotice;
 import dev.synod.member.PeerMessage.SessionRef;
 import dev.synod.paxos.Ballot;
-import dev.synod.paxos.Bytes;
 import dev.synod.paxos.Role;
 import dev.synod.state.Applied;
 import dev.synod.state.Cause;

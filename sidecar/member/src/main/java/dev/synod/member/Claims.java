@@ -1,8 +1,8 @@
 package dev.synod.member;
 
+import dev.synod.bytes.Bytes;
 import dev.synod.member.MemberEffects.ClaimNotice;
 import dev.synod.member.Withdrawals.LockClaim;
-import dev.synod.paxos.Bytes;
 import dev.synod.state.Applied;
 import dev.synod.state.Cause;
 import dev.synod.state.Claimant;

@@ -1,7 +1,7 @@
 package dev.synod.member;
 
+import dev.synod.bytes.Bytes;
 import dev.synod.paxos.Ballot;
-import dev.synod.paxos.Bytes;
 import dev.synod.paxos.MemberRef;
 import dev.synod.state.ReplyCodec;
 import java.util.ArrayList;

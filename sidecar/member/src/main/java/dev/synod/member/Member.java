@@ -1,13 +1,13 @@
 package dev.synod.member;
 
-import dev.synod.paxos.Bytes;
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.SeededRandom;
 import dev.synod.paxos.Effects;
 import dev.synod.paxos.Entry;
 import dev.synod.paxos.Event;
 import dev.synod.paxos.Payload;
 import dev.synod.paxos.Recovered;
 import dev.synod.paxos.Replica;
-import dev.synod.paxos.SeededRandom;
 import dev.synod.paxos.Snapshot;
 import dev.synod.paxos.SnapshotAction;
 import dev.synod.state.Applied;

@@ -1,6 +1,6 @@
 package dev.synod.member;
 
-import dev.synod.paxos.Bytes;
+import dev.synod.bytes.Bytes;
 import dev.synod.state.StateMachine;
 import java.util.function.Consumer;
 

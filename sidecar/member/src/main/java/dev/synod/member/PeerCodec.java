@@ -1,11 +1,11 @@
 package dev.synod.member;
 
+import dev.synod.bytes.ByteReader;
+import dev.synod.bytes.ByteWriter;
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.MalformedException;
 import dev.synod.member.PeerMessage.SessionRef;
 import dev.synod.paxos.Ballot;
-import dev.synod.paxos.ByteReader;
-import dev.synod.paxos.ByteWriter;
-import dev.synod.paxos.Bytes;
-import dev.synod.paxos.MalformedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;

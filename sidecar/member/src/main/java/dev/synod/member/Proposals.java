@@ -1,12 +1,12 @@
 package dev.synod.member;
 
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.MalformedException;
 import dev.synod.member.Proposal.Kind;
 import dev.synod.member.Proposal.Outcome;
 import dev.synod.paxos.Ballot;
-import dev.synod.paxos.Bytes;
 import dev.synod.paxos.Effects;
 import dev.synod.paxos.Event;
-import dev.synod.paxos.MalformedException;
 import dev.synod.paxos.MemberRef;
 import dev.synod.paxos.Role;
 import dev.synod.state.Applied;

@@ -3,9 +3,9 @@ package dev.synod.member;
 import static dev.synod.member.MemberOptions.AUTO;
 import static dev.synod.member.MemberOptions.SNAPSHOT_BYTES_LEAST;
 
+import dev.synod.bytes.SeededRandom;
 import dev.synod.paxos.Event;
 import dev.synod.paxos.Replica;
-import dev.synod.paxos.SeededRandom;
 import dev.synod.paxos.Snapshot;
 
 /**

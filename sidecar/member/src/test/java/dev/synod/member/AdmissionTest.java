@@ -3,7 +3,7 @@ package dev.synod.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
-import dev.synod.paxos.Bytes;
+import dev.synod.bytes.Bytes;
 import dev.synod.state.Command;
 import dev.synod.state.KeyRange;
 import dev.synod.state.Limits;

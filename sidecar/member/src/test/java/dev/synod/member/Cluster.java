@@ -1,11 +1,12 @@
 package dev.synod.member;
 
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.SeededRandom;
 import dev.synod.member.MemberEffects.ClaimNotice;
 import dev.synod.member.MemberEffects.SessionNotice;
 import dev.synod.member.MemberEffects.WatchNotice;
 import dev.synod.member.registry.PartRegistry;
 import dev.synod.paxos.Ballot;
-import dev.synod.paxos.Bytes;
 import dev.synod.paxos.Configuration;
 import dev.synod.paxos.Effects;
 import dev.synod.paxos.Entry;
@@ -15,7 +16,6 @@ import dev.synod.paxos.Recovered;
 import dev.synod.paxos.Replica;
 import dev.synod.paxos.Role;
 import dev.synod.paxos.Seal;
-import dev.synod.paxos.SeededRandom;
 import dev.synod.paxos.Snapshot;
 import dev.synod.paxos.SnapshotAction;
 import dev.synod.paxos.SnapshotRef;

@@ -2,8 +2,8 @@ package dev.synod.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.bytes.Bytes;
 import dev.synod.member.MemberEffects.WatchNotice;
-import dev.synod.paxos.Bytes;
 import dev.synod.state.Command;
 import dev.synod.state.KeyRange;
 import dev.synod.state.Limits;

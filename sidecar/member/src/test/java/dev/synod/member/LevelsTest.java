@@ -2,7 +2,7 @@ package dev.synod.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.synod.paxos.Bytes;
+import dev.synod.bytes.Bytes;
 import dev.synod.paxos.Payload;
 import dev.synod.paxos.Replica;
 import dev.synod.state.Command;

@@ -3,11 +3,11 @@ package dev.synod.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.groups.Tuple.tuple;
 
+import dev.synod.bytes.Bytes;
 import dev.synod.member.MemberEffects.ClaimNotice;
 import dev.synod.member.MemberEffects.SessionNotice;
 import dev.synod.member.MemberEffects.WatchNotice;
 import dev.synod.paxos.Ballot;
-import dev.synod.paxos.Bytes;
 import dev.synod.paxos.Options;
 import dev.synod.state.Cause;
 import dev.synod.state.Command;

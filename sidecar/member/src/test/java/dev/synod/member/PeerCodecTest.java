@@ -2,10 +2,10 @@ package dev.synod.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.SeededRandom;
 import dev.synod.member.PeerMessage.SessionRef;
 import dev.synod.paxos.Ballot;
-import dev.synod.paxos.Bytes;
-import dev.synod.paxos.SeededRandom;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;

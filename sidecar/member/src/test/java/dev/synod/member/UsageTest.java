@@ -3,8 +3,8 @@ package dev.synod.member;
 import static dev.synod.member.Cluster.MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.bytes.Bytes;
 import dev.synod.member.ClientUsage.Report;
-import dev.synod.paxos.Bytes;
 import dev.synod.paxos.Options;
 import dev.synod.state.Command;
 import dev.synod.state.Label;

@@ -14,6 +14,7 @@ import dev.synod.node.loop.LoopMeters;
 import dev.synod.node.loop.MemberHost;
 import dev.synod.node.loop.NodeStatus;
 import dev.synod.node.loop.NodeStatus.Phase;
+import dev.synod.node.loop.ThreadPause;
 import dev.synod.node.probe.Metrics;
 import dev.synod.node.probe.ProbeServer;
 import dev.synod.node.probe.Probes;

@@ -202,7 +202,7 @@ final class AdminTest {
             cluster.nodes.get(removed).close();
             assertThat(newcomer.coordinator().submit(dev.synod.state.Command.Commit.of(
                     dev.synod.state.Request.NONE,
-                    new dev.synod.state.Operation.Put("b", dev.synod.paxos.Bytes.EMPTY)), Cluster.PATIENCE)
+                    new dev.synod.state.Operation.Put("b", dev.synod.bytes.Bytes.EMPTY)), Cluster.PATIENCE)
                     .get(30, TimeUnit.SECONDS)).isInstanceOf(dev.synod.member.Answer.Replied.class);
             assertThat(cluster.halts).isEmpty();
         }

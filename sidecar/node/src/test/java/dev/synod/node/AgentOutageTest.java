@@ -10,6 +10,7 @@ import dev.synod.node.core.StartException;
 import dev.synod.node.front.grpc.Shown;
 import dev.synod.node.settings.Setting;
 import dev.synod.node.settings.Settings;
+import dev.synod.node.testing.LoopbackMember;
 import dev.synod.node.tls.PeerRole;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;

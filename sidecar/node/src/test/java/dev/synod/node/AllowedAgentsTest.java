@@ -22,6 +22,7 @@ import dev.synod.coordination.v1.SessionServiceGrpc;
 import dev.synod.node.front.grpc.AttachedSession;
 import dev.synod.node.front.grpc.Received;
 import dev.synod.node.settings.Setting;
+import dev.synod.node.testing.LoopbackMember;
 import dev.synod.node.tls.CertificateFiles;
 import dev.synod.node.tls.PeerRole;
 import io.grpc.ManagedChannel;

@@ -2,15 +2,16 @@ package dev.synod.node;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.synod.bytes.Bytes;
 import dev.synod.member.Answer;
 import dev.synod.member.Consistency;
 import dev.synod.node.core.Resolver;
 import dev.synod.node.core.StartException;
 import dev.synod.node.settings.Setting;
 import dev.synod.node.settings.Settings;
+import dev.synod.node.testing.LoopbackMember;
 import dev.synod.node.tls.CertificateFiles;
 import dev.synod.paxos.Ballot;
-import dev.synod.paxos.Bytes;
 import dev.synod.paxos.Configuration;
 import dev.synod.paxos.Role;
 import dev.synod.state.Command;

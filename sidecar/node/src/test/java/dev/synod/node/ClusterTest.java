@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.synod.member.Answer;
 import dev.synod.member.Failure;
 import dev.synod.node.loop.NodeStatus;
+import dev.synod.node.loop.ThreadPause;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package dev.synod.node;
 
+import dev.synod.bytes.Bytes;
 import dev.synod.member.Answer;
 import dev.synod.member.Consistency;
 import dev.synod.member.Failure;
@@ -12,7 +13,6 @@ import dev.synod.member.WatchTarget;
 import dev.synod.node.core.Coordinator;
 import dev.synod.node.core.RequestFailedException;
 import dev.synod.paxos.Ballot;
-import dev.synod.paxos.Bytes;
 import dev.synod.paxos.Entry;
 import dev.synod.paxos.Payload;
 import dev.synod.state.Applied;

@@ -6,11 +6,12 @@ import static org.awaitility.Awaitility.await;
 
 import dev.synod.admin.v1.AdminServiceGrpc;
 import dev.synod.admin.v1.FormatRequest;
+import dev.synod.bytes.Bytes;
 import dev.synod.member.Answer;
 import dev.synod.node.core.Resolver;
 import dev.synod.node.loop.NodeStatus;
 import dev.synod.node.settings.Setting;
-import dev.synod.paxos.Bytes;
+import dev.synod.node.testing.LoopbackMember;
 import dev.synod.paxos.Configuration;
 import dev.synod.state.Command;
 import dev.synod.state.InitialState;

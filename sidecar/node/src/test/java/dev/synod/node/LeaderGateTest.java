@@ -8,6 +8,7 @@ import dev.synod.coordination.v1.ElectionServiceGrpc;
 import dev.synod.coordination.v1.TransferLeadershipRequest;
 import dev.synod.node.core.StartException;
 import dev.synod.node.leader.ResignHook;
+import dev.synod.node.loop.ThreadPause;
 import dev.synod.node.settings.Setting;
 import dev.synod.node.settings.Settings;
 import io.grpc.ManagedChannel;

@@ -9,6 +9,7 @@ import dev.synod.node.front.ServiceRegistry;
 import dev.synod.node.settings.Setting;
 import dev.synod.node.settings.Settings;
 import dev.synod.node.socket.Sockets;
+import dev.synod.node.testing.PortBlock;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;

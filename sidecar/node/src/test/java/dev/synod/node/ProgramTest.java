@@ -11,6 +11,7 @@ import dev.synod.admin.v1.InitialMember;
 import dev.synod.admin.v1.MemberStatus;
 import dev.synod.admin.v1.Phase;
 import dev.synod.node.core.ExitCode;
+import dev.synod.node.testing.PortBlock;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;

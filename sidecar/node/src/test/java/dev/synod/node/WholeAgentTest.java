@@ -13,6 +13,7 @@ import dev.synod.coordination.v1.ValueServiceGrpc;
 import dev.synod.node.front.grpc.AttachedSession;
 import dev.synod.node.settings.Setting;
 import dev.synod.node.settings.Settings;
+import dev.synod.node.testing.LoopbackMember;
 import dev.synod.node.tls.PeerRole;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;

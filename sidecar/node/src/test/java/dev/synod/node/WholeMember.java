@@ -14,6 +14,7 @@ import dev.synod.coordination.v1.SessionServiceGrpc;
 import dev.synod.node.core.StartException;
 import dev.synod.node.front.grpc.AttachedSession;
 import dev.synod.node.front.grpc.Received;
+import dev.synod.node.loop.ThreadPause;
 import dev.synod.node.rpc.ServedApi;
 import dev.synod.node.settings.Setting;
 import dev.synod.node.settings.Settings;

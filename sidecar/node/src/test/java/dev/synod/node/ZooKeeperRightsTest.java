@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.synod.node.settings.Setting;
+import dev.synod.node.testing.LoopbackMember;
 import dev.synod.node.tls.CertificateFiles;
 import dev.synod.node.tls.PeerRole;
 import java.io.IOException;

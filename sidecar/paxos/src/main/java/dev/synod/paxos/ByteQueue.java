@@ -1,5 +1,6 @@
 package dev.synod.paxos;
 
+import dev.synod.bytes.LittleEndian;
 import java.util.Arrays;
 
 /**

@@ -1,5 +1,10 @@
 package dev.synod.paxos;
 
+import dev.synod.bytes.ByteReader;
+import dev.synod.bytes.ByteWriter;
+import dev.synod.bytes.LittleEndian;
+import dev.synod.bytes.MalformedException;
+import dev.synod.bytes.Utf8;
 import java.util.List;
 import java.util.UUID;
 import java.util.zip.CRC32C;

@@ -1,5 +1,6 @@
 package dev.synod.paxos;
 
+import dev.synod.bytes.SeededRandom;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;

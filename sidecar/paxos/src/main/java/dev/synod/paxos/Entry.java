@@ -1,5 +1,7 @@
 package dev.synod.paxos;
 
+import dev.synod.bytes.Bytes;
+
 /**
  * One command and its place in the log. Until it is decided, (index, proposedAt) identifies a proposal: two
  * entries with both equal are the same entry, because a ballot is used by one leader in one process run (I3).

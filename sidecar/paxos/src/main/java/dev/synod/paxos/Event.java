@@ -1,5 +1,6 @@
 package dev.synod.paxos;
 
+import dev.synod.bytes.Bytes;
 import java.util.List;
 import java.util.UUID;
 

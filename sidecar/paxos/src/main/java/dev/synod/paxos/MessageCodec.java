@@ -1,5 +1,8 @@
 package dev.synod.paxos;
 
+import dev.synod.bytes.ByteReader;
+import dev.synod.bytes.ByteWriter;
+import dev.synod.bytes.MalformedException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

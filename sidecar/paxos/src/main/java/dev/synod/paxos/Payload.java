@@ -1,5 +1,6 @@
 package dev.synod.paxos;
 
+import dev.synod.bytes.Bytes;
 import java.util.UUID;
 
 /** The content of a log entry. */

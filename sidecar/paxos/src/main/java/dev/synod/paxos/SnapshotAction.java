@@ -1,5 +1,6 @@
 package dev.synod.paxos;
 
+import dev.synod.bytes.Bytes;
 import java.util.UUID;
 
 /** Actions for the snapshot store of the member, to be carried out in order. */

@@ -1,5 +1,7 @@
 package dev.synod.paxos;
 
+import dev.synod.bytes.Bytes;
+
 /**
  * Identifies a snapshot file by its content. Equal references mean equal bytes.
  *

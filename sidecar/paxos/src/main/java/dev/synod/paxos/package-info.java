@@ -5,7 +5,7 @@
  * {@link dev.synod.paxos.Effects} (records to make durable, frames to send now or after a write, decided
  * entries, read grants). Commands are opaque bytes. The codec of the peer messages lives here too.
  *
- * <p>It may touch values of {@code java.base} only: no clock, thread, disk, network, logger, or randomness of
+ * <p>It may touch values of {@code java.base} and {@code bytes} only: no clock, thread, disk, network, logger, or randomness of
  * its own.
  */
 @NullMarked

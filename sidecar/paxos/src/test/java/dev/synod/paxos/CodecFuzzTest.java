@@ -3,6 +3,10 @@ package dev.synod.paxos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
+import dev.synod.bytes.ByteWriter;
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.LittleEndian;
+import dev.synod.bytes.SeededRandom;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -3,6 +3,11 @@ package dev.synod.paxos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.synod.bytes.ByteReader;
+import dev.synod.bytes.ByteWriter;
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.MalformedException;
+import dev.synod.bytes.SeededRandom;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -3,6 +3,7 @@ package dev.synod.paxos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.synod.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;

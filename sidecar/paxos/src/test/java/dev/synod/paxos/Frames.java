@@ -1,5 +1,7 @@
 package dev.synod.paxos;
 
+import dev.synod.bytes.ByteWriter;
+import dev.synod.bytes.LittleEndian;
 import java.util.HexFormat;
 import java.util.UUID;
 import java.util.function.Consumer;

@@ -1,5 +1,9 @@
 package dev.synod.paxos;
 
+import dev.synod.bytes.ByteWriter;
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.SeededRandom;
+import dev.synod.bytes.Utf8;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;

@@ -1,5 +1,9 @@
 package dev.synod.paxos;
 
+import dev.synod.bytes.ByteWriter;
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.LittleEndian;
+import dev.synod.bytes.SeededRandom;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,9 @@ package dev.synod.paxos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.bytes.ByteWriter;
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.SeededRandom;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,5 +1,7 @@
 package dev.synod.paxos;
 
+import dev.synod.bytes.ByteWriter;
+import dev.synod.bytes.Bytes;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,5 +1,6 @@
 package dev.synod.paxos;
 
+import dev.synod.bytes.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

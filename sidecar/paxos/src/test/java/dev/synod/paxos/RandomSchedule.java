@@ -1,5 +1,7 @@
 package dev.synod.paxos;
 
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.SeededRandom;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,7 @@ package dev.synod.paxos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.bytes.SeededRandom;
 import org.junit.jupiter.api.Test;
 
 /**

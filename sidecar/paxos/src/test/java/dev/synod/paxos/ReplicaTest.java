@@ -2,6 +2,8 @@ package dev.synod.paxos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.SeededRandom;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;

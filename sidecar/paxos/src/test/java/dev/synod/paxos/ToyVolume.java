@@ -1,5 +1,6 @@
 package dev.synod.paxos;
 
+import dev.synod.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;

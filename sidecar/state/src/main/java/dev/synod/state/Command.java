@@ -23,9 +23,9 @@ import static dev.synod.state.Field.TTL_MILLIS;
 import static dev.synod.state.Field.TYPE;
 import static dev.synod.state.Field.VALUE;
 
+import dev.synod.bytes.ByteReader;
+import dev.synod.bytes.Bytes;
 import dev.synod.paxos.Ballot;
-import dev.synod.paxos.ByteReader;
-import dev.synod.paxos.Bytes;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package dev.synod.state;
 
-import dev.synod.paxos.ByteReader;
-import dev.synod.paxos.Bytes;
+import dev.synod.bytes.ByteReader;
+import dev.synod.bytes.Bytes;
 
 /**
  * The first fields of an encoded command, read without decoding the rest. They are enough to decide the order

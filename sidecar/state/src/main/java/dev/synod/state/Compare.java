@@ -8,9 +8,9 @@ import static dev.synod.state.Field.RELATION;
 import static dev.synod.state.Field.TARGET;
 import static dev.synod.state.Field.VALUE;
 
-import dev.synod.paxos.ByteReader;
-import dev.synod.paxos.Bytes;
-import dev.synod.paxos.MalformedException;
+import dev.synod.bytes.ByteReader;
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.MalformedException;
 
 /** A condition on one key. A key that does not exist has no value, and 0 as its revisions and version. */
 public sealed interface Compare extends Fields.Listed {

@@ -1,7 +1,7 @@
 package dev.synod.state;
 
-import dev.synod.paxos.Bytes;
-import dev.synod.paxos.MalformedException;
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.MalformedException;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;

@@ -1,8 +1,8 @@
 package dev.synod.state;
 
-import dev.synod.paxos.ByteReader;
-import dev.synod.paxos.ByteWriter;
-import dev.synod.paxos.MalformedException;
+import dev.synod.bytes.ByteReader;
+import dev.synod.bytes.ByteWriter;
+import dev.synod.bytes.MalformedException;
 
 /** Encodes elements as a byte for the type, followed by the fields. */
 final class ElementCodec {

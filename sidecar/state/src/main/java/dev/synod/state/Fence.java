@@ -1,6 +1,6 @@
 package dev.synod.state;
 
-import dev.synod.paxos.ByteReader;
+import dev.synod.bytes.ByteReader;
 
 /**
  * A fencing token, and the lock or election that it was granted for.

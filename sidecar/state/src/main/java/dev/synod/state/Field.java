@@ -1,9 +1,9 @@
 package dev.synod.state;
 
+import dev.synod.bytes.ByteReader;
+import dev.synod.bytes.ByteWriter;
+import dev.synod.bytes.Bytes;
 import dev.synod.paxos.Ballot;
-import dev.synod.paxos.ByteReader;
-import dev.synod.paxos.ByteWriter;
-import dev.synod.paxos.Bytes;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.BiConsumer;

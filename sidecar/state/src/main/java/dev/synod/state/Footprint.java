@@ -15,7 +15,7 @@ final class Footprint {
     /** The overhead of a Latin-1 string: the object, the header of its array, and padding to 8 bytes. */
     private static final int STRING_BYTES = 24 + 12 + 7;
 
-    /** The overhead of {@link dev.synod.paxos.Bytes}: the object, the header of its array, and padding. */
+    /** The overhead of {@link dev.synod.bytes.Bytes}: the object, the header of its array, and padding. */
     private static final int ARRAY_BYTES = 16 + 12 + 7;
 
     /** An entry of a sorted map, and the object that holds the element while a snapshot is written. */

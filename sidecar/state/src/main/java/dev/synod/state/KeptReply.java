@@ -1,8 +1,8 @@
 package dev.synod.state;
 
-import dev.synod.paxos.ByteReader;
-import dev.synod.paxos.ByteWriter;
-import dev.synod.paxos.Bytes;
+import dev.synod.bytes.ByteReader;
+import dev.synod.bytes.ByteWriter;
+import dev.synod.bytes.Bytes;
 
 /**
  * Encodes the replies that are stored with a session. From level 2 on, a digest of the command comes before
@@ -48,7 +48,7 @@ final class KeptReply {
     /**
      * Decodes the reply.
      *
-     * @throws dev.synod.paxos.MalformedException if {@code kept} is not a stored reply
+     * @throws dev.synod.bytes.MalformedException if {@code kept} is not a stored reply
      */
     static Reply reply(Bytes kept) {
         int from = hasDigest(kept) ? DIGEST_BYTES : 0;

@@ -1,7 +1,7 @@
 package dev.synod.state;
 
-import dev.synod.paxos.ByteWriter;
-import dev.synod.paxos.LittleEndian;
+import dev.synod.bytes.ByteWriter;
+import dev.synod.bytes.LittleEndian;
 import dev.synod.state.pages.Cursor;
 import dev.synod.state.pages.PagePool;
 import dev.synod.state.pages.SortedPages;

@@ -1,6 +1,6 @@
 package dev.synod.state;
 
-import dev.synod.paxos.MalformedException;
+import dev.synod.bytes.MalformedException;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;

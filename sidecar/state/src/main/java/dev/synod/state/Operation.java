@@ -8,9 +8,9 @@ import static dev.synod.state.Field.RANGE;
 import static dev.synod.state.Field.SESSION;
 import static dev.synod.state.Field.VALUE;
 
-import dev.synod.paxos.ByteReader;
-import dev.synod.paxos.Bytes;
-import dev.synod.paxos.MalformedException;
+import dev.synod.bytes.ByteReader;
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.MalformedException;
 
 /** An operation of a commit. It sees the results of the operations before it in the same commit. */
 public sealed interface Operation extends Fields.Listed {

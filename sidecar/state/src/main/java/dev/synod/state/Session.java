@@ -1,6 +1,6 @@
 package dev.synod.state;
 
-import dev.synod.paxos.Bytes;
+import dev.synod.bytes.Bytes;
 import java.util.List;
 
 /**

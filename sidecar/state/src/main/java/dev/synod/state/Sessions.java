@@ -1,7 +1,7 @@
 package dev.synod.state;
 
+import dev.synod.bytes.MalformedException;
 import dev.synod.paxos.Ballot;
-import dev.synod.paxos.MalformedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

@@ -1,6 +1,6 @@
 package dev.synod.state;
 
-import dev.synod.paxos.ByteWriter;
+import dev.synod.bytes.ByteWriter;
 import dev.synod.state.pages.Capture;
 import dev.synod.state.pages.Cursor;
 import dev.synod.state.pages.SortedPages;

@@ -1,10 +1,10 @@
 package dev.synod.state;
 
+import dev.synod.bytes.ByteReader;
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.MalformedException;
 import dev.synod.paxos.Ballot;
-import dev.synod.paxos.ByteReader;
-import dev.synod.paxos.Bytes;
 import dev.synod.paxos.Entry;
-import dev.synod.paxos.MalformedException;
 import dev.synod.paxos.Payload;
 import dev.synod.state.pages.PagePool;
 import java.util.ArrayList;

@@ -31,14 +31,14 @@ public interface Store {
     /**
      * Adds an element of a snapshot.
      *
-     * @throws dev.synod.paxos.MalformedException if it contradicts the elements before it
+     * @throws dev.synod.bytes.MalformedException if it contradicts the elements before it
      */
     void restore(StoreElement element);
 
     /**
      * Checks what can be checked only when all elements are restored.
      *
-     * @throws dev.synod.paxos.MalformedException if they describe an impossible state
+     * @throws dev.synod.bytes.MalformedException if they describe an impossible state
      */
     void checkRestored();
 }

@@ -1,6 +1,6 @@
 package dev.synod.state;
 
-import dev.synod.paxos.ByteWriter;
+import dev.synod.bytes.ByteWriter;
 
 /** One immutable part of a {@link Store}. Another thread may write it while commands are applied. */
 public interface StoreElement {

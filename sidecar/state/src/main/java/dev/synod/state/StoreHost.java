@@ -1,7 +1,7 @@
 package dev.synod.state;
 
-import dev.synod.paxos.ByteReader;
-import dev.synod.paxos.ByteWriter;
+import dev.synod.bytes.ByteReader;
+import dev.synod.bytes.ByteWriter;
 import dev.synod.state.pages.PagePool;
 import org.jspecify.annotations.Nullable;
 

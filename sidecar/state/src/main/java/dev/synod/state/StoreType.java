@@ -1,6 +1,6 @@
 package dev.synod.state;
 
-import dev.synod.paxos.ByteReader;
+import dev.synod.bytes.ByteReader;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;

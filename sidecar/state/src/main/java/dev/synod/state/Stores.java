@@ -1,7 +1,7 @@
 package dev.synod.state;
 
-import dev.synod.paxos.ByteReader;
-import dev.synod.paxos.MalformedException;
+import dev.synod.bytes.ByteReader;
+import dev.synod.bytes.MalformedException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package dev.synod.state;
 
-import dev.synod.paxos.ByteReader;
-import dev.synod.paxos.ByteWriter;
-import dev.synod.paxos.SeededRandom;
+import dev.synod.bytes.ByteReader;
+import dev.synod.bytes.ByteWriter;
+import dev.synod.bytes.SeededRandom;
 
 /**
  * The size and the digest of the state. Both are sums over the encoded elements, so the cost of an update

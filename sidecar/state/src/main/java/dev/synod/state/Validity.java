@@ -1,7 +1,7 @@
 package dev.synod.state;
 
+import dev.synod.bytes.Bytes;
 import dev.synod.paxos.Ballot;
-import dev.synod.paxos.Bytes;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Function;

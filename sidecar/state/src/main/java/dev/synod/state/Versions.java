@@ -1,9 +1,9 @@
 package dev.synod.state;
 
-import dev.synod.paxos.ByteReader;
-import dev.synod.paxos.ByteWriter;
-import dev.synod.paxos.Bytes;
-import dev.synod.paxos.MalformedException;
+import dev.synod.bytes.ByteReader;
+import dev.synod.bytes.ByteWriter;
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.MalformedException;
 import dev.synod.state.pages.Capture;
 import dev.synod.state.pages.Cursor;
 import dev.synod.state.pages.SortedPages;

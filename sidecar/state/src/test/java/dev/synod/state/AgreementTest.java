@@ -3,10 +3,10 @@ package dev.synod.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.MalformedException;
 import dev.synod.paxos.Ballot;
-import dev.synod.paxos.Bytes;
 import dev.synod.paxos.Entry;
-import dev.synod.paxos.MalformedException;
 import dev.synod.paxos.Payload;
 import org.junit.jupiter.api.Test;
 

@@ -3,9 +3,9 @@ package dev.synod.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import dev.synod.paxos.Bytes;
-import dev.synod.paxos.MalformedException;
-import dev.synod.paxos.SeededRandom;
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.MalformedException;
+import dev.synod.bytes.SeededRandom;
 import dev.synod.state.registry.StoreRegistry;
 import java.util.Arrays;
 import java.util.List;

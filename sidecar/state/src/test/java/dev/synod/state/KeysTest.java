@@ -4,8 +4,8 @@ import static dev.synod.state.Machine.refusal;
 import static dev.synod.state.Machine.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.bytes.Bytes;
 import dev.synod.paxos.Ballot;
-import dev.synod.paxos.Bytes;
 import dev.synod.paxos.Entry;
 import dev.synod.paxos.Payload;
 import java.util.List;

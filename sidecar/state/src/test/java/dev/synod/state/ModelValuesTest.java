@@ -2,10 +2,10 @@ package dev.synod.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.synod.paxos.ByteReader;
-import dev.synod.paxos.ByteWriter;
-import dev.synod.paxos.Bytes;
-import dev.synod.paxos.SeededRandom;
+import dev.synod.bytes.ByteReader;
+import dev.synod.bytes.ByteWriter;
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.SeededRandom;
 import dev.synod.state.pages.PagePool;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -2,11 +2,11 @@ package dev.synod.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.SeededRandom;
 import dev.synod.paxos.Ballot;
-import dev.synod.paxos.Bytes;
 import dev.synod.paxos.Entry;
 import dev.synod.paxos.Payload;
-import dev.synod.paxos.SeededRandom;
 import dev.synod.state.registry.StoreRegistry;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;

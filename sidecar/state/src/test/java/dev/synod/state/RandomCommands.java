@@ -1,8 +1,8 @@
 package dev.synod.state;
 
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.SeededRandom;
 import dev.synod.paxos.Ballot;
-import dev.synod.paxos.Bytes;
-import dev.synod.paxos.SeededRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;

@@ -2,8 +2,8 @@ package dev.synod.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.synod.paxos.Bytes;
-import dev.synod.paxos.SeededRandom;
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.SeededRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 

@@ -6,8 +6,8 @@ import static dev.synod.state.Machine.text;
 import static dev.synod.state.Machine.token;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.bytes.Bytes;
 import dev.synod.paxos.Ballot;
-import dev.synod.paxos.Bytes;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;

@@ -3,10 +3,10 @@ package dev.synod.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.synod.paxos.ByteWriter;
-import dev.synod.paxos.Bytes;
-import dev.synod.paxos.MalformedException;
-import dev.synod.paxos.SeededRandom;
+import dev.synod.bytes.ByteWriter;
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.MalformedException;
+import dev.synod.bytes.SeededRandom;
 import dev.synod.state.pages.PagePool;
 import dev.synod.state.registry.StoreRegistry;
 import java.util.Arrays;

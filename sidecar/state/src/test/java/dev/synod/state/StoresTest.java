@@ -3,12 +3,12 @@ package dev.synod.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.synod.bytes.ByteReader;
+import dev.synod.bytes.ByteWriter;
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.MalformedException;
 import dev.synod.paxos.Ballot;
-import dev.synod.paxos.ByteReader;
-import dev.synod.paxos.ByteWriter;
-import dev.synod.paxos.Bytes;
 import dev.synod.paxos.Entry;
-import dev.synod.paxos.MalformedException;
 import dev.synod.paxos.Payload;
 import dev.synod.state.tree.Tree;
 import dev.synod.state.tree.TreeStore;

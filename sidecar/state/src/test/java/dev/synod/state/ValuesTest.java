@@ -5,7 +5,7 @@ import static dev.synod.state.Machine.text;
 import static dev.synod.state.Machine.token;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.synod.paxos.Bytes;
+import dev.synod.bytes.Bytes;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,10 +1,10 @@
 package dev.synod.storage;
 
-import dev.synod.paxos.ByteReader;
-import dev.synod.paxos.ByteWriter;
-import dev.synod.paxos.Bytes;
+import dev.synod.bytes.ByteReader;
+import dev.synod.bytes.ByteWriter;
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.MalformedException;
 import dev.synod.paxos.Configuration;
-import dev.synod.paxos.MalformedException;
 import dev.synod.paxos.Seal;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package dev.synod.storage;
 
 import static dev.synod.storage.RecordFormat.aligned;
 
+import dev.synod.bytes.ByteWriter;
 import dev.synod.paxos.Ballot;
-import dev.synod.paxos.ByteWriter;
 import dev.synod.paxos.Codec;
 import dev.synod.paxos.Entry;
 import dev.synod.paxos.Snapshot;

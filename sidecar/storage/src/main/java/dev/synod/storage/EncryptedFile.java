@@ -1,7 +1,7 @@
 package dev.synod.storage;
 
-import dev.synod.paxos.ByteReader;
-import dev.synod.paxos.ByteWriter;
+import dev.synod.bytes.ByteReader;
+import dev.synod.bytes.ByteWriter;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;

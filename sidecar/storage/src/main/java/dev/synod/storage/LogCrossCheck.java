@@ -1,6 +1,6 @@
 package dev.synod.storage;
 
-import dev.synod.paxos.Bytes;
+import dev.synod.bytes.Bytes;
 import dev.synod.paxos.DurableState;
 import dev.synod.paxos.Snapshot;
 import java.util.function.Consumer;

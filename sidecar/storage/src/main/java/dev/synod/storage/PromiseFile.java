@@ -1,11 +1,11 @@
 package dev.synod.storage;
 
+import dev.synod.bytes.ByteReader;
+import dev.synod.bytes.ByteWriter;
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.MalformedException;
 import dev.synod.paxos.Ballot;
-import dev.synod.paxos.ByteReader;
-import dev.synod.paxos.ByteWriter;
-import dev.synod.paxos.Bytes;
 import dev.synod.paxos.Codec;
-import dev.synod.paxos.MalformedException;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,6 +1,6 @@
 package dev.synod.storage;
 
-import dev.synod.paxos.ByteWriter;
+import dev.synod.bytes.ByteWriter;
 import java.util.UUID;
 import java.util.zip.CRC32C;
 

@@ -2,12 +2,12 @@ package dev.synod.storage;
 
 import static dev.synod.storage.RecordFormat.aligned;
 
+import dev.synod.bytes.ByteReader;
+import dev.synod.bytes.MalformedException;
 import dev.synod.paxos.Ballot;
-import dev.synod.paxos.ByteReader;
 import dev.synod.paxos.Codec;
 import dev.synod.paxos.Configuration;
 import dev.synod.paxos.Entry;
-import dev.synod.paxos.MalformedException;
 import dev.synod.paxos.Seal;
 import dev.synod.paxos.Snapshot;
 import dev.synod.paxos.WalRecord;

@@ -1,6 +1,6 @@
 package dev.synod.storage;
 
-import dev.synod.paxos.Bytes;
+import dev.synod.bytes.Bytes;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.zip.CRC32C;

@@ -1,6 +1,6 @@
 package dev.synod.storage;
 
-import dev.synod.paxos.Bytes;
+import dev.synod.bytes.Bytes;
 import dev.synod.paxos.Configuration;
 import dev.synod.paxos.Recovered;
 import dev.synod.paxos.Seal;

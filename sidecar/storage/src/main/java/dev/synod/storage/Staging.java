@@ -1,10 +1,10 @@
 package dev.synod.storage;
 
-import dev.synod.paxos.ByteReader;
-import dev.synod.paxos.ByteWriter;
-import dev.synod.paxos.Bytes;
+import dev.synod.bytes.ByteReader;
+import dev.synod.bytes.ByteWriter;
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.MalformedException;
 import dev.synod.paxos.Codec;
-import dev.synod.paxos.MalformedException;
 import dev.synod.paxos.Recovered;
 import dev.synod.paxos.SnapshotRef;
 import java.util.List;

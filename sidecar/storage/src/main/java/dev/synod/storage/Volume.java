@@ -1,7 +1,7 @@
 package dev.synod.storage;
 
+import dev.synod.bytes.Bytes;
 import dev.synod.paxos.Ballot;
-import dev.synod.paxos.Bytes;
 import dev.synod.paxos.Configuration;
 import dev.synod.paxos.DurableState;
 import dev.synod.paxos.Recovered;

@@ -3,7 +3,7 @@ package dev.synod.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.synod.paxos.Bytes;
+import dev.synod.bytes.Bytes;
 import dev.synod.paxos.SnapshotRef;
 import dev.synod.storage.LostCluster.Damage;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package dev.synod.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.synod.paxos.Bytes;
+import dev.synod.bytes.Bytes;
 import dev.synod.paxos.Seal;
 import dev.synod.storage.LostCluster.Damage;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package dev.synod.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.synod.paxos.SeededRandom;
+import dev.synod.bytes.SeededRandom;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

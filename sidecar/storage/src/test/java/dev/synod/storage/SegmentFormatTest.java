@@ -3,7 +3,7 @@ package dev.synod.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.synod.paxos.SeededRandom;
+import dev.synod.bytes.SeededRandom;
 import dev.synod.paxos.WalRecord;
 import java.util.ArrayList;
 import java.util.Arrays;

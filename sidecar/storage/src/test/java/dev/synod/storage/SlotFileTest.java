@@ -3,10 +3,10 @@ package dev.synod.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.SeededRandom;
 import dev.synod.paxos.Ballot;
-import dev.synod.paxos.Bytes;
 import dev.synod.paxos.Configuration;
-import dev.synod.paxos.SeededRandom;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.UUID;

@@ -2,9 +2,9 @@ package dev.synod.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.bytes.SeededRandom;
 import dev.synod.paxos.Recovered;
 import dev.synod.paxos.Seal;
-import dev.synod.paxos.SeededRandom;
 import dev.synod.paxos.Snapshot;
 import dev.synod.paxos.WalRecord;
 import dev.synod.storage.VolumeReport.Condition;

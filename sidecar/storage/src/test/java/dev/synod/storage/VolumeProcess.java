@@ -1,6 +1,6 @@
 package dev.synod.storage;
 
-import dev.synod.paxos.Bytes;
+import dev.synod.bytes.Bytes;
 import dev.synod.paxos.Entry;
 import dev.synod.paxos.Payload;
 import dev.synod.paxos.WalRecord;

@@ -1,6 +1,7 @@
 package dev.synod.architecture;
 
 import static dev.synod.architecture.Layer.AGENT;
+import static dev.synod.architecture.Layer.BYTES;
 import static dev.synod.architecture.Layer.CLAIM;
 import static dev.synod.architecture.Layer.JOB;
 import static dev.synod.architecture.Layer.MEMBER;
@@ -21,9 +22,9 @@ import java.util.List;
 final class Bans {
 
     private static final EnumSet<Layer> EVERYWHERE =
-            EnumSet.of(PAXOS, PAGES, TREE, STATE, STORAGE, MEMBER, AGENT, CLAIM, JOB, SIMULATION);
+            EnumSet.of(BYTES, PAXOS, PAGES, TREE, STATE, STORAGE, MEMBER, AGENT, CLAIM, JOB, SIMULATION);
     private static final EnumSet<Layer> WHAT_DECIDES =
-            EnumSet.of(PAXOS, PAGES, TREE, STATE, STORAGE, MEMBER, AGENT, CLAIM, JOB);
+            EnumSet.of(BYTES, PAXOS, PAGES, TREE, STATE, STORAGE, MEMBER, AGENT, CLAIM, JOB);
 
     /**
      * The command line of the simulator, and the class that distributes a walk over several threads. They
@@ -50,7 +51,7 @@ final class Bans {
     private static final String COPIES = "dev\\.synod\\.state\\.Copies.*";
 
     /** Names a ByteOrder, which is a value. */
-    private static final String LITTLE_ENDIAN = "dev\\.synod\\.paxos\\.LittleEndian";
+    private static final String LITTLE_ENDIAN = "dev\\.synod\\.bytes\\.LittleEndian";
 
     /** Calculates with dates and time zones, from times that are passed in. */
     private static final String CALENDAR = "dev\\.synod\\.job\\.(Cron|JobSettings)";
@@ -111,8 +112,8 @@ final class Bans {
             Ban.in(WHAT_DECIDES, "java.util.stream.Collectors", HASHED).of("toSet", "toMap", "groupingBy"),
 
             // The world outside.
-            Ban.in(EnumSet.of(PAXOS, PAGES, TREE, STATE, MEMBER, AGENT, CLAIM, JOB), "java.io.*", NO_IO),
-            Ban.in(EnumSet.of(PAXOS, PAGES, TREE, STATE, MEMBER, AGENT, CLAIM, JOB), "java.nio.*", NO_IO)
+            Ban.in(EnumSet.of(BYTES, PAXOS, PAGES, TREE, STATE, MEMBER, AGENT, CLAIM, JOB), "java.io.*", NO_IO),
+            Ban.in(EnumSet.of(BYTES, PAXOS, PAGES, TREE, STATE, MEMBER, AGENT, CLAIM, JOB), "java.nio.*", NO_IO)
                     .except(LITTLE_ENDIAN),
             Ban.in(EVERYWHERE, "java.net.*", NO_IO).except(MUTANT_COMPILER),
             Ban.in(EnumSet.of(STORAGE), "java.nio.file.*", DISK_PORT).except(REAL_DISK),

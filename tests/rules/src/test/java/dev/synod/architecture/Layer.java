@@ -9,25 +9,27 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** The deterministic layers of the sidecar, lowest first, each with the other packages that it may use. */
 enum Layer {
-    PAXOS("dev.synod.paxos", "java.lang..", "java.util", "java.util.function", "java.util.zip", "java.nio"),
-    PAGES("dev.synod.state.pages", "dev.synod.paxos", "java.lang..", "java.util"),
-    STATE("dev.synod.state", "dev.synod.paxos", "dev.synod.state.pages", "java.lang..", "java.util",
-            "java.util.function", "java.security"), // SHA-256: keys of sessions
-    TREE("dev.synod.state.tree", "dev.synod.paxos", "dev.synod.state", "dev.synod.state.pages",
+    BYTES("dev.synod.bytes", "java.lang..", "java.util", "java.nio"),
+    PAXOS("dev.synod.paxos", "dev.synod.bytes", "java.lang..", "java.util", "java.util.function",
+            "java.util.zip"),
+    PAGES("dev.synod.state.pages", "dev.synod.bytes", "java.lang..", "java.util"),
+    STATE("dev.synod.state", "dev.synod.bytes", "dev.synod.paxos", "dev.synod.state.pages", "java.lang..",
+            "java.util", "java.util.function", "java.security"), // SHA-256: keys of sessions
+    TREE("dev.synod.state.tree", "dev.synod.bytes", "dev.synod.state", "dev.synod.state.pages",
             "java.lang..", "java.util", "java.util.function"),
     STORE_REGISTRY("dev.synod.state.registry", "dev.synod.state..", "java.lang.."),
-    STORAGE("dev.synod.storage", "dev.synod.paxos", "java..", "javax.crypto.."),
-    MEMBER("dev.synod.member", "dev.synod.paxos", "dev.synod.state", "dev.synod.state.registry",
-            "java.lang..", "java.util", "java.util.function", "java.util.zip"),
-    TREE_PART("dev.synod.member.tree", "dev.synod.paxos", "dev.synod.state..", "dev.synod.member",
-            "java.lang..", "java.util", "java.util.function"),
+    STORAGE("dev.synod.storage", "dev.synod.bytes", "dev.synod.paxos", "java..", "javax.crypto.."),
+    MEMBER("dev.synod.member", "dev.synod.bytes", "dev.synod.paxos", "dev.synod.state",
+            "dev.synod.state.registry", "java.lang..", "java.util", "java.util.function", "java.util.zip"),
+    TREE_PART("dev.synod.member.tree", "dev.synod.bytes", "dev.synod.paxos", "dev.synod.state..",
+            "dev.synod.member", "java.lang..", "java.util", "java.util.function"),
     PART_REGISTRY("dev.synod.member.registry", "dev.synod.member..", "java.lang..", "java.util"),
-    AGENT("dev.synod.agent", "dev.synod.paxos", "dev.synod.member", "java.lang..", "java.util",
+    AGENT("dev.synod.agent", "dev.synod.bytes", "dev.synod.member", "java.lang..", "java.util",
             "java.util.function", "java.security"), // secrets are compared in constant time
     CLAIM("dev.synod.claim", "java.lang..", "java.util", "java.util.function"),
     JOB("dev.synod.job", "dev.synod.claim", "java.lang..", "java.util", "java.util.function",
             "java.util.regex", "java.util.stream", "java.time..", "java.math"),
-    SIMULATION("dev.synod.simulation..", "dev.synod.paxos", "dev.synod.state..",
+    SIMULATION("dev.synod.simulation..", "dev.synod.bytes", "dev.synod.paxos", "dev.synod.state..",
             "dev.synod.storage", "dev.synod.member..", "dev.synod.agent", "dev.synod.claim",
             "dev.synod.job", "java..", "javax.tools", "com.sun.management", "picocli", "com.google.gson");
 

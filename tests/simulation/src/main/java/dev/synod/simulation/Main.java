@@ -1,6 +1,6 @@
 package dev.synod.simulation;
 
-import dev.synod.paxos.SeededRandom;
+import dev.synod.bytes.SeededRandom;
 import dev.synod.simulation.mutants.Mutant;
 import dev.synod.simulation.mutants.MutantCatalogue;
 import dev.synod.simulation.mutants.MutantLoader;

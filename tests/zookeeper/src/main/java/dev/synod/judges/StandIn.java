@@ -1,13 +1,13 @@
 package dev.synod.judges;
 
 import dev.synod.node.AgentNode;
-import dev.synod.node.LoopbackMember;
 import dev.synod.node.Node;
 import dev.synod.node.core.Halt;
 import dev.synod.node.core.StartException;
 import dev.synod.node.loop.MemberHost.Formatted;
 import dev.synod.node.settings.Setting;
 import dev.synod.node.settings.Settings;
+import dev.synod.node.testing.LoopbackMember;
 import dev.synod.paxos.Configuration;
 import dev.synod.state.InitialState;
 import java.nio.charset.StandardCharsets;

@@ -2,8 +2,8 @@ package dev.synod.admin.volume;
 
 import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
-import dev.synod.paxos.Bytes;
-import dev.synod.paxos.MalformedException;
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.MalformedException;
 import dev.synod.state.Command;
 import dev.synod.state.CommandCodec;
 import dev.synod.state.InitialState;

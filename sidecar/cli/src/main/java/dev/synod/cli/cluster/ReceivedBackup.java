@@ -2,7 +2,7 @@ package dev.synod.cli.cluster;
 
 import dev.synod.admin.backup.IncomingBackup;
 import dev.synod.admin.v1.StreamBackupResponse;
-import dev.synod.paxos.MalformedException;
+import dev.synod.bytes.MalformedException;
 import dev.synod.state.Restore;
 import dev.synod.state.registry.StoreRegistry;
 import dev.synod.state.tree.Tree;

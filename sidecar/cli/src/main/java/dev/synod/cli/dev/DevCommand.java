@@ -4,7 +4,7 @@ import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.cli.child.ProcessFamily;
 import dev.synod.cli.dev.LocalCluster.LocalMember;
-import dev.synod.node.PortBlock;
+import dev.synod.node.testing.PortBlock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,7 +7,7 @@ import dev.synod.admin.v1.MemberStatus;
 import dev.synod.admin.v1.Phase;
 import dev.synod.admin.v1.Role;
 import dev.synod.cli.command.Spans;
-import dev.synod.node.PortBlock;
+import dev.synod.node.testing.PortBlock;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.time.Duration;

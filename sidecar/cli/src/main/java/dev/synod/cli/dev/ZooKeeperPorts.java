@@ -2,7 +2,7 @@ package dev.synod.cli.dev;
 
 import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
-import dev.synod.node.PortBlock;
+import dev.synod.node.testing.PortBlock;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

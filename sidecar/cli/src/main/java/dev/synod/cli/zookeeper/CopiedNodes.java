@@ -1,6 +1,6 @@
 package dev.synod.cli.zookeeper;
 
-import dev.synod.paxos.Bytes;
+import dev.synod.bytes.Bytes;
 import dev.synod.state.tree.Acl;
 import java.util.ArrayList;
 import java.util.Comparator;

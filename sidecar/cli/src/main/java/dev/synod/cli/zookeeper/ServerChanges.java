@@ -2,9 +2,9 @@ package dev.synod.cli.zookeeper;
 
 import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
+import dev.synod.bytes.Bytes;
 import dev.synod.member.tree.TreeAnswer;
 import dev.synod.member.tree.TreeRequest;
-import dev.synod.paxos.Bytes;
 import dev.synod.state.tree.Acls;
 import dev.synod.state.tree.CreateMode;
 import dev.synod.state.tree.ErrorCode;

@@ -3,6 +3,7 @@ package dev.synod.cli.release;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.synod.bytes.Bytes;
 import dev.synod.cli.Run;
 import dev.synod.cli.release.ReleasedVolumes.Applied;
 import dev.synod.member.Answer;
@@ -10,7 +11,6 @@ import dev.synod.member.Consistency;
 import dev.synod.node.Node;
 import dev.synod.node.core.StartException;
 import dev.synod.node.settings.Setting;
-import dev.synod.paxos.Bytes;
 import dev.synod.state.Command;
 import dev.synod.state.Level;
 import dev.synod.state.LockMode;

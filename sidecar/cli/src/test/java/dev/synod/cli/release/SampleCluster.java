@@ -2,6 +2,7 @@ package dev.synod.cli.release;
 
 import dev.synod.admin.v1.AdminServiceGrpc;
 import dev.synod.admin.v1.RaiseLevelRequest;
+import dev.synod.bytes.Bytes;
 import dev.synod.member.Answer;
 import dev.synod.member.Consistency;
 import dev.synod.node.Node;
@@ -9,7 +10,6 @@ import dev.synod.node.core.Resolver;
 import dev.synod.node.core.StartException;
 import dev.synod.node.settings.Setting;
 import dev.synod.node.settings.Settings;
-import dev.synod.paxos.Bytes;
 import dev.synod.paxos.Configuration;
 import dev.synod.paxos.Role;
 import dev.synod.state.Candidate;

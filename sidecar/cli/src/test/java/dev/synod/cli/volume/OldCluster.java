@@ -1,7 +1,7 @@
 package dev.synod.cli.volume;
 
+import dev.synod.bytes.Bytes;
 import dev.synod.paxos.Ballot;
-import dev.synod.paxos.Bytes;
 import dev.synod.paxos.Configuration;
 import dev.synod.paxos.Entry;
 import dev.synod.paxos.Payload;

@@ -3,7 +3,7 @@ package dev.synod.launcher;
 import dev.synod.admin.port.AdminPort;
 import dev.synod.admin.v1.InitialMember;
 import dev.synod.admin.v1.MemberStatus;
-import dev.synod.node.PortBlock;
+import dev.synod.node.testing.PortBlock;
 import dev.synod.state.InitialState;
 import dev.synod.state.Level;
 import io.grpc.StatusRuntimeException;

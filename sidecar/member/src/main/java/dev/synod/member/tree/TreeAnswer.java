@@ -1,6 +1,6 @@
 package dev.synod.member.tree;
 
-import dev.synod.paxos.Bytes;
+import dev.synod.bytes.Bytes;
 import dev.synod.state.tree.Acl;
 import dev.synod.state.tree.ErrorCode;
 import dev.synod.state.tree.Stat;

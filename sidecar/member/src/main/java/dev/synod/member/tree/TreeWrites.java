@@ -1,9 +1,9 @@
 package dev.synod.member.tree;
 
+import dev.synod.bytes.Bytes;
 import dev.synod.member.Failure;
 import dev.synod.member.PartHost;
 import dev.synod.member.Proposal;
-import dev.synod.paxos.Bytes;
 import dev.synod.state.Command;
 import dev.synod.state.CommandCodec;
 import dev.synod.state.Decoded;

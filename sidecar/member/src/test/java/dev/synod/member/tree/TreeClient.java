@@ -1,9 +1,9 @@
 package dev.synod.member.tree;
 
+import dev.synod.bytes.Bytes;
 import dev.synod.member.Cluster;
 import dev.synod.member.Cluster.Node;
 import dev.synod.member.MemberEvent;
-import dev.synod.paxos.Bytes;
 import dev.synod.state.Command;
 import dev.synod.state.Reply;
 import dev.synod.state.tree.Acls;

@@ -2,10 +2,10 @@ package dev.synod.member.tree;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.bytes.SeededRandom;
 import dev.synod.member.Cluster;
 import dev.synod.member.tree.TreeOutput.Answered;
 import dev.synod.member.tree.TreeOutput.HungUp;
-import dev.synod.paxos.SeededRandom;
 import dev.synod.state.StateMachine;
 import dev.synod.state.tree.Tree;
 import dev.synod.state.tree.TreeElement;

@@ -2,9 +2,9 @@ package dev.synod.member.tree;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.bytes.Bytes;
 import dev.synod.member.Cluster;
 import dev.synod.member.MemberEvent;
-import dev.synod.paxos.Bytes;
 import dev.synod.state.tree.Acls;
 import dev.synod.state.tree.ErrorCode;
 import dev.synod.state.tree.Stat;

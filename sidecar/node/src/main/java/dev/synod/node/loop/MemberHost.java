@@ -1,5 +1,6 @@
 package dev.synod.node.loop;
 
+import dev.synod.bytes.MalformedException;
 import dev.synod.member.Answer;
 import dev.synod.member.MemberOptions;
 import dev.synod.node.core.Coordinator;
@@ -8,7 +9,6 @@ import dev.synod.node.core.Halt;
 import dev.synod.node.core.StartException;
 import dev.synod.node.loop.NodeStatus.Phase;
 import dev.synod.paxos.Configuration;
-import dev.synod.paxos.MalformedException;
 import dev.synod.paxos.MemberRef;
 import dev.synod.paxos.Recovered;
 import dev.synod.paxos.Role;

@@ -1,5 +1,6 @@
 package dev.synod.node.loop;
 
+import dev.synod.bytes.SeededRandom;
 import dev.synod.member.Answer;
 import dev.synod.member.Member;
 import dev.synod.member.MemberEffects;
@@ -18,7 +19,6 @@ import dev.synod.paxos.MemberRef;
 import dev.synod.paxos.Recovered;
 import dev.synod.paxos.Replica;
 import dev.synod.paxos.Role;
-import dev.synod.paxos.SeededRandom;
 import dev.synod.paxos.SnapshotAction;
 import dev.synod.state.Limits;
 import dev.synod.state.StateMachine;

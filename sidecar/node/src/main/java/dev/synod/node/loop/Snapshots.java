@@ -1,9 +1,9 @@
 package dev.synod.node.loop;
 
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.MalformedException;
 import dev.synod.member.MemberEffects.WriteSnapshot;
 import dev.synod.member.MemberEvent;
-import dev.synod.paxos.Bytes;
-import dev.synod.paxos.MalformedException;
 import dev.synod.paxos.Snapshot;
 import dev.synod.paxos.SnapshotAction;
 import dev.synod.paxos.SnapshotRef;

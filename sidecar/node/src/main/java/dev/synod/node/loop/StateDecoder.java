@@ -1,6 +1,6 @@
 package dev.synod.node.loop;
 
-import dev.synod.paxos.Bytes;
+import dev.synod.bytes.Bytes;
 import dev.synod.state.Restore;
 import dev.synod.state.StateMachine;
 import dev.synod.state.registry.StoreRegistry;
@@ -29,7 +29,7 @@ final class StateDecoder implements Consumer<Bytes> {
     /**
      * The state. Call it only after the digest of the snapshot was verified.
      *
-     * @throws dev.synod.paxos.MalformedException if the pieces are no state that this release can read
+     * @throws dev.synod.bytes.MalformedException if the pieces are no state that this release can read
      */
     StateMachine finish() {
         if (failure != null) {

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.util.Durations;
 import dev.synod.api.SessionClock;
+import dev.synod.bytes.SeededRandom;
 import dev.synod.coordination.v1.SessionState;
 import dev.synod.member.Guarantee;
 import dev.synod.member.MemberOptions;
 import dev.synod.member.Moment;
-import dev.synod.paxos.SeededRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package dev.synod.node.leader;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.synod.node.PortBlock;
+import dev.synod.node.testing.PortBlock;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

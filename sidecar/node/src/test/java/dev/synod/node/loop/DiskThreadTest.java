@@ -3,10 +3,10 @@ package dev.synod.node.loop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.synod.bytes.Bytes;
 import dev.synod.member.MemberEffects.Batch;
 import dev.synod.node.core.ExitCode;
 import dev.synod.paxos.Ballot;
-import dev.synod.paxos.Bytes;
 import dev.synod.paxos.Configuration;
 import dev.synod.paxos.Entry;
 import dev.synod.paxos.Payload;

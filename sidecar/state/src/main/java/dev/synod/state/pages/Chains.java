@@ -1,8 +1,8 @@
 package dev.synod.state.pages;
 
-import dev.synod.paxos.ByteReader;
-import dev.synod.paxos.ByteWriter;
-import dev.synod.paxos.LittleEndian;
+import dev.synod.bytes.ByteReader;
+import dev.synod.bytes.ByteWriter;
+import dev.synod.bytes.LittleEndian;
 
 /**
  * The rest of elements that are too large for one record. Such an element has a head, which stands at its

@@ -1,7 +1,7 @@
 package dev.synod.state.pages;
 
-import dev.synod.paxos.ByteReader;
-import dev.synod.paxos.ByteWriter;
+import dev.synod.bytes.ByteReader;
+import dev.synod.bytes.ByteWriter;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

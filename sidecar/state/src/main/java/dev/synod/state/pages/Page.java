@@ -1,6 +1,6 @@
 package dev.synod.state.pages;
 
-import dev.synod.paxos.LittleEndian;
+import dev.synod.bytes.LittleEndian;
 
 /**
  * Records without gaps from the start of an array, and a table with the end of each record from the end of

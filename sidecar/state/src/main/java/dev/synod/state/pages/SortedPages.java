@@ -1,6 +1,6 @@
 package dev.synod.state.pages;
 
-import dev.synod.paxos.ByteWriter;
+import dev.synod.bytes.ByteWriter;
 import org.jspecify.annotations.Nullable;
 
 /**

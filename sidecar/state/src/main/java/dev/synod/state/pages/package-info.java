@@ -6,7 +6,7 @@
  * captures that another thread can read while the elements change. The layout of pages depends on the history
  * of a member, so nothing that members share may depend on it.
  *
- * <p>It may use {@code java.base}, and the byte reader and writer of {@code dev.synod.paxos}.
+ * <p>It may use {@code java.base} and {@code bytes}.
  */
 @NullMarked
 package dev.synod.state.pages;

@@ -1,7 +1,7 @@
 package dev.synod.state.tree;
 
-import dev.synod.paxos.ByteReader;
-import dev.synod.paxos.Bytes;
+import dev.synod.bytes.ByteReader;
+import dev.synod.bytes.Bytes;
 import dev.synod.state.pages.Cursor;
 import java.util.List;
 

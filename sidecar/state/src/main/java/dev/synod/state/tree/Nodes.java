@@ -1,8 +1,8 @@
 package dev.synod.state.tree;
 
-import dev.synod.paxos.ByteReader;
-import dev.synod.paxos.ByteWriter;
-import dev.synod.paxos.Bytes;
+import dev.synod.bytes.ByteReader;
+import dev.synod.bytes.ByteWriter;
+import dev.synod.bytes.Bytes;
 import dev.synod.state.Copies;
 import dev.synod.state.SnapshotParts;
 import dev.synod.state.pages.Cursor;

@@ -1,7 +1,7 @@
 package dev.synod.state.tree;
 
-import dev.synod.paxos.ByteWriter;
-import dev.synod.paxos.Bytes;
+import dev.synod.bytes.ByteWriter;
+import dev.synod.bytes.Bytes;
 import dev.synod.state.Copies;
 import dev.synod.state.pages.Cursor;
 import dev.synod.state.pages.SortedPages;

@@ -1,6 +1,6 @@
 package dev.synod.state.tree;
 
-import dev.synod.paxos.Bytes;
+import dev.synod.bytes.Bytes;
 import dev.synod.state.StoreHost;
 import dev.synod.state.tree.TreeOutcome.Result;
 import java.util.ArrayList;

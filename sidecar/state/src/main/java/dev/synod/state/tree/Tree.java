@@ -1,6 +1,6 @@
 package dev.synod.state.tree;
 
-import dev.synod.paxos.MalformedException;
+import dev.synod.bytes.MalformedException;
 import dev.synod.state.SnapshotParts;
 import dev.synod.state.StateMachine;
 import dev.synod.state.StoreHost;

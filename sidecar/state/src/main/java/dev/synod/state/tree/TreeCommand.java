@@ -11,7 +11,7 @@ import static dev.synod.state.tree.TreeCommandTypes.TRANSACTIONS;
 import static dev.synod.state.tree.TreeCommandTypes.UNNUMBERED_IMPORT;
 import static dev.synod.state.tree.TreeCommandTypes.WRITE;
 
-import dev.synod.paxos.ByteReader;
+import dev.synod.bytes.ByteReader;
 import dev.synod.state.CommandHead;
 import dev.synod.state.CommandType;
 import dev.synod.state.Fields;

@@ -1,6 +1,6 @@
 package dev.synod.state.tree;
 
-import dev.synod.paxos.ByteReader;
+import dev.synod.bytes.ByteReader;
 import dev.synod.state.CommandType;
 import dev.synod.state.Field;
 import dev.synod.state.Reply;

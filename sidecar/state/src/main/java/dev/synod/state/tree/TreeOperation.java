@@ -1,6 +1,6 @@
 package dev.synod.state.tree;
 
-import dev.synod.paxos.Bytes;
+import dev.synod.bytes.Bytes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

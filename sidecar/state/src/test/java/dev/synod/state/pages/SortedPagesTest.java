@@ -3,9 +3,9 @@ package dev.synod.state.pages;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.synod.paxos.ByteReader;
-import dev.synod.paxos.ByteWriter;
-import dev.synod.paxos.SeededRandom;
+import dev.synod.bytes.ByteReader;
+import dev.synod.bytes.ByteWriter;
+import dev.synod.bytes.SeededRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -2,9 +2,9 @@ package dev.synod.state.tree;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.synod.paxos.ByteWriter;
-import dev.synod.paxos.Bytes;
-import dev.synod.paxos.SeededRandom;
+import dev.synod.bytes.ByteWriter;
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.SeededRandom;
 import dev.synod.state.tree.ObjectNodes.Node;
 import java.util.ArrayList;
 import java.util.Arrays;

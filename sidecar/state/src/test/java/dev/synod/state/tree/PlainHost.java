@@ -1,8 +1,8 @@
 package dev.synod.state.tree;
 
-import dev.synod.paxos.ByteReader;
-import dev.synod.paxos.ByteWriter;
-import dev.synod.paxos.SeededRandom;
+import dev.synod.bytes.ByteReader;
+import dev.synod.bytes.ByteWriter;
+import dev.synod.bytes.SeededRandom;
 import dev.synod.state.Level;
 import dev.synod.state.Session;
 import dev.synod.state.StateEvent;

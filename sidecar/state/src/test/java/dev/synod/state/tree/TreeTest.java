@@ -3,8 +3,8 @@ package dev.synod.state.tree;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.synod.paxos.Bytes;
-import dev.synod.paxos.MalformedException;
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.MalformedException;
 import dev.synod.state.tree.TreeOperation.Create;
 import dev.synod.state.tree.TreeOperation.Delete;
 import dev.synod.state.tree.TreeOperation.SetData;

@@ -1,7 +1,7 @@
 package dev.synod.cli.dev;
 
 import dev.synod.cli.dev.LocalCluster.LocalMember;
-import dev.synod.node.PortBlock;
+import dev.synod.node.testing.PortBlock;
 import dev.synod.testkit.link.LinkProxy;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -2,7 +2,7 @@ package dev.synod.e2e.kubernetes;
 
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import dev.synod.node.PortBlock;
+import dev.synod.node.testing.PortBlock;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;

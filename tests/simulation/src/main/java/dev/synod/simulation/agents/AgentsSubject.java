@@ -1,6 +1,6 @@
 package dev.synod.simulation.agents;
 
-import dev.synod.paxos.SeededRandom;
+import dev.synod.bytes.SeededRandom;
 import dev.synod.simulation.check.ConsensusOracle;
 import dev.synod.simulation.check.FrameOracle;
 import dev.synod.simulation.coordination.CoordinationMember;

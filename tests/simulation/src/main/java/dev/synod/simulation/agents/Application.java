@@ -2,11 +2,11 @@ package dev.synod.simulation.agents;
 
 import dev.synod.agent.AgentEvent.Ending;
 import dev.synod.agent.SessionMessage;
+import dev.synod.bytes.Bytes;
 import dev.synod.claim.CallError;
 import dev.synod.claim.ClaimSession;
 import dev.synod.claim.RequestWindow;
 import dev.synod.member.SessionStatus;
-import dev.synod.paxos.Bytes;
 import dev.synod.simulation.port.Knob;
 import dev.synod.state.Command;
 import dev.synod.state.Domain;

@@ -3,8 +3,8 @@ package dev.synod.simulation.agents;
 import dev.synod.agent.AgentEvent.Ending;
 import dev.synod.agent.Opaque;
 import dev.synod.agent.SessionMessage;
+import dev.synod.bytes.Bytes;
 import dev.synod.claim.CallError;
-import dev.synod.paxos.Bytes;
 import dev.synod.state.Command;
 import dev.synod.state.Reply;
 

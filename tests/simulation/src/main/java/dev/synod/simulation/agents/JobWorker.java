@@ -1,5 +1,6 @@
 package dev.synod.simulation.agents;
 
+import dev.synod.bytes.Bytes;
 import dev.synod.claim.CallError;
 import dev.synod.claim.Claim;
 import dev.synod.job.Control;
@@ -11,7 +12,6 @@ import dev.synod.job.JobSettings;
 import dev.synod.job.Report;
 import dev.synod.job.Run;
 import dev.synod.job.SteadyClock;
-import dev.synod.paxos.Bytes;
 import dev.synod.simulation.port.Knob;
 import dev.synod.state.Claimant;
 import dev.synod.state.Command;

@@ -1,9 +1,9 @@
 package dev.synod.simulation.agents;
 
+import dev.synod.bytes.Bytes;
 import dev.synod.claim.CallError;
 import dev.synod.claim.Claim;
 import dev.synod.claim.ClaimOwner;
-import dev.synod.paxos.Bytes;
 import dev.synod.state.Claimant;
 import dev.synod.state.Command;
 import dev.synod.state.Domain;

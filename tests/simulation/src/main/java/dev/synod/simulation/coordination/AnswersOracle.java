@@ -1,6 +1,6 @@
 package dev.synod.simulation.coordination;
 
-import dev.synod.paxos.SeededRandom;
+import dev.synod.bytes.SeededRandom;
 import dev.synod.simulation.check.ConsensusOracle;
 import dev.synod.simulation.check.RealTimeOrder;
 import dev.synod.simulation.check.TokenOrder;

@@ -1,10 +1,10 @@
 package dev.synod.simulation.coordination;
 
+import dev.synod.bytes.ByteWriter;
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.SeededRandom;
 import dev.synod.member.Answer;
 import dev.synod.member.WatchTarget;
-import dev.synod.paxos.ByteWriter;
-import dev.synod.paxos.Bytes;
-import dev.synod.paxos.SeededRandom;
 import dev.synod.state.Command;
 import dev.synod.state.Compare;
 import dev.synod.state.Domain;

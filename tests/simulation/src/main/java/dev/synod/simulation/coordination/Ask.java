@@ -1,7 +1,7 @@
 package dev.synod.simulation.coordination;
 
-import dev.synod.paxos.ByteReader;
-import dev.synod.paxos.ByteWriter;
+import dev.synod.bytes.ByteReader;
+import dev.synod.bytes.ByteWriter;
 import dev.synod.state.Request;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,7 @@
 package dev.synod.simulation.coordination;
 
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.MalformedException;
 import dev.synod.member.Answer;
 import dev.synod.member.Consistency;
 import dev.synod.member.Failure;
@@ -9,8 +11,6 @@ import dev.synod.member.MemberEvent;
 import dev.synod.member.MemberOptions;
 import dev.synod.member.registry.PartRegistry;
 import dev.synod.member.tree.TreeOutput;
-import dev.synod.paxos.Bytes;
-import dev.synod.paxos.MalformedException;
 import dev.synod.paxos.MemberRef;
 import dev.synod.paxos.Options;
 import dev.synod.paxos.Payload;
@@ -398,7 +398,7 @@ public final class CoordinationMember
     }
 
     private static byte[] bytes(dev.synod.state.StateSnapshot state) {
-        var writer = new dev.synod.paxos.ByteWriter(dev.synod.state.StateSnapshot.CHUNK_BYTES);
+        var writer = new dev.synod.bytes.ByteWriter(dev.synod.state.StateSnapshot.CHUNK_BYTES);
         state.writeTo(writer::writeBytes);
         return writer.toArray();
     }

@@ -1,8 +1,8 @@
 package dev.synod.simulation.coordination;
 
+import dev.synod.bytes.SeededRandom;
 import dev.synod.member.FrameTypes;
 import dev.synod.paxos.Codec;
-import dev.synod.paxos.SeededRandom;
 import dev.synod.simulation.check.ConsensusOracle;
 import dev.synod.simulation.check.ElectionOracle;
 import dev.synod.simulation.check.FrameOracle;

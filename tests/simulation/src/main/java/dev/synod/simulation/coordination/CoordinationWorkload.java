@@ -1,7 +1,7 @@
 package dev.synod.simulation.coordination;
 
+import dev.synod.bytes.SeededRandom;
 import dev.synod.member.Failure;
-import dev.synod.paxos.SeededRandom;
 import dev.synod.simulation.check.FencedRegister;
 import dev.synod.simulation.coordination.Ask.Kind;
 import dev.synod.simulation.coordination.Told.Notice;

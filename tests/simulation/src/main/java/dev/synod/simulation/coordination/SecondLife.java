@@ -1,8 +1,8 @@
 package dev.synod.simulation.coordination;
 
+import dev.synod.bytes.SeededRandom;
 import dev.synod.paxos.Entry;
 import dev.synod.paxos.Payload;
-import dev.synod.paxos.SeededRandom;
 import dev.synod.simulation.check.ChosenLog;
 import dev.synod.simulation.check.Violation;
 import dev.synod.simulation.reference.Comparison;

@@ -1,8 +1,8 @@
 package dev.synod.simulation.coordination;
 
+import dev.synod.bytes.ByteReader;
+import dev.synod.bytes.ByteWriter;
 import dev.synod.member.Failure;
-import dev.synod.paxos.ByteReader;
-import dev.synod.paxos.ByteWriter;
 import dev.synod.simulation.check.ClaimModel.Hold;
 import dev.synod.simulation.check.WatchStream.Change;
 import dev.synod.state.Reply;

@@ -1,6 +1,6 @@
 package dev.synod.simulation.coordination;
 
-import dev.synod.paxos.SeededRandom;
+import dev.synod.bytes.SeededRandom;
 import dev.synod.simulation.coordination.Ask.Kind;
 import dev.synod.state.Request;
 import java.util.ArrayDeque;

@@ -1,5 +1,6 @@
 package dev.synod.simulation.coordination;
 
+import dev.synod.bytes.SeededRandom;
 import dev.synod.member.Answer;
 import dev.synod.member.Consistency;
 import dev.synod.member.Member;
@@ -8,7 +9,6 @@ import dev.synod.member.tree.TreeAnswer;
 import dev.synod.member.tree.TreeInput;
 import dev.synod.member.tree.TreeOutput;
 import dev.synod.member.tree.TreeRequest;
-import dev.synod.paxos.SeededRandom;
 import dev.synod.simulation.check.Violation;
 import dev.synod.simulation.coordination.Applications.Given;
 import dev.synod.simulation.port.Knob;

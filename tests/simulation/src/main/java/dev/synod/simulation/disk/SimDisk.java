@@ -1,6 +1,6 @@
 package dev.synod.simulation.disk;
 
-import dev.synod.paxos.SeededRandom;
+import dev.synod.bytes.SeededRandom;
 import dev.synod.storage.Disk;
 import dev.synod.storage.DiskFile;
 import dev.synod.storage.DiskFullException;

@@ -1,7 +1,7 @@
 package dev.synod.simulation.disk;
 
-import dev.synod.paxos.Bytes;
-import dev.synod.paxos.SeededRandom;
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.SeededRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.synod.simulation.driver;
 
-import dev.synod.paxos.Bytes;
+import dev.synod.bytes.Bytes;
 import dev.synod.paxos.Configuration;
 import dev.synod.paxos.Seal;
 import dev.synod.paxos.Snapshot;

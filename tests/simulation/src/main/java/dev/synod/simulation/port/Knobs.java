@@ -1,6 +1,6 @@
 package dev.synod.simulation.port;
 
-import dev.synod.paxos.SeededRandom;
+import dev.synod.bytes.SeededRandom;
 import java.util.Arrays;
 
 /** The values of all {@link Knob}s of a run. Together with the seed, they identify the run. Immutable. */

@@ -1,6 +1,6 @@
 package dev.synod.simulation.port;
 
-import dev.synod.paxos.SeededRandom;
+import dev.synod.bytes.SeededRandom;
 import dev.synod.storage.Disk;
 import java.util.UUID;
 

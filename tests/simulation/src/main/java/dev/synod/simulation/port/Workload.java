@@ -1,6 +1,6 @@
 package dev.synod.simulation.port;
 
-import dev.synod.paxos.SeededRandom;
+import dev.synod.bytes.SeededRandom;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package dev.synod.simulation.reference;
 
-import dev.synod.paxos.Bytes;
+import dev.synod.bytes.Bytes;
 import dev.synod.state.tree.Acl;
 import dev.synod.state.tree.AuthId;
 import dev.synod.state.tree.ErrorCode;

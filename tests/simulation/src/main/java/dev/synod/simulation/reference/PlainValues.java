@@ -1,6 +1,6 @@
 package dev.synod.simulation.reference;
 
-import dev.synod.paxos.Bytes;
+import dev.synod.bytes.Bytes;
 import dev.synod.state.Compare;
 import dev.synod.state.KeyValue;
 import dev.synod.state.Limits;

@@ -1,7 +1,7 @@
 package dev.synod.simulation.register;
 
-import dev.synod.paxos.ByteReader;
-import dev.synod.paxos.ByteWriter;
+import dev.synod.bytes.ByteReader;
+import dev.synod.bytes.ByteWriter;
 import dev.synod.simulation.check.RegisterModel.Input;
 import dev.synod.simulation.check.RegisterModel.Kind;
 import dev.synod.simulation.check.RegisterModel.Output;

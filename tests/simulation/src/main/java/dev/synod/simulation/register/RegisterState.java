@@ -1,8 +1,8 @@
 package dev.synod.simulation.register;
 
-import dev.synod.paxos.ByteReader;
-import dev.synod.paxos.ByteWriter;
-import dev.synod.paxos.SeededRandom;
+import dev.synod.bytes.ByteReader;
+import dev.synod.bytes.ByteWriter;
+import dev.synod.bytes.SeededRandom;
 import dev.synod.simulation.check.RegisterModel;
 import dev.synod.simulation.check.RegisterModel.Input;
 import dev.synod.simulation.check.RegisterModel.Output;

@@ -1,7 +1,7 @@
 package dev.synod.simulation.register;
 
+import dev.synod.bytes.SeededRandom;
 import dev.synod.paxos.Codec;
-import dev.synod.paxos.SeededRandom;
 import dev.synod.simulation.check.ConsensusOracle;
 import dev.synod.simulation.check.ElectionOracle;
 import dev.synod.simulation.check.FrameOracle;

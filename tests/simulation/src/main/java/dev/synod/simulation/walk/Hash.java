@@ -1,11 +1,11 @@
 package dev.synod.simulation.walk;
 
+import dev.synod.bytes.SeededRandom;
 import dev.synod.paxos.Ballot;
 import dev.synod.paxos.Configuration;
 import dev.synod.paxos.Entry;
 import dev.synod.paxos.MemberRef;
 import dev.synod.paxos.Payload;
-import dev.synod.paxos.SeededRandom;
 
 /** 64-bit hashes of values, the same in every run. */
 final class Hash {

@@ -1,7 +1,8 @@
 package dev.synod.simulation.walk;
 
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.SeededRandom;
 import dev.synod.paxos.Ballot;
-import dev.synod.paxos.Bytes;
 import dev.synod.paxos.Codec;
 import dev.synod.paxos.Configuration;
 import dev.synod.paxos.Effects;
@@ -13,7 +14,6 @@ import dev.synod.paxos.Payload;
 import dev.synod.paxos.Replica;
 import dev.synod.paxos.Role;
 import dev.synod.paxos.Seal;
-import dev.synod.paxos.SeededRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;

@@ -1,6 +1,6 @@
 package dev.synod.simulation.world;
 
-import dev.synod.paxos.SeededRandom;
+import dev.synod.bytes.SeededRandom;
 import dev.synod.simulation.port.Counters.Group;
 import dev.synod.simulation.port.History;
 import dev.synod.simulation.port.History.Operation;

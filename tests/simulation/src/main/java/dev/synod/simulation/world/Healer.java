@@ -1,7 +1,7 @@
 package dev.synod.simulation.world;
 
+import dev.synod.bytes.SeededRandom;
 import dev.synod.paxos.Role;
-import dev.synod.paxos.SeededRandom;
 import dev.synod.simulation.port.Counters.Group;
 import dev.synod.simulation.port.Knob;
 import dev.synod.simulation.port.Knobs;

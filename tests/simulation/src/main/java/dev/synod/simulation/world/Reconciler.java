@@ -1,9 +1,9 @@
 package dev.synod.simulation.world;
 
+import dev.synod.bytes.SeededRandom;
 import dev.synod.paxos.Configuration;
 import dev.synod.paxos.MemberRef;
 import dev.synod.paxos.Role;
-import dev.synod.paxos.SeededRandom;
 import dev.synod.simulation.port.Admin;
 import dev.synod.simulation.port.AdminOutcome;
 import dev.synod.simulation.port.ProgramView;

@@ -1,7 +1,7 @@
 package dev.synod.simulation.world;
 
+import dev.synod.bytes.SeededRandom;
 import dev.synod.paxos.Role;
-import dev.synod.paxos.SeededRandom;
 import dev.synod.simulation.disk.DiskOperation;
 import dev.synod.simulation.disk.SimDisk;
 import dev.synod.simulation.disk.SimulatedCrash;

@@ -1,7 +1,7 @@
 package dev.synod.simulation.world;
 
+import dev.synod.bytes.SeededRandom;
 import dev.synod.paxos.InvariantViolation;
-import dev.synod.paxos.SeededRandom;
 import dev.synod.simulation.check.Violation;
 import dev.synod.simulation.disk.SimulatedCrash;
 import dev.synod.simulation.port.Admin;

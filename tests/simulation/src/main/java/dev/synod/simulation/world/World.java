@@ -1,7 +1,7 @@
 package dev.synod.simulation.world;
 
+import dev.synod.bytes.SeededRandom;
 import dev.synod.paxos.Configuration;
-import dev.synod.paxos.SeededRandom;
 import dev.synod.simulation.disk.DiskFault;
 import dev.synod.simulation.disk.SimDisk;
 import dev.synod.simulation.port.AdminOutcome;

@@ -6,7 +6,7 @@ import static dev.synod.simulation.check.RegisterHistories.unknown;
 import static dev.synod.simulation.check.RegisterHistories.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.synod.paxos.SeededRandom;
+import dev.synod.bytes.SeededRandom;
 import dev.synod.simulation.check.RegisterModel.Input;
 import dev.synod.simulation.check.RegisterModel.Kind;
 import dev.synod.simulation.check.RegisterModel.Output;

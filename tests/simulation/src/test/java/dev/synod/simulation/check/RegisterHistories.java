@@ -1,6 +1,6 @@
 package dev.synod.simulation.check;
 
-import dev.synod.paxos.SeededRandom;
+import dev.synod.bytes.SeededRandom;
 import dev.synod.simulation.check.RegisterModel.Input;
 import dev.synod.simulation.check.RegisterModel.Kind;
 import dev.synod.simulation.check.RegisterModel.Output;

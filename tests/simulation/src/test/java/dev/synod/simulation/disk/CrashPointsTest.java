@@ -2,7 +2,7 @@ package dev.synod.simulation.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.synod.paxos.SeededRandom;
+import dev.synod.bytes.SeededRandom;
 import dev.synod.storage.DiskFailedException;
 import dev.synod.storage.DiskFullException;
 import org.junit.jupiter.api.Tag;

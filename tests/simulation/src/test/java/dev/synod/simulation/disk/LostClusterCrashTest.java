@@ -2,11 +2,11 @@ package dev.synod.simulation.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.synod.paxos.Bytes;
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.SeededRandom;
 import dev.synod.paxos.Configuration;
 import dev.synod.paxos.Recovered;
 import dev.synod.paxos.Seal;
-import dev.synod.paxos.SeededRandom;
 import dev.synod.storage.BackupFile;
 import dev.synod.storage.DiskFullException;
 import dev.synod.storage.LostCluster;

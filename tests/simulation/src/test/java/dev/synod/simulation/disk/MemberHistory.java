@@ -1,13 +1,13 @@
 package dev.synod.simulation.disk;
 
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.SeededRandom;
 import dev.synod.paxos.Ballot;
-import dev.synod.paxos.Bytes;
 import dev.synod.paxos.Configuration;
 import dev.synod.paxos.DurableState;
 import dev.synod.paxos.Entry;
 import dev.synod.paxos.Payload;
 import dev.synod.paxos.Seal;
-import dev.synod.paxos.SeededRandom;
 import dev.synod.paxos.Snapshot;
 import dev.synod.paxos.WalRecord;
 import java.util.ArrayList;

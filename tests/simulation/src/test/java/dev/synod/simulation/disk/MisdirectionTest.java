@@ -2,12 +2,12 @@ package dev.synod.simulation.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.SeededRandom;
 import dev.synod.paxos.Ballot;
-import dev.synod.paxos.Bytes;
 import dev.synod.paxos.Entry;
 import dev.synod.paxos.Payload;
 import dev.synod.paxos.Recovered;
-import dev.synod.paxos.SeededRandom;
 import dev.synod.paxos.WalRecord;
 import dev.synod.storage.DiskFullException;
 import dev.synod.storage.Volume;

@@ -3,7 +3,7 @@ package dev.synod.simulation.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.synod.paxos.SeededRandom;
+import dev.synod.bytes.SeededRandom;
 import dev.synod.storage.DiskFile;
 import dev.synod.storage.DiskFullException;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package dev.synod.simulation.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.bytes.SeededRandom;
 import dev.synod.paxos.Recovered;
-import dev.synod.paxos.SeededRandom;
 import dev.synod.storage.DiskFile;
 import dev.synod.storage.DiskFullException;
 import dev.synod.storage.Volume;

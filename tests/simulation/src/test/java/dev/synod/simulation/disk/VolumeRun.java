@@ -2,10 +2,10 @@ package dev.synod.simulation.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.synod.paxos.Bytes;
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.SeededRandom;
 import dev.synod.paxos.DurableState;
 import dev.synod.paxos.Recovered;
-import dev.synod.paxos.SeededRandom;
 import dev.synod.paxos.Snapshot;
 import dev.synod.paxos.SnapshotAction;
 import dev.synod.paxos.SnapshotRef;

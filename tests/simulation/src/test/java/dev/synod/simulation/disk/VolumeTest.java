@@ -3,14 +3,14 @@ package dev.synod.simulation.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.SeededRandom;
 import dev.synod.paxos.Ballot;
-import dev.synod.paxos.Bytes;
 import dev.synod.paxos.Configuration;
 import dev.synod.paxos.Entry;
 import dev.synod.paxos.Payload;
 import dev.synod.paxos.Recovered;
 import dev.synod.paxos.Seal;
-import dev.synod.paxos.SeededRandom;
 import dev.synod.paxos.Snapshot;
 import dev.synod.paxos.SnapshotAction;
 import dev.synod.paxos.SnapshotRef;

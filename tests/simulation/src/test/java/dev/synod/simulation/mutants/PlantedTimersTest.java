@@ -2,13 +2,13 @@ package dev.synod.simulation.mutants;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.bytes.SeededRandom;
 import dev.synod.paxos.Ballot;
 import dev.synod.paxos.Configuration;
 import dev.synod.paxos.Options;
 import dev.synod.paxos.Recovered;
 import dev.synod.paxos.Replica;
 import dev.synod.paxos.Seal;
-import dev.synod.paxos.SeededRandom;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;

@@ -3,7 +3,7 @@ package dev.synod.simulation.port;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.synod.paxos.SeededRandom;
+import dev.synod.bytes.SeededRandom;
 import org.junit.jupiter.api.Test;
 
 final class FaultTest {

@@ -3,8 +3,8 @@ package dev.synod.simulation.reference;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.synod.paxos.Bytes;
-import dev.synod.paxos.SeededRandom;
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.SeededRandom;
 import dev.synod.simulation.mutants.Mutant;
 import dev.synod.simulation.mutants.MutantCatalogue;
 import dev.synod.simulation.mutants.MutantLoader;

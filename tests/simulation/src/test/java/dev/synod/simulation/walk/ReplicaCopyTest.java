@@ -2,7 +2,7 @@ package dev.synod.simulation.walk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.synod.paxos.SeededRandom;
+import dev.synod.bytes.SeededRandom;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

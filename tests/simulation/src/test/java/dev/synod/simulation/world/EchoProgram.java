@@ -1,9 +1,9 @@
 package dev.synod.simulation.world;
 
-import dev.synod.paxos.ByteReader;
-import dev.synod.paxos.ByteWriter;
+import dev.synod.bytes.ByteReader;
+import dev.synod.bytes.ByteWriter;
+import dev.synod.bytes.MalformedException;
 import dev.synod.paxos.Configuration;
-import dev.synod.paxos.MalformedException;
 import dev.synod.paxos.MemberRef;
 import dev.synod.simulation.port.Admin;
 import dev.synod.simulation.port.AdminOutcome;

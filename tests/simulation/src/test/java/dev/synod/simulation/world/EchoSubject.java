@@ -1,7 +1,7 @@
 package dev.synod.simulation.world;
 
-import dev.synod.paxos.ByteWriter;
-import dev.synod.paxos.SeededRandom;
+import dev.synod.bytes.ByteWriter;
+import dev.synod.bytes.SeededRandom;
 import dev.synod.simulation.port.Knobs;
 import dev.synod.simulation.port.Machine;
 import dev.synod.simulation.port.Oracle;

@@ -2,7 +2,7 @@ package dev.synod.simulation.world;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.synod.paxos.SeededRandom;
+import dev.synod.bytes.SeededRandom;
 import dev.synod.simulation.world.Partitioner.Mode;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,6 @@
 package dev.synod.node.front.grpc;
 
+import dev.synod.bytes.Bytes;
 import dev.synod.member.Answer;
 import dev.synod.member.Member;
 import dev.synod.member.SessionStatus;
@@ -9,7 +10,6 @@ import dev.synod.node.rpc.Linger;
 import dev.synod.node.rpc.LocalSessions;
 import dev.synod.node.rpc.Presence;
 import dev.synod.node.rpc.SessionKeyFilter;
-import dev.synod.paxos.Bytes;
 import dev.synod.state.Command;
 import dev.synod.state.Reply;
 import java.security.MessageDigest;

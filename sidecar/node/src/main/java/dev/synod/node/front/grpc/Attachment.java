@@ -1,10 +1,10 @@
 package dev.synod.node.front.grpc;
 
+import dev.synod.bytes.Bytes;
 import dev.synod.member.MemberEffects.SessionNotice;
 import dev.synod.member.SessionStatus;
 import dev.synod.node.rpc.Connection;
 import dev.synod.node.rpc.SessionKeyFilter;
-import dev.synod.paxos.Bytes;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.Future;

@@ -1,5 +1,6 @@
 package dev.synod.node.front.grpc;
 
+import dev.synod.bytes.Bytes;
 import dev.synod.coordination.v1.CampaignRequest;
 import dev.synod.coordination.v1.CampaignResponse;
 import dev.synod.coordination.v1.Election;
@@ -25,7 +26,6 @@ import dev.synod.node.core.Coordinator;
 import dev.synod.node.rpc.Backlog;
 import dev.synod.node.rpc.SessionKeyFilter;
 import dev.synod.node.rpc.Uncaught;
-import dev.synod.paxos.Bytes;
 import dev.synod.state.Command;
 import dev.synod.state.KeyRange;
 import dev.synod.state.Leader;

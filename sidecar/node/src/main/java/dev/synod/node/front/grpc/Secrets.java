@@ -1,7 +1,7 @@
 package dev.synod.node.front.grpc;
 
 import com.google.protobuf.ByteString;
-import dev.synod.paxos.Bytes;
+import dev.synod.bytes.Bytes;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;

@@ -2,6 +2,7 @@ package dev.synod.node.front.grpc;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import dev.synod.bytes.Bytes;
 import dev.synod.coordination.v1.AttachSessionRequest;
 import dev.synod.coordination.v1.AttachSessionResponse;
 import dev.synod.coordination.v1.CloseSessionRequest;
@@ -21,7 +22,6 @@ import dev.synod.node.rpc.Backlog;
 import dev.synod.node.rpc.Errors;
 import dev.synod.node.rpc.SessionKeyFilter;
 import dev.synod.node.rpc.Uncaught;
-import dev.synod.paxos.Bytes;
 import dev.synod.state.Command;
 import dev.synod.state.Label;
 import dev.synod.state.Refusal;

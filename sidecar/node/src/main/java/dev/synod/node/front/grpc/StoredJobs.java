@@ -2,6 +2,7 @@ package dev.synod.node.front.grpc;
 
 import com.google.protobuf.util.Durations;
 import com.google.protobuf.util.Timestamps;
+import dev.synod.bytes.Bytes;
 import dev.synod.coordination.v1.Job;
 import dev.synod.coordination.v1.JobOutcome;
 import dev.synod.coordination.v1.JobRun;
@@ -11,7 +12,6 @@ import dev.synod.job.JobRecord;
 import dev.synod.job.JobSettings;
 import dev.synod.job.Run;
 import dev.synod.job.Trigger;
-import dev.synod.paxos.Bytes;
 import dev.synod.state.Command;
 import dev.synod.state.Compare;
 import dev.synod.state.Holder;

@@ -1,8 +1,8 @@
 package dev.synod.node.front.grpc;
 
+import dev.synod.bytes.Bytes;
 import dev.synod.coordination.v1.OperationResult;
 import dev.synod.node.rpc.SessionKeyFilter;
-import dev.synod.paxos.Bytes;
 import dev.synod.state.Compare;
 import dev.synod.state.KeyRange;
 import dev.synod.state.KeyValue;

@@ -1,5 +1,6 @@
 package dev.synod.node.front.grpc;
 
+import dev.synod.bytes.Bytes;
 import dev.synod.coordination.v1.CommitRequest;
 import dev.synod.coordination.v1.CommitResponse;
 import dev.synod.coordination.v1.CompactHistoryRequest;
@@ -23,7 +24,6 @@ import dev.synod.node.core.Coordinator;
 import dev.synod.node.rpc.Backlog;
 import dev.synod.node.rpc.Errors;
 import dev.synod.node.rpc.SessionKeyFilter;
-import dev.synod.paxos.Bytes;
 import dev.synod.state.Command;
 import dev.synod.state.Compare;
 import dev.synod.state.Fence;

@@ -1,5 +1,6 @@
 package dev.synod.node.front.http;
 
+import dev.synod.bytes.Bytes;
 import dev.synod.node.core.ByteBudget;
 import dev.synod.node.core.SharedLimit;
 import dev.synod.node.http.ConnectionLimit;
@@ -11,7 +12,6 @@ import dev.synod.node.rpc.ServedApi;
 import dev.synod.node.rpc.SessionKeyFilter;
 import dev.synod.node.socket.EndOfInput;
 import dev.synod.node.socket.Sockets;
-import dev.synod.paxos.Bytes;
 import io.grpc.Attributes;
 import io.grpc.Status;
 import io.netty.bootstrap.ServerBootstrap;

@@ -1,6 +1,6 @@
 package dev.synod.node.front.http;
 
-import dev.synod.paxos.Bytes;
+import dev.synod.bytes.Bytes;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.util.ArrayList;
 import java.util.List;

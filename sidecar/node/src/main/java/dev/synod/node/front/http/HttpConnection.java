@@ -1,10 +1,10 @@
 package dev.synod.node.front.http;
 
+import dev.synod.bytes.Bytes;
 import dev.synod.node.core.ByteBudget;
 import dev.synod.node.http.ConnectionLimit;
 import dev.synod.node.http.PacedAnswer;
 import dev.synod.node.rpc.Uncaught;
-import dev.synod.paxos.Bytes;
 import io.grpc.Status;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;

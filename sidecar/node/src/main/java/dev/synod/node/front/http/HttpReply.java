@@ -1,6 +1,6 @@
 package dev.synod.node.front.http;
 
-import dev.synod.paxos.Bytes;
+import dev.synod.bytes.Bytes;
 
 /**
  * An answer of the HTTP API.

@@ -3,7 +3,7 @@ package dev.synod.node.front.http;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
-import dev.synod.paxos.Bytes;
+import dev.synod.bytes.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;

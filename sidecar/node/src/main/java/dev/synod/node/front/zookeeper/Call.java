@@ -1,7 +1,7 @@
 package dev.synod.node.front.zookeeper;
 
+import dev.synod.bytes.MalformedException;
 import dev.synod.member.tree.TreeRequest;
-import dev.synod.paxos.MalformedException;
 import dev.synod.state.tree.AuthId;
 import dev.synod.state.tree.ErrorCode;
 import io.netty.buffer.ByteBuf;

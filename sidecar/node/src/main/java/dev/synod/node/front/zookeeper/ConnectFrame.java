@@ -1,6 +1,6 @@
 package dev.synod.node.front.zookeeper;
 
-import dev.synod.paxos.Bytes;
+import dev.synod.bytes.Bytes;
 import io.netty.buffer.ByteBuf;
 
 /**

@@ -1,7 +1,7 @@
 package dev.synod.node.front.zookeeper;
 
-import dev.synod.paxos.Bytes;
-import dev.synod.paxos.MalformedException;
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.MalformedException;
 import dev.synod.state.tree.AuthId;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;

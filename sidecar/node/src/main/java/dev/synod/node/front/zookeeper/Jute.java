@@ -1,7 +1,7 @@
 package dev.synod.node.front.zookeeper;
 
-import dev.synod.paxos.Bytes;
-import dev.synod.paxos.MalformedException;
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.MalformedException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.nio.charset.StandardCharsets;

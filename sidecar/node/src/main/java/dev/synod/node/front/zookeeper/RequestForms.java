@@ -1,9 +1,9 @@
 package dev.synod.node.front.zookeeper;
 
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.MalformedException;
 import dev.synod.member.tree.TreeRequest;
 import dev.synod.member.tree.TreeRequest.Watch;
-import dev.synod.paxos.Bytes;
-import dev.synod.paxos.MalformedException;
 import dev.synod.state.tree.Acl;
 import dev.synod.state.tree.CreateMode;
 import dev.synod.state.tree.ErrorCode;

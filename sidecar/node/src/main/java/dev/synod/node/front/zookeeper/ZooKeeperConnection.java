@@ -1,5 +1,7 @@
 package dev.synod.node.front.zookeeper;
 
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.MalformedException;
 import dev.synod.member.Answer;
 import dev.synod.member.Consistency;
 import dev.synod.member.tree.TreeAnswer;
@@ -8,8 +10,6 @@ import dev.synod.member.tree.TreeRequest;
 import dev.synod.node.core.ByteBudget;
 import dev.synod.node.front.grpc.Secrets;
 import dev.synod.node.rpc.Uncaught;
-import dev.synod.paxos.Bytes;
-import dev.synod.paxos.MalformedException;
 import dev.synod.state.Command;
 import dev.synod.state.Refusal;
 import dev.synod.state.Reply;

@@ -2,10 +2,10 @@ package dev.synod.node.front.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.bytes.Bytes;
 import dev.synod.member.tree.TreeAnswer;
 import dev.synod.member.tree.TreeOutput;
 import dev.synod.member.tree.TreeRequest;
-import dev.synod.paxos.Bytes;
 import dev.synod.state.tree.Acl;
 import dev.synod.state.tree.AuthId;
 import dev.synod.state.tree.ErrorCode;

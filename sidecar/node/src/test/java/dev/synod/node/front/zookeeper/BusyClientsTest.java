@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.synod.node.AgentNode;
-import dev.synod.node.ThreadPause;
 import dev.synod.node.WholeMember;
 import dev.synod.node.core.StartException;
+import dev.synod.node.loop.ThreadPause;
 import dev.synod.node.settings.Setting;
 import dev.synod.state.tree.ErrorCode;
 import java.io.IOException;

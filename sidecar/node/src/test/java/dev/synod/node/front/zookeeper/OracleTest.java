@@ -3,11 +3,11 @@ package dev.synod.node.front.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import dev.synod.bytes.SeededRandom;
 import dev.synod.node.Form;
 import dev.synod.node.WholeMember;
 import dev.synod.node.front.zookeeper.RandomSteps.Step;
 import dev.synod.node.settings.Setting;
-import dev.synod.paxos.SeededRandom;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,9 +2,9 @@ package dev.synod.node.front.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.bytes.Bytes;
 import dev.synod.member.tree.TreeOutput;
 import dev.synod.node.core.ByteBudget;
-import dev.synod.paxos.Bytes;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;

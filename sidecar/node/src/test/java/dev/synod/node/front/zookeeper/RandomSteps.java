@@ -1,7 +1,7 @@
 package dev.synod.node.front.zookeeper;
 
+import dev.synod.bytes.SeededRandom;
 import dev.synod.node.front.zookeeper.RandomRequests.Request;
-import dev.synod.paxos.SeededRandom;
 import java.util.ArrayList;
 import java.util.List;
 

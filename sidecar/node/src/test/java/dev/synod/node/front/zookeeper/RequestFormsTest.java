@@ -3,11 +3,11 @@ package dev.synod.node.front.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.MalformedException;
+import dev.synod.bytes.SeededRandom;
 import dev.synod.member.tree.TreeRequest;
 import dev.synod.member.tree.TreeRequest.Watch;
-import dev.synod.paxos.Bytes;
-import dev.synod.paxos.MalformedException;
-import dev.synod.paxos.SeededRandom;
 import dev.synod.state.tree.Acl;
 import dev.synod.state.tree.Acls;
 import dev.synod.state.tree.ErrorCode;

@@ -1,9 +1,10 @@
-package dev.synod.paxos;
+package dev.synod.bytes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -66,7 +67,7 @@ final class Utf8Test {
         String theirs = decodeWithJdk(bytes);
         if (!Objects.equals(ours, theirs)) {
             throw new AssertionError(
-                    Frames.text(bytes) + " is " + ours + " here and " + theirs + " to the JDK");
+                    HexFormat.of().formatHex(bytes) + " is " + ours + " here and " + theirs + " to the JDK");
         }
     }
 

@@ -1,4 +1,4 @@
-package dev.synod.paxos;
+package dev.synod.bytes;
 
 /**
  * Bytes from a peer or a disk are malformed. It has no stack trace, because readers always catch it and a

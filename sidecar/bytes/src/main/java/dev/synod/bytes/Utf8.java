@@ -1,10 +1,10 @@
-package dev.synod.paxos;
+package dev.synod.bytes;
 
 /**
  * Strict UTF-8: every text has exactly one encoding, and all other bytes are rejected. It is implemented here
  * because the JDK's charsets are in {@code java.nio}, which this package may not use.
  */
-final class Utf8 {
+public final class Utf8 {
     private static final int ASCII_MAX = 0x7F;
     private static final int TWO_BYTES_MAX = 0x7FF;
 
@@ -13,7 +13,7 @@ final class Utf8 {
     /**
      * How many bytes {@code text} takes, or -1 when it contains half a surrogate pair and cannot be encoded.
      */
-    static int length(String text) {
+    public static int length(String text) {
         int bytes = 0;
         for (int i = 0; i < text.length(); i++) {
             char unit = text.charAt(i);

@@ -1,4 +1,4 @@
-package dev.synod.paxos;
+package dev.synod.bytes;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -21,7 +21,7 @@ public final class LittleEndian {
     }
 
     /** Four bytes at {@code at}. */
-    static int getInt(byte[] array, int at) {
+    public static int getInt(byte[] array, int at) {
         return (int) INT.get(array, at);
     }
 
@@ -36,12 +36,12 @@ public final class LittleEndian {
     }
 
     /** Four bytes to {@code at}. */
-    static void putInt(byte[] array, int at, int value) {
+    public static void putInt(byte[] array, int at, int value) {
         INT.set(array, at, value);
     }
 
     /** Eight bytes to {@code at}. */
-    static void putLong(byte[] array, int at, long value) {
+    public static void putLong(byte[] array, int at, long value) {
         LONG.set(array, at, value);
     }
 }

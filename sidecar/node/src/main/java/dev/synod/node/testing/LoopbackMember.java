@@ -1,5 +1,6 @@
-package dev.synod.node;
+package dev.synod.node.testing;
 
+import dev.synod.node.Node;
 import dev.synod.node.core.ExitCode;
 import dev.synod.node.core.Halt;
 import dev.synod.node.core.HostPort;

@@ -1,4 +1,4 @@
-package dev.synod.node;
+package dev.synod.node.testing;
 
 import java.io.IOException;
 import java.net.BindException;

@@ -1,4 +1,4 @@
-package dev.synod.paxos;
+package dev.synod.bytes;
 
 /**
  * A seeded generator whose draws are the same on every JDK: xoshiro256** (Blackman and Vigna, 2018), seeded

@@ -1,4 +1,4 @@
-package dev.synod.paxos;
+package dev.synod.bytes;
 
 import java.util.Arrays;
 

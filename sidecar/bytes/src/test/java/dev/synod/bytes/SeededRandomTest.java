@@ -1,4 +1,4 @@
-package dev.synod.paxos;
+package dev.synod.bytes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package dev.synod.node;
+package dev.synod.node.loop;
 
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
@@ -13,12 +13,12 @@ public final class ThreadPause {
     private final CountDownLatch over = new CountDownLatch(1);
 
     /** Creates a pause for a number of threads, each of which must call {@link #stand}. */
-    ThreadPause(int threads) {
+    public ThreadPause(int threads) {
         moving = new CountDownLatch(threads);
     }
 
     /** Blocks the current thread until the pause ends or the thread is interrupted. */
-    void stand() {
+    public void stand() {
         moving.countDown();
         try {
             over.await();
@@ -28,7 +28,7 @@ public final class ThreadPause {
     }
 
     /** Waits until all threads are paused; returns false if that takes longer than {@code within}. */
-    boolean reached(Duration within) throws InterruptedException {
+    public boolean reached(Duration within) throws InterruptedException {
         return moving.await(within.toNanos(), TimeUnit.NANOSECONDS);
     }
 

@@ -1,4 +1,4 @@
-package dev.synod.node;
+package dev.synod.node.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
