@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** A page of the documentation whose commands a scenario runs. */
 public final class Page {
@@ -28,6 +29,12 @@ public final class Page {
         return part.substring(0, part.indexOf("\n```\n")).lines().skip(1)
                 .map(line -> line.replaceFirst(" +# .*", "").replace(" synod-0.5.0.tgz ", " charts/synod ")
                         .replace(" examples/", " deploy/examples/"))
+                .toList();
+    }
+
+    /** All blocks of YAML. */
+    public List<String> manifests() {
+        return Pattern.compile("(?s)```yaml\n(.*?)```").matcher(text).results().map(block -> block.group(1))
                 .toList();
     }
 }

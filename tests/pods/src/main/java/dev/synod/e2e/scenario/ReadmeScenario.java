@@ -1,0 +1,91 @@
+package dev.synod.e2e.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.synod.e2e.kubernetes.InstalledScenario;
+import dev.synod.e2e.kubernetes.Page;
+import dev.synod.e2e.kubernetes.Scenario;
+import dev.synod.e2e.kubernetes.Stage;
+import dev.synod.e2e.kubernetes.Terminal;
+import dev.synod.e2e.kubernetes.Waiting;
+import dev.synod.e2e.kubernetes.WebExample;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+
+/** Applies the manifests of the README, with nginx and the image of the sidecar as those of the reader. */
+@Tag(Scenario.LONG)
+@EnabledIfSystemProperty(named = "synod.e2e.own", matches = "true")
+final class ReadmeScenario extends InstalledScenario {
+    private static final Duration PATIENCE = Duration.ofMinutes(4);
+    private static final String KUBECTL = "kubectl -n " + PLATFORM + " ";
+    private static final String NGINX = """
+            '%s', imagePullPolicy: Never, command: [nginx, -e, stderr, -c, /etc/nginx/nginx.conf], \
+            volumeMounts: [{name: nginx, mountPath: /etc/nginx}, {name: tmp, mountPath: /tmp}]"""
+            .formatted(WebExample.IMAGE);
+    private static final String VOLUMES =
+            "volumes: [{name: nginx, configMap: {name: nginx}}, {name: tmp, emptyDir: {}}]";
+    private static final String CONFIGURATION = """
+            daemon off; pid /tmp/pid; events {}
+            http {
+              client_body_temp_path /tmp/a; proxy_temp_path /tmp/b; fastcgi_temp_path /tmp/c;
+              uwsgi_temp_path /tmp/d; scgi_temp_path /tmp/e; access_log off;
+              server { listen 8080; location / { return 200 $hostname; } }
+            }
+            """;
+
+    private final List<String> manifests = new Page(Terminal.TREE.resolve("README.md")).manifests();
+
+    @BeforeAll
+    void install() {
+        type(INSTALL + " && kubectl create namespace " + PLATFORM);
+        type(withInput(KUBECTL + "create configmap nginx --from-file=nginx.conf=/dev/stdin", CONFIGURATION));
+        assertThat(manifests).hasSize(4);
+        apply(manifests.getFirst());
+        type(KUBECTL + "wait --for=condition=Ready coordinationcluster/shared --timeout=5m");
+    }
+
+    private void apply(String manifest) {
+        type(withInput(KUBECTL + "apply -f -", manifest.replace("registry.example.com/server:1.0", NGINX)
+                .replace("containers:", VOLUMES + "\n      containers:")
+                .replace("registry.example.com/tools:1.0", Stage.sidecarImage())
+                .replace("./migrate.sh", "synodctl, kv, put, migrated, \"yes\"")));
+    }
+
+    private void awaitSuccess(String line) {
+        Waiting.until("the success of " + line, PATIENCE, () -> run(line).status() == 0,
+                () -> run(line).toString());
+    }
+
+    @Test
+    void theJobRunsWhenItIsTriggered() {
+        apply(manifests.get(1));
+        awaitSuccess("kubectl synod job show report -n " + PLATFORM);
+
+        type("kubectl synod job trigger report --wait -n " + PLATFORM);
+
+        assertThat(type("kubectl synod job show report -n " + PLATFORM)).containsPattern("succeeded +shop-");
+    }
+
+    @Test
+    void theServiceReachesTheLeader() {
+        apply(manifests.get(2));
+        type(KUBECTL + "rollout status deployment/web --timeout=5m");
+        String request = KUBECTL + "get --raw /api/v1/namespaces/platform/services/web:80/proxy/";
+        awaitSuccess(request);
+
+        assertThat(type(KUBECTL + "get pods -l synod.dev/leader=true -o name").strip())
+                .isEqualTo("pod/" + type(request).strip());
+    }
+
+    @Test
+    void bothPodsOfTheJobGetTheLock() {
+        apply(manifests.get(3));
+        type(KUBECTL + "wait --for=condition=Complete job/migrate --timeout=5m");
+
+        assertThat(type(KUBECTL + "exec shared-0 -c synod -- synodctl kv get migrated")).contains("yes");
+    }
+}
