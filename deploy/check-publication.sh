@@ -313,7 +313,8 @@ runs_the_readme() {
     [[ $version != *-* ]] || options+=" --version $version" # Helm does not choose a release candidate
     give_secrets
     cd "$work" || return
-    mapfile -t commands < <(sed -n '/^\*\*On Kubernetes/,/^```$/p' "$tree/README.md" | grep -E '^(helm|kubectl) ' |
+    mapfile -t commands < <({ grep '^helm install ' "$tree/README.md" &&
+        sed '/logs deployment/q' "$tree/docs/operate/many-teams.md" | grep '^kubectl '; } |
         sed "s/ *# .*//; s|registry.example.com|$first|")
     for command in "${commands[@]}"; do
         case $command in
@@ -348,7 +349,8 @@ check_nodes() {
     printf 'server = "https://%s"\n[host."https://%s"]\nca = "%s"\n' "$first" "$first" "$work/tls.crt" \
         >"$node_home/conf/registries/$first/hosts.toml"
     it "the unpublished chart does not pull a missing image" with_events pulls_nothing_unpublished
-    it "the example of the README runs, with pull Secrets for the operator, members and agents" \
+    it "the README installs, and two teams run, with pull Secrets for the operator, members and agents" \
         with_events runs_the_readme
     it "a Job pulls its image with the Secret of its cluster" with_events runs_a_job
+    check_pages
 }
