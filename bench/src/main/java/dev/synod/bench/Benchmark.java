@@ -83,6 +83,9 @@ final class Benchmark {
         if (scenario.load().isPresent()) {
             return timeOf(scenario.load().get()).toSeconds() + 0.5;
         }
+        if (scenario == Scenario.BUSY_NODE) {
+            return BusyNode.HELD.toSeconds() + OBJECTS_SECONDS;
+        }
         if (scenario.isCold()) {
             return longTime.toSeconds() + OBJECTS_SECONDS;
         }
@@ -226,6 +229,8 @@ final class Benchmark {
                 if (objects.isPresent()) {
                     new ObjectsRun(cluster, objects.get())
                             .measure(longTime.dividedBy(2), time, scenario, figures);
+                } else if (scenario == Scenario.BUSY_NODE) {
+                    BusyNode.measure((SynodCluster) cluster, figures);
                 } else if (scenario == Scenario.JOBS_1000) {
                     figures.add(scenario, scenario.headline, cluster.name(),
                             DueJobs.measure((SynodCluster) cluster));

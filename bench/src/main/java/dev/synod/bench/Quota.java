@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Limits the processor time of a process with a control group, as the kubelet does for a CPU limit. */
+/** Gives a process a control group with a CPU limit or a CPU request, as the kubelet does. */
 final class Quota implements AutoCloseable {
     private static final Path GROUPS = Path.of("/sys/fs/cgroup");
     private static final boolean VERSION_1 = Files.exists(GROUPS.resolve("cpu/cpu.cfs_quota_us"));
@@ -17,13 +17,24 @@ final class Quota implements AutoCloseable {
     private final Path previous;
     private final Path group;
 
-    Quota(ProcessHandle process, int millicores) throws IOException {
+    private Quota(ProcessHandle process, String setting, long value) throws IOException {
         this.process = process;
         previous = groupOf(process);
         group = Files.createTempDirectory(TOP, "synod-bench-"); // bench/parts.sh removes those that are left
-        Files.writeString(group.resolve(VERSION_1 ? "cpu.cfs_quota_us" : "cpu.max"),
-                String.valueOf(millicores * MICROS_FOR_A_MILLICORE));
+        Files.writeString(group.resolve(setting), String.valueOf(value));
         moveTo(group);
+    }
+
+    static Quota limit(ProcessHandle process, long millicores) throws IOException {
+        return new Quota(process, VERSION_1 ? "cpu.cfs_quota_us" : "cpu.max",
+                millicores * MICROS_FOR_A_MILLICORE);
+    }
+
+    /** A request is a weight, which matters only while the processors are busy. */
+    static Quota request(ProcessHandle process, long millicores) throws IOException {
+        return VERSION_1
+                ? new Quota(process, "cpu.shares", millicores * 1024 / 1000)
+                : new Quota(process, "cpu.weight", millicores / 10);
     }
 
     /** Whether this user can create quotas, which needs root. */

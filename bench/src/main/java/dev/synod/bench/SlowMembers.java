@@ -84,7 +84,7 @@ final class SlowMembers implements AutoCloseable {
 
     void limit(int millicores, int... distances) throws IOException {
         for (int distance : distances) {
-            quotas.add(new Quota(cluster.process(member(distance)), millicores));
+            quotas.add(Quota.limit(cluster.process(member(distance)), millicores));
         }
     }
 

@@ -203,11 +203,17 @@ public final class SynodCluster implements Cluster {
 
     /** Starts another agent of the members, and waits until it is ready. */
     public SidecarProcess startAgent() throws IOException {
+        SidecarProcess agent = launchAgent();
+        agent.awaitReady();
+        return agent;
+    }
+
+    /** Starts another agent of the members, which is not ready yet. */
+    public SidecarProcess launchAgent() throws IOException {
         SidecarProcess agent = new SidecarProcess(distribution, work.resolve("agent-" + agents.size()),
                 credentials, SidecarProcess.agentFlags(members));
         agents.add(agent);
         agent.start(new Distribution.Start.Shipped());
-        agent.awaitReady();
         return agent;
     }
 
