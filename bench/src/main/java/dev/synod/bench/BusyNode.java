@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Starts an agent with its default CPU request, while busy programs have requested the rest of the
+ * Starts an agent with a low CPU request, while busy programs have requested the rest of the
  * processors. The members and the client stand for other nodes, so they get the time that they need.
  */
 final class BusyNode implements AutoCloseable {

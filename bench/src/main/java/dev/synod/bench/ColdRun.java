@@ -16,9 +16,10 @@ final class ColdRun {
         try (Clients clients = new Clients(cluster, Scenario.Protocol.OWN)) {
             clients.createValues(LOAD.names(), LoadRun.VALUE);
             Thread.sleep(REST);
-            Millicores loaded = Millicores.ofMembers(cluster);
             new LoadRun(LOAD, clients).measure(cluster, time, scenario, figures);
-            figures.add(scenario, Quantity.MILLICORES, cluster.name(), loaded.average());
+            double micros = figures.of(scenario, Quantity.MEMBERS_TIME, cluster.name()).lastEntry().getValue();
+            figures.add(scenario, Quantity.MILLICORES, cluster.name(),
+                    micros * LOAD.rate() / 1e3 / cluster.members());
         }
         if (scenario == Scenario.COLD) {
             Thread.sleep(REST);

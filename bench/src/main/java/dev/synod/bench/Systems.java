@@ -73,7 +73,8 @@ final class Systems {
             clusters.add(synod(Report.WITH_RULES, synod, folder.resolve("rules"), 2, stateMib, slowDisks));
         }
         if (options.optimizingCompiler()) {
-            clusters.add(synod(Report.OPTIMIZING, synod, folder.resolve("optimizing"), 3, stateMib, slowDisks));
+            clusters.add(
+                    synod(Report.OPTIMIZING, synod, folder.resolve("optimizing"), 3, stateMib, slowDisks));
         }
         if (options.systems().contains("etcd")) {
             clusters.add(onDisks(folder.resolve("etcd"), slowDisks,

@@ -78,7 +78,7 @@ public record Distribution(Path home) {
             case Start.Uncached() -> environment.put("SYNOD_AOT_CACHE", "none");
             case Start.Training(Path cache) -> {
                 environment.put("SYNOD_AOT_CACHE", "none");
-                // Profiles are useful only for C2, which is off, and would take a third of the cache.
+                // With low thresholds for the compiler, profiles of methods gain less than a tenth.
                 environment.put("SYNOD_JAVA_OPTIONS",
                         "-XX:+UnlockDiagnosticVMOptions -XX:-AOTRecordTraining -XX:AOTCacheOutput=" + cache);
             }
