@@ -5,8 +5,8 @@
  * {@link dev.synod.paxos.Effects} (records to make durable, frames to send now or after a write, decided
  * entries, read grants). Commands are opaque bytes. The codec of the peer messages lives here too.
  *
- * <p>It may touch values of {@code java.base} and {@code bytes} only: no clock, thread, disk, network, logger, or randomness of
- * its own.
+ * <p>It may touch values of {@code java.base} and {@code bytes} only: no clock, thread, disk, network,
+ * logger, or randomness of its own.
  */
 @NullMarked
 package dev.synod.paxos;

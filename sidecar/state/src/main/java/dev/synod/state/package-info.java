@@ -7,8 +7,8 @@
  * digest, and snapshots. Equal commands at equal indexes give equal replies, events, digests and snapshots on
  * every member.
  *
- * <p>It may touch values of {@code java.base}, {@code bytes} and {@code paxos}: no clock, thread, disk, network, logger, or randomness. Time comes in as commands
- * ({@link dev.synod.state.Command.ExpireSession}).
+ * <p>It may touch values of {@code java.base}, {@code bytes} and {@code paxos}: no clock, thread, disk,
+ * network, logger, or randomness. Time comes in as commands ({@link dev.synod.state.Command.ExpireSession}).
  */
 @NullMarked
 package dev.synod.state;

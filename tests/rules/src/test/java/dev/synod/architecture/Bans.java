@@ -112,8 +112,10 @@ final class Bans {
             Ban.in(WHAT_DECIDES, "java.util.stream.Collectors", HASHED).of("toSet", "toMap", "groupingBy"),
 
             // The world outside.
-            Ban.in(EnumSet.of(BYTES, PAXOS, PAGES, TREE, STATE, MEMBER, AGENT, CLAIM, JOB), "java.io.*", NO_IO),
-            Ban.in(EnumSet.of(BYTES, PAXOS, PAGES, TREE, STATE, MEMBER, AGENT, CLAIM, JOB), "java.nio.*", NO_IO)
+            Ban.in(EnumSet.of(BYTES, PAXOS, PAGES, TREE, STATE, MEMBER, AGENT, CLAIM, JOB), "java.io.*",
+                    NO_IO),
+            Ban.in(EnumSet.of(BYTES, PAXOS, PAGES, TREE, STATE, MEMBER, AGENT, CLAIM, JOB), "java.nio.*",
+                    NO_IO)
                     .except(LITTLE_ENDIAN),
             Ban.in(EVERYWHERE, "java.net.*", NO_IO).except(MUTANT_COMPILER),
             Ban.in(EnumSet.of(STORAGE), "java.nio.file.*", DISK_PORT).except(REAL_DISK),

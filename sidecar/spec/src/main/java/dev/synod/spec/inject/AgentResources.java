@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * into its {@code spec.resources}, because the API server would otherwise refuse the pod.
  */
 final class AgentResources {
-    private static final String CPU = "20m";
+    private static final String CPU = "100m";
     /** A request that is also a limit must be enough for the start and for bursts of calls. */
     private static final String GUARANTEED_CPU = "250m";
     private static final String MEMORY = "64Mi";
@@ -23,7 +23,7 @@ final class AgentResources {
             it requests that equal its limits: see docs/operate/injection.md""";
     private static final String NO_REQUEST = """
             the agent has no CPU request, so a busy application can starve it and lose its locks; set \
-            spec.resources.requests.cpu to %s more than the containers request""".formatted(CPU);
+            spec.resources.requests.cpu to %s more than the containers request""";
 
     private final Map<String, Object> ofPod;
     private final List<Map<String, Object>> ofOthers;
@@ -50,7 +50,8 @@ final class AgentResources {
 
     /** Whether the pod has the class Guaranteed as long as the requests of its agent equal its limits. */
     boolean isGuaranteed() {
-        return !hasOwnResources() && !ofOthers.isEmpty() && ofOthers.stream().allMatch(AgentResources::isFixed);
+        return !hasOwnResources() && !ofOthers.isEmpty()
+                && ofOthers.stream().allMatch(AgentResources::isFixed);
     }
 
     /** A warning if these resources of the agent have an effect that the user may not expect. */
@@ -60,7 +61,7 @@ final class AgentResources {
         }
         // Containers without a request have equal shares.
         boolean isWeaker = request(ofAgent, "cpu").signum() == 0 && requestedCpu().signum() > 0;
-        return hasOwnResources() && isWeaker ? Optional.of(NO_REQUEST) : Optional.empty();
+        return hasOwnResources() && isWeaker ? Optional.of(NO_REQUEST.formatted(CPU)) : Optional.empty();
     }
 
     private boolean hasOwnResources() {
@@ -70,7 +71,8 @@ final class AgentResources {
     /** With only a limit, the pod requests the sum of its containers, which the agent must not change. */
     private boolean hasRoomForCpu() {
         BigDecimal room = amount(ofPod, "requests", "cpu").subtract(requestedCpu());
-        return request(ofPod, "cpu").signum() == 0 || room.compareTo(Quantities.amount(CPU).orElseThrow()) >= 0;
+        return request(ofPod, "cpu").signum() == 0
+                || room.compareTo(Quantities.amount(CPU).orElseThrow()) >= 0;
     }
 
     private BigDecimal requestedCpu() {
@@ -84,7 +86,8 @@ final class AgentResources {
 
     /** Kubernetes sets a missing request to the limit. */
     private static BigDecimal request(Map<String, Object> resources, String name) {
-        return amount(resources, Fields.object(resources, "requests").containsKey(name) ? "requests" : "limits",
+        return amount(resources,
+                Fields.object(resources, "requests").containsKey(name) ? "requests" : "limits",
                 name);
     }
 

@@ -32,11 +32,11 @@ final class AgentResourcesTest {
     }
 
     @Test
-    void anAgentRequestsLittleAndHasNoCpuLimit() throws InjectionException {
+    void anAgentUsuallyHasNoCpuLimit() throws InjectionException {
         add("containers", Map.of("limits", ONE_CORE));
         add("initContainers", Map.of());
         assertThat(admit()).isEmpty();
-        assertThat(ofAgent()).isEqualTo("{requests={cpu=20m, memory=64Mi}, limits={memory=256Mi}}");
+        assertThat(ofAgent()).isEqualTo("{requests={cpu=100m, memory=64Mi}, limits={memory=256Mi}}");
     }
 
     @Test
@@ -44,7 +44,8 @@ final class AgentResourcesTest {
         add("containers", Map.of("limits", ONE_CORE));
         add("containers", Map.of("limits", ONE_CORE, "requests", Map.of("cpu", "1000m", "memory", "1024Mi")));
         assertThat(admit()).isEmpty();
-        assertThat(ofAgent()).isEqualTo("{requests={cpu=250m, memory=256Mi}, limits={cpu=250m, memory=256Mi}}");
+        assertThat(ofAgent())
+                .isEqualTo("{requests={cpu=250m, memory=256Mi}, limits={cpu=250m, memory=256Mi}}");
     }
 
     @Test
@@ -68,16 +69,16 @@ final class AgentResourcesTest {
     @Test
     void inAPodWithItsOwnResourcesTheAgentRequestsOnlyCpuThatIsLeft() throws InjectionException {
         spec.put("resources", Map.of("requests", ONE_CORE, "limits", ONE_CORE));
-        add("containers", Map.of("requests", Map.of("cpu", "980m", "memory", "1Gi")));
+        add("containers", Map.of("requests", Map.of("cpu", "900m", "memory", "1Gi")));
         assertThat(admit()).isEmpty();
-        assertThat(ofAgent()).isEqualTo("{requests={cpu=20m}}");
+        assertThat(ofAgent()).isEqualTo("{requests={cpu=100m}}");
     }
 
     @Test
     void aPodWhoseResourcesLeaveNoRoomIsAcceptedWithAWarning() throws InjectionException {
         spec.put("resources", Map.of("requests", ONE_CORE));
         add("containers", Map.of("limits", ONE_CORE));
-        assertThat(admit().orElseThrow()).contains("no CPU request", "20m more");
+        assertThat(admit().orElseThrow()).contains("no CPU request", "100m more");
         assertThat(ofAgent()).isEqualTo("{}");
     }
 

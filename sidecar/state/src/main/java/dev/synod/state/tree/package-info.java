@@ -6,7 +6,8 @@
  * ZooKeeper, {@link dev.synod.state.tree.TreeEvent}s for watches, reads, and the elements that a snapshot
  * consists of. {@link dev.synod.state.tree.TreeStore} connects the tree to the state.
  *
- * <p>It may touch values of {@code java.base}, {@code bytes} and {@code state}: no clock, thread, disk, network, logger, or randomness.
+ * <p>It may touch values of {@code java.base}, {@code bytes} and {@code state}: no clock, thread, disk,
+ * network, logger, or randomness.
  */
 @NullMarked
 package dev.synod.state.tree;

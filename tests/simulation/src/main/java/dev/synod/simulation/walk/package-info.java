@@ -7,7 +7,8 @@
  * shortest sequence of events that violates an invariant. {@link dev.synod.simulation.walk.WalkSuite}
  * contains the walks that a build runs.
  *
- * <p>It may touch {@code paxos} and {@code bytes} only. Threads and the clock are in {@code ParallelRunner} alone.
+ * <p>It may touch {@code paxos} and {@code bytes} only. Threads and the clock are in {@code ParallelRunner}
+ * alone.
  */
 @NullMarked
 package dev.synod.simulation.walk;
