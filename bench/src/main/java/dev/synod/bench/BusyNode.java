@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Starts an agent with a low CPU request, while busy programs have requested the rest of the
- * processors. The members and the client stand for other nodes, so they get the time that they need.
+ * Starts an agent with a low CPU request, while busy programs have requested the rest of the processors. The
+ * members and the client stand for other nodes, so they get the time that they need.
  */
 final class BusyNode implements AutoCloseable {
     /** How long the agent must keep its lock. */

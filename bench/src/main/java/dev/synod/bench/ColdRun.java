@@ -17,7 +17,8 @@ final class ColdRun {
             clients.createValues(LOAD.names(), LoadRun.VALUE);
             Thread.sleep(REST);
             new LoadRun(LOAD, clients).measure(cluster, time, scenario, figures);
-            double micros = figures.of(scenario, Quantity.MEMBERS_TIME, cluster.name()).lastEntry().getValue();
+            double micros =
+                    figures.of(scenario, Quantity.MEMBERS_TIME, cluster.name()).lastEntry().getValue();
             figures.add(scenario, Quantity.MILLICORES, cluster.name(),
                     micros * LOAD.rate() / 1e3 / cluster.members());
         }

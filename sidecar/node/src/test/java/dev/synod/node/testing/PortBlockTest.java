@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +37,7 @@ final class PortBlockTest {
             assertThat(member.restart().ports().port(Setting.LISTEN_NATIVE)).isEqualTo(first);
         }
         // Another test may get the block first.
-        await().atMost(Cluster.PATIENCE).until(() -> PortBlock.reserveAt(first), Objects::nonNull).close();
+        await().atMost(Duration.ofSeconds(60))
+                .until(() -> PortBlock.reserveAt(first), Objects::nonNull).close();
     }
 }

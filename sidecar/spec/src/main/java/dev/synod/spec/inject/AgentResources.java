@@ -23,7 +23,7 @@ final class AgentResources {
             it requests that equal its limits: see docs/operate/injection.md""";
     private static final String NO_REQUEST = """
             the agent has no CPU request, so a busy application can starve it and lose its locks; set \
-            spec.resources.requests.cpu to %s more than the containers request""";
+            spec.resources.requests.cpu to 100m more than the containers request""";
 
     private final Map<String, Object> ofPod;
     private final List<Map<String, Object>> ofOthers;
@@ -61,7 +61,7 @@ final class AgentResources {
         }
         // Containers without a request have equal shares.
         boolean isWeaker = request(ofAgent, "cpu").signum() == 0 && requestedCpu().signum() > 0;
-        return hasOwnResources() && isWeaker ? Optional.of(NO_REQUEST.formatted(CPU)) : Optional.empty();
+        return hasOwnResources() && isWeaker ? Optional.of(NO_REQUEST) : Optional.empty();
     }
 
     private boolean hasOwnResources() {
