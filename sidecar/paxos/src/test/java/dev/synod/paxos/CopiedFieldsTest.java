@@ -47,7 +47,7 @@ final class CopiedFieldsTest {
     }
 
     private static boolean isMutable(Class<?> type) {
-        return type.getPackage() == Replica.class.getPackage() && !type.isRecord() && !type.isEnum()
+        return type.getPackageName().startsWith("dev.synod.") && !type.isRecord() && !type.isEnum()
                 && !type.isInterface();
     }
 

@@ -117,8 +117,8 @@ public final class AgentPod {
                 .anyMatch(it -> previousSources.contains(configMap(it))));
 
         PodAnnotations annotations = new PodAnnotations(pod);
+        AgentResources resources = new AgentResources(spec); // before it has a new agent without a name
         boolean behindProxy = StartOrder.place(first, sidecar, annotations.startAfter());
-        AgentResources resources = new AgentResources(spec);
         if (isRepeated) {
             AgentContainer.repair(sidecar, agent, annotations, behindProxy);
         } else {
