@@ -34,7 +34,7 @@ follows_the_upgrade() {
     kubectl wait coordinationcluster/shared --for="jsonpath={.status.image}=$earlier" --timeout=10m
     await_ready
     follow upgrade.md '## The sidecar'
-    kubectl get pod shared-{0..2} -o 'jsonpath={range .items[*]}{..image}{"\n"}{end}' |
+    kubectl get pod shared-{0..2} -o json | jq -r '.items[].spec | .containers + .initContainers | .[].image' |
         grep -c "^$first/team/synod/sidecar[^ ]*@sha256:" | grep -x 3
     has_the_value
 }

@@ -148,7 +148,8 @@ public final class AgentPod {
         Optional<String> ofJobs = jobs.write(hasNamespace(sidecar, agent));
         Optional<String> ofResources = resources.warning(Fields.object(sidecar, "resources"));
         lacksNamespace = withoutNamespace;
-        return withoutNamespace ? Optional.of(NO_NAMESPACE) : ofJobs.or(() -> ofResources);
+        Optional<String> ofNames = withoutNamespace ? Optional.of(NO_NAMESPACE) : ofJobs;
+        return Stream.concat(ofNames.stream(), ofResources.stream()).reduce((a, b) -> a + ". Also, " + b);
     }
 
     private void check(Map<String, Object> spec) throws InjectionException {

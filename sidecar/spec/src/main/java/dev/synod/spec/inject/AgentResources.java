@@ -27,6 +27,8 @@ final class AgentResources {
 
     private final Map<String, Object> ofPod;
     private final List<Map<String, Object>> ofOthers;
+    /** What the other containers request together. */
+    private final BigDecimal requestedCpu;
 
     /** Reads the spec of a pod, with or without an agent. */
     AgentResources(Map<String, Object> spec) {
@@ -34,6 +36,14 @@ final class AgentResources {
         ofOthers = Stream.of("initContainers", "containers").flatMap(kind -> Fields.list(spec, kind).stream())
                 .filter(container -> !Fields.text(container, "name").equals(AgentContainer.NAME))
                 .map(container -> Fields.object(container, "resources")).toList();
+        // Ordinary init containers run one after the other, beside at most all native sidecars.
+        List<Object> first = Fields.list(spec, "initContainers");
+        BigDecimal largestInit = cpuOf(first.stream().filter(container -> !isSidecar(container)))
+                .reduce(BigDecimal.ZERO, BigDecimal::max);
+        BigDecimal running =
+                cpuOf(Fields.list(spec, "containers").stream()).reduce(BigDecimal.ZERO, BigDecimal::add);
+        requestedCpu = cpuOf(first.stream().filter(AgentResources::isSidecar))
+                .reduce(running.max(largestInit), BigDecimal::add);
     }
 
     /** The field {@code resources} of a new agent. */
@@ -60,7 +70,7 @@ final class AgentResources {
             return Optional.of(NOT_GUARANTEED);
         }
         // Containers without a request have equal shares.
-        boolean isWeaker = request(ofAgent, "cpu").signum() == 0 && requestedCpu().signum() > 0;
+        boolean isWeaker = request(ofAgent, "cpu").signum() == 0 && requestedCpu.signum() > 0;
         return hasOwnResources() && isWeaker ? Optional.of(NO_REQUEST) : Optional.empty();
     }
 
@@ -70,13 +80,18 @@ final class AgentResources {
 
     /** With only a limit, the pod requests the sum of its containers, which the agent must not change. */
     private boolean hasRoomForCpu() {
-        BigDecimal room = amount(ofPod, "requests", "cpu").subtract(requestedCpu());
+        BigDecimal room = amount(ofPod, "requests", "cpu").subtract(requestedCpu);
         return request(ofPod, "cpu").signum() == 0
                 || room.compareTo(Quantities.amount(CPU).orElseThrow()) >= 0;
     }
 
-    private BigDecimal requestedCpu() {
-        return ofOthers.stream().map(other -> request(other, "cpu")).reduce(BigDecimal.ZERO, BigDecimal::add);
+    private static boolean isSidecar(Object container) {
+        return Fields.text(container, "restartPolicy").equals("Always");
+    }
+
+    private static Stream<BigDecimal> cpuOf(Stream<Object> containers) {
+        return containers.filter(container -> !Fields.text(container, "name").equals(AgentContainer.NAME))
+                .map(container -> request(Fields.object(container, "resources"), "cpu"));
     }
 
     private static boolean isFixed(Map<String, Object> resources) {

@@ -58,7 +58,8 @@ final class PodAnnotations {
     /**
      * Changes the resources of a container to the given ones, and then to those in the annotations.
      *
-     * @param keepsEqual whether a request stays equal to its limit, unless the user has set both
+     * @param keepsEqual whether a request follows a limit that the user has set. A low request never lowers
+     *     the limit, which could starve the agent
      */
     void resize(Map<String, Object> resources, Agent.Resources given, boolean keepsEqual)
             throws InjectionException {
@@ -72,7 +73,7 @@ final class PodAnnotations {
             String request = Fields.text(requests, resource);
             String limit = Fields.text(limits, resource);
             boolean isTooHigh = !limit.isEmpty() && amount(request).compareTo(amount(limit)) > 0;
-            if (!isTooHigh && !keepsEqual) {
+            if (!isTooHigh && !(keepsEqual && askedLimits.containsKey(resource))) {
                 continue;
             }
             // A value that the user did not set follows the other one.

@@ -49,27 +49,27 @@ final class AgentResourcesTest {
     }
 
     @Test
-    void inAGuaranteedPodOneAnnotationSetsRequestAndLimit() throws InjectionException {
+    void inAGuaranteedPodALimitAlsoSetsTheRequest() throws InjectionException {
         add("containers", Map.of("limits", ONE_CORE));
         annotations.put("synod.dev/agent-cpu-limit", "1");
-        annotations.put("synod.dev/agent-memory-request", "128Mi");
+        annotations.put("synod.dev/agent-memory-limit", "128Mi");
         assertThat(admit()).isEmpty();
         assertThat(ofAgent()).isEqualTo("{requests={cpu=1, memory=128Mi}, limits={cpu=1, memory=128Mi}}");
     }
 
     @Test
-    void annotationsThatEndTheClassGuaranteedCauseAWarning() throws InjectionException {
+    void aLowRequestKeepsTheLimitOfAGuaranteedPodAndCausesAWarning() throws InjectionException {
         add("containers", Map.of("limits", ONE_CORE));
-        annotations.put("synod.dev/agent-cpu-request", "50m");
-        annotations.put("synod.dev/agent-cpu-limit", "1");
+        annotations.put("synod.dev/agent-memory-request", "32Mi");
         assertThat(admit().orElseThrow()).contains("from Guaranteed to Burstable");
-        assertThat(ofAgent()).contains("requests={cpu=50m", "limits={cpu=1");
+        assertThat(ofAgent()).contains("memory=32Mi", "limits={cpu=250m, memory=256Mi}");
     }
 
     @Test
     void inAPodWithItsOwnResourcesTheAgentRequestsOnlyCpuThatIsLeft() throws InjectionException {
         spec.put("resources", Map.of("requests", ONE_CORE, "limits", ONE_CORE));
         add("containers", Map.of("requests", Map.of("cpu", "900m", "memory", "1Gi")));
+        add("initContainers", Map.of("requests", Map.of("cpu", "500m")));
         assertThat(admit()).isEmpty();
         assertThat(ofAgent()).isEqualTo("{requests={cpu=100m}}");
     }
