@@ -10,7 +10,6 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -136,11 +135,13 @@ final class Benchmark {
                 attempt("ending the members", cluster.name(), () -> Restart.kill(cluster));
             }
         }
-        cold();
-        figures.beginRound(0);
-        for (Scenario scenario : scenarios) {
-            if (scenario.needsNewCluster() && !scenario.isCold()) {
-                onNewClusters(scenario);
+        warmUpForColdClusters();
+        for (int round = 0; round < options.rounds(); round++) {
+            figures.beginRound(round);
+            for (Scenario scenario : scenarios) {
+                if (scenario.needsNewCluster() && (round == 0 || !scenario.isMeasuredOnce())) {
+                    onNewClusters(scenario, round);
+                }
             }
         }
         progress.end();
@@ -172,38 +173,14 @@ final class Benchmark {
         }
     }
 
-    /** Each measurement has a new cluster, and no other one runs meanwhile. */
-    private void cold() throws Exception {
-        if (scenarios.contains(Scenario.COLD) || scenarios.contains(Scenario.COLD_3MS)) {
-            Duration warmUp = Duration.ofSeconds(options.warmUpSeconds()).dividedBy(2);
-            for (Cluster cluster : systems.create("cold-clients", 0, false)) {
-                attempt("warming up the client", cluster.name(),
-                        () -> alone(cluster, () -> ColdRun.warmUpClient(cluster, warmUp)));
-            }
+    private void warmUpForColdClusters() throws Exception {
+        if (!scenarios.contains(Scenario.COLD) && !scenarios.contains(Scenario.COLD_3MS)) {
+            return;
         }
-        for (int round = 0; round < options.rounds(); round++) {
-            figures.beginRound(round);
-            for (Scenario scenario : scenarios.stream().filter(Scenario::isCold).toList()) {
-                List<Cluster> turned =
-                        systems.create(scenario.id + "-" + round, 0, scenario == Scenario.COLD_3MS);
-                Collections.rotate(turned, -round);
-                turned.removeIf(cluster -> rounds(scenario, cluster) == 0);
-                for (Cluster cluster : turned) {
-                    measure(scenario, cluster, "round " + (round + 1) + " of new clusters",
-                            () -> alone(cluster, () -> cold(scenario, cluster)));
-                }
-            }
-        }
-    }
-
-    private void cold(Scenario scenario, Cluster cluster) throws Exception {
-        for (SlowDisk disk : systems.disksOf(cluster)) {
-            disk.delay(NETWORK_SYNC);
-        }
-        if (scenario == Scenario.AGENT) {
-            IdleAgent.measure((SynodCluster) cluster, longTime, figures);
-        } else {
-            ColdRun.measure(cluster, longTime, scenario, figures);
+        Duration warmUp = Duration.ofSeconds(options.warmUpSeconds()).dividedBy(2);
+        for (Cluster cluster : systems.create("cold-clients", 0, false)) {
+            attempt("warming up the client", cluster.name(),
+                    () -> alone(cluster, () -> ColdRun.warmUpClient(cluster, warmUp)));
         }
     }
 
@@ -218,28 +195,33 @@ final class Benchmark {
     }
 
     /** Only one cluster runs at a time. */
-    private void onNewClusters(Scenario scenario) throws Exception {
-        Optional<StoredObjects> objects = scenario.objects();
-        int stateMib = objects.map(StoredObjects::stateMib).orElse(0);
-        for (Cluster cluster : systems.create(scenario.id, stateMib, false)) {
-            if (rounds(scenario, cluster) == 0) {
-                continue;
+    private void onNewClusters(Scenario scenario, int round) throws Exception {
+        List<Cluster> turned = systems.create(scenario.id + "-" + round,
+                scenario.objects().map(StoredObjects::stateMib).orElse(0), scenario == Scenario.COLD_3MS);
+        Collections.rotate(turned, -round);
+        for (Cluster cluster : turned) {
+            if (rounds(scenario, cluster) > 0) {
+                measure(scenario, cluster, "round " + (round + 1) + " of new clusters for " + scenario.id,
+                        () -> alone(cluster, () -> onNewCluster(scenario, cluster)));
             }
-            measure(scenario, cluster, "new clusters for " + scenario.id, () -> alone(cluster, () -> {
-                if (objects.isPresent()) {
-                    new ObjectsRun(cluster, objects.get())
-                            .measure(longTime.dividedBy(2), time, scenario, figures);
-                } else if (scenario == Scenario.BUSY_NODE) {
-                    BusyNode.measure((SynodCluster) cluster, figures);
-                } else if (scenario == Scenario.JOBS_1000) {
-                    figures.add(scenario, scenario.headline, cluster.name(),
-                            DueJobs.measure((SynodCluster) cluster));
-                } else {
-                    figures.add(scenario, Quantity.OBJECTS, cluster.name(),
-                            Capacity.measure(cluster, scenario.protocol,
-                                    scenario == Scenario.CAPACITY_KEYS ? KEY_VALUE_BYTES : NODE_BYTES));
-                }
-            }));
+        }
+    }
+
+    private void onNewCluster(Scenario scenario, Cluster cluster) throws Exception {
+        for (SlowDisk disk : systems.disksOf(cluster)) {
+            disk.delay(NETWORK_SYNC);
+        }
+        switch (scenario) {
+            case COLD, COLD_3MS -> ColdRun.measure(cluster, longTime, scenario, figures);
+            case AGENT -> IdleAgent.measure((SynodCluster) cluster, longTime, figures);
+            case BUSY_NODE -> BusyNode.measure((SynodCluster) cluster, figures);
+            case JOBS_1000 -> figures.add(scenario, scenario.headline, cluster.name(),
+                    DueJobs.measure((SynodCluster) cluster));
+            case CAPACITY_KEYS, CAPACITY_NODES -> figures.add(scenario, Quantity.OBJECTS, cluster.name(),
+                    Capacity.measure(cluster, scenario.protocol,
+                            scenario == Scenario.CAPACITY_KEYS ? KEY_VALUE_BYTES : NODE_BYTES));
+            default -> new ObjectsRun(cluster, scenario.objects().orElseThrow())
+                    .measure(longTime.dividedBy(2), time, scenario, figures);
         }
     }
 

@@ -16,9 +16,8 @@ final class IdleAgent {
 
     /** Adds the time of the start, the processor time while it is idle for this time, and the memory. */
     static void measure(SynodCluster cluster, Duration time, Figures figures) throws Exception {
-        long began = System.nanoTime();
-        try (SidecarProcess agent = cluster.startAgent()) {
-            figures.add(Scenario.AGENT, Quantity.START, cluster.name(), (System.nanoTime() - began) / 1e9);
+        try (SidecarProcess agent = cluster.launchAgent()) {
+            figures.add(Scenario.AGENT, Quantity.START, cluster.name(), agent.awaitReady() / 1e9);
             try (Client client = cluster.connect(agent)) {
                 for (int i = 0; i < CALLS; i++) {
                     client.write("agent", LoadRun.VALUE).join();

@@ -33,15 +33,15 @@ final class AgentResources {
     /** Reads the spec of a pod, with or without an agent. */
     AgentResources(Map<String, Object> spec) {
         ofPod = Fields.object(spec, "resources");
-        ofOthers = Stream.of("initContainers", "containers").flatMap(kind -> Fields.list(spec, kind).stream())
-                .filter(container -> !Fields.text(container, "name").equals(AgentContainer.NAME))
+        List<Object> first = Fields.list(spec, "initContainers").stream()
+                .filter(container -> !Fields.text(container, "name").equals(AgentContainer.NAME)).toList();
+        List<Object> containers = Fields.list(spec, "containers");
+        ofOthers = Stream.concat(first.stream(), containers.stream())
                 .map(container -> Fields.object(container, "resources")).toList();
         // Ordinary init containers run one after the other, beside at most all native sidecars.
-        List<Object> first = Fields.list(spec, "initContainers");
         BigDecimal largestInit = cpuOf(first.stream().filter(container -> !isSidecar(container)))
                 .reduce(BigDecimal.ZERO, BigDecimal::max);
-        BigDecimal running =
-                cpuOf(Fields.list(spec, "containers").stream()).reduce(BigDecimal.ZERO, BigDecimal::add);
+        BigDecimal running = cpuOf(containers.stream()).reduce(BigDecimal.ZERO, BigDecimal::add);
         requestedCpu = cpuOf(first.stream().filter(AgentResources::isSidecar))
                 .reduce(running.max(largestInit), BigDecimal::add);
     }
@@ -90,8 +90,7 @@ final class AgentResources {
     }
 
     private static Stream<BigDecimal> cpuOf(Stream<Object> containers) {
-        return containers.filter(container -> !Fields.text(container, "name").equals(AgentContainer.NAME))
-                .map(container -> request(Fields.object(container, "resources"), "cpu"));
+        return containers.map(container -> request(Fields.object(container, "resources"), "cpu"));
     }
 
     private static boolean isFixed(Map<String, Object> resources) {
