@@ -33,6 +33,8 @@ import picocli.CommandLine.Spec;
                     image and the ports of the cluster. Both read the annotations \
                     of the pod that begin with synod.dev/.""",
             "",
+            "A Guaranteed pod, or one with spec.resources, has other defaults for requests and limits.",
+            "",
             "The result is written to standard output, for kubectl apply -f -.",
             ""},
         exitCodeListHeading = "Exit status:%n",
