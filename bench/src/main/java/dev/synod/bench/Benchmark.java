@@ -82,9 +82,6 @@ final class Benchmark {
         if (scenario.load().isPresent()) {
             return timeOf(scenario.load().get()).toSeconds() + 0.5;
         }
-        if (scenario == Scenario.BUSY_NODE) {
-            return BusyNode.HELD.toSeconds() + OBJECTS_SECONDS;
-        }
         if (scenario.isCold()) {
             return longTime.toSeconds() + OBJECTS_SECONDS;
         }
@@ -214,7 +211,6 @@ final class Benchmark {
         switch (scenario) {
             case COLD, COLD_3MS -> ColdRun.measure(cluster, longTime, scenario, figures);
             case AGENT -> IdleAgent.measure((SynodCluster) cluster, longTime, figures);
-            case BUSY_NODE -> BusyNode.measure((SynodCluster) cluster, figures);
             case JOBS_1000 -> figures.add(scenario, scenario.headline, cluster.name(),
                     DueJobs.measure((SynodCluster) cluster));
             case CAPACITY_KEYS, CAPACITY_NODES -> figures.add(scenario, Quantity.OBJECTS, cluster.name(),

@@ -29,7 +29,6 @@ enum Quantity {
     OBJECTS("objects", "", true),
     OUTAGE("time without a write", "ms", false),
     LAST_START("until the last run starts", "s", false),
-    FIRST_LOCK("start to the first lock", "s", false),
     START("start to serving", "s", false),
     /** The processor time of other processes, including the idle members of the other systems. */
     OTHERS("processor time that other processes took", "%", false);

@@ -72,7 +72,6 @@ record Report(Machine machine, Map<String, String> systems, Options options, Fig
                 Quantity.MEMORY));
         speed.add(new Row("bytes on the wire, a second with 10,000 idle sessions", Scenario.IDLE_10000,
                 Quantity.WIRE_BYTES));
-        speed.add(Row.titled(Scenario.BUSY_NODE, Quantity.FIRST_LOCK));
         List<Section> all = new ArrayList<>();
         all.add(new Section("Speed and memory", true, speed));
         all.add(new Section("At a fixed rate, with the time from when each operation should have started",

@@ -54,7 +54,6 @@ enum Scenario {
     COLD("cold", "10 writes/s", Quantity.P50, null),
     COLD_3MS("cold-3ms", "10 writes/s, syncs of 3 ms", Quantity.P50, null),
     AGENT("agent", "an agent with one lock", Quantity.PRIVATE_MEMORY, null),
-    BUSY_NODE("busy-node", "an agent with 20m on a busy node", Quantity.START, null),
     CAPACITY_KEYS("capacity-keys", "keys of 20 bytes in the default state", Quantity.OBJECTS, null),
     CAPACITY_NODES("capacity-nodes", "ZooKeeper nodes of 300 bytes in the default state", Quantity.OBJECTS,
             null, Protocol.ZOOKEEPER),
@@ -137,7 +136,7 @@ enum Scenario {
 
     /** Whether the peers have nothing like it. */
     boolean isOnlyForSynod() {
-        return this == AGENT || this == BUSY_NODE || this == JOBS_1000 || headline == Quantity.OBJECTS;
+        return this == AGENT || this == JOBS_1000 || headline == Quantity.OBJECTS;
     }
 
     /** Whether the scenario has only one round, because it takes long and hardly varies. */

@@ -108,7 +108,7 @@ final class SlowRun {
             Await.until("a write of " + cluster.name(), WRITE_INTERVAL,
                     () -> writes.stream().anyMatch(write -> write.beganNanos() > ended));
             Thread.sleep(AFTER);
-            List<SessionHealth> standings = holders.stream().map(Client::worstStanding).toList();
+            List<SessionHealth> standings = holders.stream().map(Client::worstHealth).toList();
             return result(standings, term(survivors) - term, List.copyOf(writes), began, length)
                     .with(members.election());
         } finally {

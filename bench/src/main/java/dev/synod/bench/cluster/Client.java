@@ -36,7 +36,7 @@ public interface Client extends AutoCloseable {
     void hold(String name) throws Exception;
 
     /** The worst state of its session so far. */
-    default SessionHealth worstStanding() {
+    default SessionHealth worstHealth() {
         throw new UnsupportedOperationException("this client has no session");
     }
 

@@ -129,7 +129,7 @@ final class EtcdClient implements Client {
     }
 
     @Override
-    public SessionHealth worstStanding() {
+    public SessionHealth worstHealth() {
         return leases.hasLostOne() ? SessionHealth.LOST : SessionHealth.STEADY;
     }
 

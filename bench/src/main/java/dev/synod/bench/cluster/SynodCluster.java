@@ -209,7 +209,7 @@ public final class SynodCluster implements Cluster {
     }
 
     /** Starts another agent of the members, which is not ready yet. */
-    public SidecarProcess launchAgent() throws IOException {
+    public synchronized SidecarProcess launchAgent() throws IOException {
         SidecarProcess agent = new SidecarProcess(distribution, work.resolve("agent-" + agents.size()),
                 credentials, SidecarProcess.agentFlags(members));
         agents.add(agent);
@@ -322,12 +322,12 @@ public final class SynodCluster implements Cluster {
             }
         }
 
-        private synchronized void note(SessionHealth standing) {
-            worst = worst == SessionHealth.LOST ? worst : standing;
+        private synchronized void note(SessionHealth health) {
+            worst = worst == SessionHealth.LOST ? worst : health;
         }
 
         @Override
-        public SessionHealth worstStanding() {
+        public SessionHealth worstHealth() {
             return worst;
         }
 

@@ -105,7 +105,7 @@ final class ZooKeeperClient implements Client {
     }
 
     @Override
-    public SessionHealth worstStanding() {
+    public SessionHealth worstHealth() {
         return worst;
     }
 
