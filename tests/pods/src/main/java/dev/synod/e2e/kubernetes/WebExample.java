@@ -12,9 +12,6 @@ import java.util.function.Consumer;
 
 /** The nginx behind the leader's Service in deploy/examples/teams, with the nginx of this machine. */
 public final class WebExample {
-    /** The image that replaces the one in the example. */
-    public static final String IMAGE = "synod.e2e/nginx:1";
-
     private static final String FILE = "deploy/examples/teams/leader-service.yaml";
     private static final String KUBECTL = "kubectl -n billing ";
 
@@ -32,8 +29,7 @@ public final class WebExample {
         try (InputStream file = Files.newInputStream(Terminal.TREE.resolve(FILE))) {
             for (HasMetadata object : stage.client().load(file).items()) {
                 if (object instanceof Deployment web) {
-                    web.getSpec().getTemplate().getSpec().getContainers().getFirst()
-                            .setImage(IMAGE);
+                    web.getSpec().getTemplate().getSpec().getContainers().getFirst().setImage(Nginx.IMAGE);
                     change.accept(web.getSpec());
                 }
                 stage.client().resource(object).create();

@@ -3,6 +3,7 @@ package dev.synod.e2e.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.e2e.kubernetes.InstalledScenario;
+import dev.synod.e2e.kubernetes.Nginx;
 import dev.synod.e2e.kubernetes.ProgramResult;
 import dev.synod.e2e.kubernetes.Scenario;
 import dev.synod.e2e.kubernetes.Stage;
@@ -42,37 +43,28 @@ final class JobRolloutScenario extends InstalledScenario {
                   terminationGracePeriodSeconds: 330
                   containers:
                     - {name: app, imagePullPolicy: Never, %3$s}
-                  volumes: [{name: nginx, configMap: {name: nginx}}, {name: tmp, emptyDir: {}}]
+                  %4$s
             """;
     private static final String JOB = """
             synod.dev/jobs: 'billing/report schedule=@yearly port=8080 path=/run finish-within=5m'""";
     private static final String NGINX = """
-            image: 'synod.e2e/nginx:1', command: [nginx, -e, stderr, -c, /etc/nginx/nginx.conf], \
-            readinessProbe: {httpGet: {port: 8080, path: /up}, periodSeconds: 2}, \
-            volumeMounts: [{name: nginx, mountPath: /etc/nginx}, {name: tmp, mountPath: /tmp}]""";
-    private static final String CONFIGURATION = """
-            daemon off; pid /tmp/pid; events {}
-            http {
-              client_body_temp_path /tmp/a; proxy_temp_path /tmp/b; fastcgi_temp_path /tmp/c;
-              uwsgi_temp_path /tmp/d; scgi_temp_path /tmp/e; access_log off;
-              server {
-                listen 8080;
-                location /up { return 200; }
-                location /run { if ($remote_addr != 127.0.0.1) { return 403; } limit_rate 50; return 200 %s; }
-              }
-            }
+            image: '%s', readinessProbe: {httpGet: {port: 8080, path: /up}, periodSeconds: 2}, %s"""
+            .formatted(Nginx.IMAGE, Nginx.CONTAINER);
+    private static final String LOCATIONS = """
+            location /up { return 200; }
+            location /run { if ($remote_addr != 127.0.0.1) { return 403; } limit_rate 50; return 200 %s; }
             """.formatted("x".repeat(3_000));
 
     @BeforeAll
     void install() {
         type(INSTALL);
         createClusterAndBinding("");
-        type(withInput(KUBECTL + "create configmap nginx --from-file=nginx.conf=/dev/stdin", CONFIGURATION));
-        type(withInput("kubectl apply -f -", DEPLOYMENT.formatted("report", JOB, NGINX)));
+        type(withInput(KUBECTL + Nginx.CREATE, Nginx.configuration(LOCATIONS)));
+        type(withInput("kubectl apply -f -", DEPLOYMENT.formatted("report", JOB, NGINX, Nginx.VOLUMES)));
         type(withInput("kubectl apply -f -", DEPLOYMENT.formatted("export", "", """
                 image: '%s', command: [synodctl, job, run, billing/export, --schedule, '@yearly', \
                 --finish-within, 5m, --, synodctl, job, trigger, billing/report, --wait]"""
-                .formatted(Stage.sidecarImage()))));
+                .formatted(Stage.sidecarImage()), "")));
         awaitRollouts();
     }
 

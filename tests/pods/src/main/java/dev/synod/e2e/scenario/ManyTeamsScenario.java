@@ -7,6 +7,7 @@ import dev.synod.e2e.kubernetes.ClusterUnderTest;
 import dev.synod.e2e.kubernetes.InstalledScenario;
 import dev.synod.e2e.kubernetes.Metrics;
 import dev.synod.e2e.kubernetes.OwnCluster;
+import dev.synod.e2e.kubernetes.Nginx;
 import dev.synod.e2e.kubernetes.Page;
 import dev.synod.e2e.kubernetes.ProgramResult;
 import dev.synod.e2e.kubernetes.Stage;
@@ -190,7 +191,7 @@ final class ManyTeamsScenario extends InstalledScenario {
             String leader = traffic.awaitLeader();
             type("""
                     kubectl -n billing debug %s --copy-to=copy --profile=restricted --image=%s \
-                    --image-pull-policy=Never -- sleep 600""".formatted(leader, WebExample.IMAGE));
+                    --image-pull-policy=Never -- sleep 600""".formatted(leader, Nginx.IMAGE));
             type("kubectl -n billing delete pod --wait=false " + leader);
             traffic.awaitSuccessor(leader);
             traffic.awaitEnd(leader);

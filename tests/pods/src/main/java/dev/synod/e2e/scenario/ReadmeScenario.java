@@ -3,12 +3,12 @@ package dev.synod.e2e.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.e2e.kubernetes.InstalledScenario;
+import dev.synod.e2e.kubernetes.Nginx;
 import dev.synod.e2e.kubernetes.Page;
 import dev.synod.e2e.kubernetes.Scenario;
 import dev.synod.e2e.kubernetes.Stage;
 import dev.synod.e2e.kubernetes.Terminal;
 import dev.synod.e2e.kubernetes.Waiting;
-import dev.synod.e2e.kubernetes.WebExample;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
@@ -22,27 +22,15 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 final class ReadmeScenario extends InstalledScenario {
     private static final Duration PATIENCE = Duration.ofMinutes(4);
     private static final String KUBECTL = "kubectl -n " + PLATFORM + " ";
-    private static final String NGINX = """
-            '%s', imagePullPolicy: Never, command: [nginx, -e, stderr, -c, /etc/nginx/nginx.conf], \
-            volumeMounts: [{name: nginx, mountPath: /etc/nginx}, {name: tmp, mountPath: /tmp}]"""
-            .formatted(WebExample.IMAGE);
-    private static final String VOLUMES =
-            "volumes: [{name: nginx, configMap: {name: nginx}}, {name: tmp, emptyDir: {}}]";
-    private static final String CONFIGURATION = """
-            daemon off; pid /tmp/pid; events {}
-            http {
-              client_body_temp_path /tmp/a; proxy_temp_path /tmp/b; fastcgi_temp_path /tmp/c;
-              uwsgi_temp_path /tmp/d; scgi_temp_path /tmp/e; access_log off;
-              server { listen 8080; location / { return 200 $hostname; } }
-            }
-            """;
+    private static final String NGINX =
+            "'%s', imagePullPolicy: Never, %s".formatted(Nginx.IMAGE, Nginx.CONTAINER);
 
     private final List<String> manifests = new Page(Terminal.TREE.resolve("README.md")).manifests();
 
     @BeforeAll
     void install() {
         type(INSTALL + " && kubectl create namespace " + PLATFORM);
-        type(withInput(KUBECTL + "create configmap nginx --from-file=nginx.conf=/dev/stdin", CONFIGURATION));
+        type(withInput(KUBECTL + Nginx.CREATE, Nginx.configuration("location / { return 200 $hostname; }")));
         assertThat(manifests).hasSize(4);
         apply(manifests.getFirst());
         type(KUBECTL + "wait --for=condition=Ready coordinationcluster/shared --timeout=5m");
@@ -50,7 +38,7 @@ final class ReadmeScenario extends InstalledScenario {
 
     private void apply(String manifest) {
         type(withInput(KUBECTL + "apply -f -", manifest.replace("registry.example.com/server:1.0", NGINX)
-                .replace("containers:", VOLUMES + "\n      containers:")
+                .replace("containers:", Nginx.VOLUMES + "\n      containers:")
                 .replace("registry.example.com/tools:1.0", Stage.sidecarImage())
                 .replace("./migrate.sh", "synodctl, kv, put, migrated, \"yes\"")));
     }
