@@ -43,10 +43,21 @@ record PluginSteps(Terminal terminal, ClusterUnderTest cluster) {
     void showTheCluster() {
         awaitOutput(command("status"), "ready, a quorum responds", cluster.leader() + " +leader +Healthy");
         String grant = " +\\S.* >?[0-9.]+ (ms|s|min) +\\d+ ";
-        awaitOutput(command("locks"), "(?m)^default +lock/\\d" + grant);
         awaitOutput(command("elections"), "(?m)^default +leader" + grant);
-        awaitOutput(readThePage(), "\"confirmed\":true", "\"leader\":true", "\"name\":\"default/lock/",
-                "(\"connected\":true.*){3}");
+        awaitOutput(whileALockIsHeld(command("locks") + "\n(" + readThePage() + ")"),
+                "(?m)^default +lock/\\d" + grant, "\"confirmed\":true", "\"leader\":true",
+                "\"name\":\"default/lock/", "(\"connected\":true.*){3}");
+    }
+
+    /** Repeats a script during a long hold, because the workload holds its locks only for moments. */
+    private String whileALockIsHeld(String script) {
+        return """
+                kubectl -n %s exec %s-0 -c synod -- synodctl demo lock/9 --work=10s --rounds=1 &
+                holder=$!
+                while kill -0 $holder 2>/dev/null; do
+                %s
+                done
+                wait $holder""".formatted(cluster.namespace(), cluster.name(), script);
     }
 
     /** Follows the binding of the first team, while the workers of both take turns. */
@@ -62,7 +73,7 @@ record PluginSteps(Terminal terminal, ClusterUnderTest cluster) {
         awaitOutput("kubectl synod jobs --runs 10 -n " + team, "(%s(?s:.*)){2}".formatted(row));
     }
 
-    /** Repeats a command, because the workload does not hold its locks all the time. */
+    /** Repeats a command until its output has all patterns. */
     private void awaitOutput(String line, String... patterns) {
         Waiting.until("the expected output of " + line, PATIENCE, () -> {
             ProgramResult result = terminal.run(line);
