@@ -44,6 +44,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A real API server calls the webhook, with the configuration and the permissions that the chart renders. The
@@ -241,6 +243,24 @@ final class WebhookOnApiServerTest {
     void aBindingProvidesTheImageTheSettingsAndTheCertificate() {
         assertThat(tried(pod("team")).out()).contains("\"image\": \"shared:1\"", "--log-level=debug",
                 "\"secretName\": \"team-binding\"", "\"synod.dev/agent-of\": \"team\"");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {
+        "containers: [{name: app, image: app, resources: {limits: %1$s}}]",
+        "containers: [{name: app, image: app}], resources: %2$s",
+        "containers: [{name: app, image: app, resources: {limits: %1$s}}], resources: {limits: %1$s}",
+        "containers: [{name: app, image: app, resources: {limits: %1$s}}], resources: %2$s"})
+    void aGuaranteedPodIsAcceptedWithItsAgentAndKeepsItsClass(String fields) {
+        String core = "{cpu: 1, memory: 1Gi}";
+        String spec = fields.formatted(core, "{requests: %1$s, limits: %1$s}".formatted(core));
+        ApiServer.Answer answer = tried("""
+                apiVersion: v1
+                kind: Pod
+                metadata: {name: p, labels: {synod.dev/inject: minimal}}
+                spec: {%s}""".formatted(spec));
+
+        assertThat(answer.out()).as(answer.err()).contains("--form=agent", "\"qosClass\": \"Guaranteed\"");
     }
 
     @Test
