@@ -1,4 +1,6 @@
-// Draws the picture of the README from the real page. docs/operate/live-view.md has the command.
+// Draws the picture of the README from the real page. After "tests/clients/run --language node tests", run:
+//   SYNODCTL=sidecar/cli/synodctl sidecar/cli/synodctl dev -f deploy/examples/minimal.yaml -- \
+//     node clients/node/page/picture.js docs/operate/live-page.svg
 import { writeFile } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Client } from "../src/index.js";

@@ -1,9 +1,6 @@
 package dev.synod.operator.observe;
 
-/**
- * A reason why a member's pod does not work, and what a person can do. The page
- * docs/operate/troubleshooting.md lists all these problems.
- */
+/** A reason why a member's pod does not work, and what a person can do. */
 enum PodProblem {
     // spotless:off
     QUOTA("the namespace's quota is used up",
@@ -66,7 +63,7 @@ enum PodProblem {
         this.remedy = remedy;
     }
 
-    /** The problem without its solution, as listed on the troubleshooting page. */
+    /** The problem without its solution, as quoted on the troubleshooting page. */
     String problem() {
         return problem;
     }

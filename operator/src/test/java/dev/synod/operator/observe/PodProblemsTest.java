@@ -21,9 +21,9 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Uses objects as Kubernetes 1.34 writes them in case of an error. */
@@ -369,10 +369,13 @@ final class PodProblemsTest {
         });
     }
 
-    @ParameterizedTest
-    @EnumSource(PodProblem.class)
-    void everyProblemIsOnThePageOnTroubleshooting(PodProblem problem) throws IOException {
-        assertThat(page("docs/operate/troubleshooting.md")).contains("\n| " + problem.problem() + " |");
+    @Test
+    void thePageOnTroubleshootingQuotesRealProblems() throws IOException {
+        String page = page("docs/operate/troubleshooting.md");
+        String table = page.substring(page.indexOf("| The message says |")).split("\n\n", 2)[0];
+
+        assertThat(table.lines().skip(2).map(row -> row.split("\\|", -1)[1].strip())).isNotEmpty()
+                .isSubsetOf(Stream.of(PodProblem.values()).map(PodProblem::problem).toList());
     }
 
     /** The list in docs/operate/configuration.md must have the same exit statuses as the process. */
