@@ -55,7 +55,7 @@ final class LeaseReport {
             List<String> cells = new ArrayList<>(List.of(row.title));
             for (String system : systems) {
                 List<Double> all = byRound(row, system).values().stream().flatMap(List::stream).toList();
-                cells.add(number(Ratio.median(all)) + "; " + number(Collections.max(all)));
+                cells.add("%s (%s)".formatted(number(Ratio.median(all)), number(Collections.max(all))));
             }
             Map<Integer, Double> ours = medians(row, systems.get(0));
             cells.add((ours.containsValue(0.0)
@@ -63,7 +63,8 @@ final class LeaseReport {
                     : Ratio.of(ours, medians(row, systems.get(1)), false)).toString());
             rows.add(cells);
         }
-        return new Report.Table("Time without a working leader, and costs: median; highest", header, rows);
+        return new Report.Table("Time without a working leader, and costs: the median, and the highest value",
+                header, rows);
     }
 
     private Map<Integer, List<Double>> byRound(Row row, String system) {

@@ -16,13 +16,13 @@ final class LeaseReportTest {
         report.add(Row.KILL, "Lease", 0, 15);
         report.add(Row.KILL, "Lease", 1, 17);
         assertThat(report.table().rows()).containsExactly(
-                List.of("its process is killed, s", "0.35; 0.90", "16.0; 17.0", "49.00× (30.00–68.00)"));
+                List.of("its process is killed, s", "0.35 (0.90)", "16.0 (17.0)", "49.00× (30.00–68.00)"));
     }
 
     @Test
     void withoutAGapThereIsNoRatio() {
         report.add(Row.API_SERVER, "Synod", 0, 0);
         report.add(Row.API_SERVER, "Lease", 0, 50);
-        assertThat(report.table().rows().getFirst()).endsWith("0; 0", "50.0; 50.0", "–");
+        assertThat(report.table().rows().getFirst()).endsWith("0 (0)", "50.0 (50.0)", "–");
     }
 }
