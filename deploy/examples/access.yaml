@@ -131,7 +131,7 @@ spec:
             timeoutSeconds: 10
           resources:
             requests:
-              cpu: 100m
+              cpu: 20m
               memory: 64Mi
             limits:
               memory: 256Mi

@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
                     image and the ports of the cluster. Both read the annotations \
                     of the pod that begin with synod.dev/.""",
             "",
-            "A Guaranteed pod, or one with spec.resources, has other defaults for requests and limits.",
+            "A Guaranteed pod, or one with spec.resources or a gate, has other default resources.",
             "",
             "The result is written to standard output, for kubectl apply -f -.",
             ""},
@@ -117,7 +117,7 @@ public final class InjectCommand implements Callable<Integer> {
     private String namespace = "";
 
     @Option(names = "--cpu-request", paramLabel = "QUANTITY",
-            description = "The CPU request of the agent; default 100m.")
+            description = "The CPU request of the agent; default 20m.")
     private String cpuRequest = "";
 
     @Option(names = "--cpu-limit", paramLabel = "QUANTITY",

@@ -213,7 +213,7 @@ final class InjectCommandTest {
                 "--memory-request", "512Mi")))
                 .isEqualTo(load("{requests: {cpu: 50m, memory: 512Mi}, limits: {cpu: 50m, memory: 512Mi}}"));
         assertThat(resources(inject(POD, "--cpu-limit", "1")))
-                .isEqualTo(load("{requests: {cpu: 100m, memory: 64Mi}, limits: {cpu: '1', memory: 256Mi}}"));
+                .isEqualTo(load("{requests: {cpu: 20m, memory: 64Mi}, limits: {cpu: '1', memory: 256Mi}}"));
         assertThat(inject(POD, "--cpu-limit", "much").err()).contains("--cpu-limit is much; allowed");
     }
 

@@ -74,7 +74,8 @@ public final class AgentPod {
     public Optional<String> admit(Agent agent) throws InjectionException {
         Map<String, Object> fresh = Fields.of();
         // Without the other containers, which later webhooks may change.
-        AgentContainer.write(fresh, agent, new PodAnnotations(pod), new AgentResources(Fields.of()), false);
+        AgentResources usual = new AgentResources(Fields.of(), false);
+        AgentContainer.write(fresh, agent, new PodAnnotations(pod), usual, false);
         String digest = UUID.nameUUIDFromBytes((agent.source() + " " + fresh).getBytes(UTF_8)).toString();
         Optional<String> warning = write(agent, hasAgent()
                 && digest.equals(Fields.text(Fields.object(pod, "metadata", "annotations"), INJECTED)));
@@ -117,7 +118,8 @@ public final class AgentPod {
                 .anyMatch(it -> previousSources.contains(configMap(it))));
 
         PodAnnotations annotations = new PodAnnotations(pod);
-        AgentResources resources = new AgentResources(spec); // before it has a new agent without a name
+        // Before the pod has a new agent without a name.
+        AgentResources resources = new AgentResources(spec, annotations.asksForGate());
         boolean behindProxy = StartOrder.place(first, sidecar, annotations.startAfter());
         if (isRepeated) {
             AgentContainer.repair(sidecar, agent, annotations, behindProxy);

@@ -12,7 +12,10 @@ import java.util.stream.Stream;
  * into its {@code spec.resources}, because the API server would otherwise refuse the pod.
  */
 final class AgentResources {
-    private static final String CPU = "100m";
+    /** Enough to keep locks on a node whose processors are all busy: {@code bench/run --busy-node}. */
+    private static final String CPU = "20m";
+    /** The traffic of the application passes through such an agent. */
+    private static final String CPU_WITH_GATE = "100m";
     /** A request that is also a limit must be enough for the start and for bursts of calls. */
     private static final String GUARANTEED_CPU = "250m";
     private static final String MEMORY = "64Mi";
@@ -23,15 +26,17 @@ final class AgentResources {
             it requests that equal its limits: see docs/operate/injection.md""";
     private static final String NO_REQUEST = """
             the agent has no CPU request, so a busy application can starve it and lose its locks; set \
-            spec.resources.requests.cpu to 100m more than the containers request""";
+            spec.resources.requests.cpu to %s more than the containers request""";
 
+    private final String cpu;
     private final Map<String, Object> ofPod;
     private final List<Map<String, Object>> ofOthers;
     /** What the other containers request together. */
     private final BigDecimal requestedCpu;
 
     /** Reads the spec of a pod, with or without an agent. */
-    AgentResources(Map<String, Object> spec) {
+    AgentResources(Map<String, Object> spec, boolean hasGate) {
+        cpu = hasGate ? CPU_WITH_GATE : CPU;
         ofPod = Fields.object(spec, "resources");
         List<Object> first = Fields.list(spec, "initContainers").stream()
                 .filter(container -> !Fields.text(container, "name").equals(AgentContainer.NAME)).toList();
@@ -49,12 +54,12 @@ final class AgentResources {
     /** The field {@code resources} of a new agent. */
     Map<String, Object> defaults() {
         if (hasOwnResources()) {
-            return hasRoomForCpu() ? Fields.of("requests", Fields.of("cpu", CPU)) : Fields.of();
+            return hasRoomForCpu() ? Fields.of("requests", Fields.of("cpu", cpu)) : Fields.of();
         }
         return isGuaranteed()
                 ? Fields.of("requests", Fields.of("cpu", GUARANTEED_CPU, "memory", MEMORY_LIMIT),
                         "limits", Fields.of("cpu", GUARANTEED_CPU, "memory", MEMORY_LIMIT))
-                : Fields.of("requests", Fields.of("cpu", CPU, "memory", MEMORY),
+                : Fields.of("requests", Fields.of("cpu", cpu, "memory", MEMORY),
                         "limits", Fields.of("memory", MEMORY_LIMIT));
     }
 
@@ -71,7 +76,7 @@ final class AgentResources {
         }
         // Containers without a request have equal shares.
         boolean isWeaker = request(ofAgent, "cpu").signum() == 0 && requestedCpu.signum() > 0;
-        return hasOwnResources() && isWeaker ? Optional.of(NO_REQUEST) : Optional.empty();
+        return hasOwnResources() && isWeaker ? Optional.of(NO_REQUEST.formatted(cpu)) : Optional.empty();
     }
 
     private boolean hasOwnResources() {
@@ -82,7 +87,7 @@ final class AgentResources {
     private boolean hasRoomForCpu() {
         BigDecimal room = amount(ofPod, "requests", "cpu").subtract(requestedCpu);
         return request(ofPod, "cpu").signum() == 0
-                || room.compareTo(Quantities.amount(CPU).orElseThrow()) >= 0;
+                || room.compareTo(Quantities.amount(cpu).orElseThrow()) >= 0;
     }
 
     private static boolean isSidecar(Object container) {

@@ -50,6 +50,10 @@ final class PodAnnotations {
         return profile.equals("RuntimeDefault");
     }
 
+    boolean asksForGate() {
+        return annotations.containsKey(LeaderInjection.PORT);
+    }
+
     /** Names of init containers that start before the agent. A later webhook may still add them. */
     Set<String> startAfter() {
         return Set.copyOf(List.of(Fields.text(annotations, START_AFTER).strip().split("[,\\s]+", -1)));

@@ -36,7 +36,15 @@ final class AgentResourcesTest {
         add("containers", Map.of("limits", ONE_CORE));
         add("initContainers", Map.of());
         assertThat(admit()).isEmpty();
-        assertThat(ofAgent()).isEqualTo("{requests={cpu=100m, memory=64Mi}, limits={memory=256Mi}}");
+        assertThat(ofAgent()).isEqualTo("{requests={cpu=20m, memory=64Mi}, limits={memory=256Mi}}");
+    }
+
+    @Test
+    void anAgentWithAGateRequestsMoreCpu() throws InjectionException {
+        add("containers", Map.of());
+        annotations.putAll(Map.of("synod.dev/election", "web", "synod.dev/leader-port", "8080"));
+        assertThat(admit()).isEmpty();
+        assertThat(ofAgent()).startsWith("{requests={cpu=100m, memory=64Mi}");
     }
 
     @Test
@@ -68,17 +76,17 @@ final class AgentResourcesTest {
     @Test
     void inAPodWithItsOwnResourcesTheAgentRequestsOnlyCpuThatIsLeft() throws InjectionException {
         spec.put("resources", Map.of("requests", ONE_CORE, "limits", ONE_CORE));
-        add("containers", Map.of("requests", Map.of("cpu", "900m", "memory", "1Gi")));
+        add("containers", Map.of("requests", Map.of("cpu", "980m", "memory", "1Gi")));
         add("initContainers", Map.of("requests", Map.of("cpu", "500m")));
         assertThat(admit()).isEmpty();
-        assertThat(ofAgent()).isEqualTo("{requests={cpu=100m}}");
+        assertThat(ofAgent()).isEqualTo("{requests={cpu=20m}}");
     }
 
     @Test
     void aPodWhoseResourcesLeaveNoRoomIsAcceptedWithAWarning() throws InjectionException {
         spec.put("resources", Map.of("requests", ONE_CORE));
         add("containers", Map.of("limits", ONE_CORE));
-        assertThat(admit().orElseThrow()).contains("no CPU request", "100m more");
+        assertThat(admit().orElseThrow()).contains("no CPU request", "20m more");
         assertThat(ofAgent()).isEqualTo("{}");
     }
 
