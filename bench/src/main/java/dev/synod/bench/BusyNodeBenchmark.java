@@ -60,7 +60,9 @@ public final class BusyNodeBenchmark implements AutoCloseable {
             Main.brokeOff("bench/run --busy-node", e);
         }
         print(results);
-        System.exit(0);
+        long failed = results.values().stream().filter(it -> it.idle() != SessionHealth.STEADY).count();
+        System.out.printf(Locale.ROOT, "%d passed, %d failed%n", results.size() - failed, failed);
+        System.exit(Long.signum(failed));
     }
 
     /** Each program ends with this process, because its input ends then. */

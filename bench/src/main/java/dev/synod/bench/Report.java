@@ -159,7 +159,7 @@ record Report(Machine machine, Map<String, String> systems, Options options, Fig
                 header.add("against the better peer");
             }
             if (compared) {
-                variants().forEach(name -> header.add("against the " + name));
+                comparedVariants().forEach(name -> header.add("against the " + name));
             }
             tables.add(new Table(section.title(), header,
                     section.rows().stream().map(row -> cells(row, ranges)).toList()));
@@ -177,6 +177,11 @@ record Report(Machine machine, Map<String, String> systems, Options options, Fig
         return Stream.of(OTHER_BUILD, WITH_RULES, OPTIMIZING).filter(systems::containsKey).toList();
     }
 
+    /** The optimizing compiler is a choice that users have, so its column needs no ratio. */
+    private List<String> comparedVariants() {
+        return variants().stream().filter(name -> !name.equals(OPTIMIZING)).toList();
+    }
+
     private List<String> cells(Row row, boolean ranges) {
         List<String> cells = new ArrayList<>();
         cells.add(row.heading());
@@ -187,7 +192,7 @@ record Report(Machine machine, Map<String, String> systems, Options options, Fig
             if (!peers().isEmpty()) {
                 cells.add(betterPeer(row).map(peer -> ratio(row, peer).toString()).orElse("–"));
             }
-            variants().forEach(name -> cells.add(ratio(row, name).toString()));
+            comparedVariants().forEach(name -> cells.add(ratio(row, name).toString()));
         }
         return cells;
     }
