@@ -40,6 +40,7 @@ follows_the_upgrade() {
 }
 
 follows_the_backup_and_the_restore() {
+    as_billing kv put billing/kept before
     follow back-up-and-restore.md '## Back up now'
     as_billing kv put billing/kept after
     follow back-up-and-restore.md '### Go back to an earlier backup'

@@ -271,7 +271,9 @@ has_pulled() {
 
 # Runs a command, and shows the last warnings of Kubernetes after it, which explain a failure.
 with_events() {
-    trap 'kubectl get events -A --field-selector type=Warning --sort-by=.lastTimestamp | tail -n 8' EXIT
+    trap 'kubectl get events -A --field-selector type=Warning --sort-by=.lastTimestamp | tail -n 8
+        kubectl get pods -A
+        kubectl get coordinationclusters -A -o yaml | grep "^ *message:"' EXIT
     "$@"
 }
 

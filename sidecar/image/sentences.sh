@@ -21,7 +21,7 @@ it() {
     else
         failed=$((failed + 1))
         echo "FAILED  $what (status $status)"
-        sed 's/^/        /' "$work/said" | tail -n 20
+        sed 's/^/        /' "$work/said" | tail -n 60
     fi
 }
 

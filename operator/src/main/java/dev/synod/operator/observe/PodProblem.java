@@ -38,7 +38,7 @@ enum PodProblem {
     INIT_CONTAINER("an init container has not ended, and the rest of the pod waits for it",
             "check its log"),
     MESH_PROBE("the sidecar's startup probe is redirected to a proxy that starts only after the sidecar",
-            "set the annotation sidecar.istio.io/nativeSidecar: \"true\" in spec.template.metadata"),
+            "set the annotation sidecar.istio.io/nativeSidecar: \"true\" in spec.pods.annotations"),
     REJECTED("the node has rejected or evicted the pod",
             "another pod replaces it; if this continues, the node lacks the resource that the message names"),
     NODE_AWAY("the pod's node does not respond",

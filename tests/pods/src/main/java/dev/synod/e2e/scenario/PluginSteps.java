@@ -52,7 +52,7 @@ record PluginSteps(Terminal terminal, ClusterUnderTest cluster) {
     /** Repeats a script during a long hold, because the workload holds its locks only for moments. */
     private String whileALockIsHeld(String script) {
         return """
-                kubectl -n %s exec %s-0 -c synod -- synodctl demo lock/9 --work=10s --rounds=1 &
+                kubectl -n %s exec %s-2 -c synod -- synodctl demo lock/9 --work=10s --rounds=1 &
                 holder=$!
                 while kill -0 $holder 2>/dev/null; do
                 %s
