@@ -24,9 +24,6 @@ final class AgentResources {
     private static final String NOT_GUARANTEED = """
             the agent changes the QoS class of the pod from Guaranteed to Burstable; to keep the class, give \
             it requests that equal its limits: see docs/operate/injection.md""";
-    private static final String NO_REQUEST = """
-            the agent has no CPU request, so a busy application can starve it and lose its locks; set \
-            spec.resources.requests.cpu to %s more than the containers request""";
 
     private final String cpu;
     private final Map<String, Object> ofPod;
@@ -76,7 +73,12 @@ final class AgentResources {
         }
         // Containers without a request have equal shares.
         boolean isWeaker = request(ofAgent, "cpu").signum() == 0 && requestedCpu.signum() > 0;
-        return hasOwnResources() && isWeaker ? Optional.of(NO_REQUEST.formatted(cpu)) : Optional.empty();
+        if (!hasOwnResources() || !isWeaker) {
+            return Optional.empty();
+        }
+        return Optional.of("""
+                the agent has no CPU request, so a busy application can starve it and lose its locks; set \
+                spec.resources.requests.cpu to %s more than the containers request""".formatted(cpu));
     }
 
     private boolean hasOwnResources() {
