@@ -16,7 +16,7 @@ public final class Nginx {
 
     private Nginx() {}
 
-    /** The file {@code nginx.conf} for a server with these blocks {@code location}. */
+    /** The file {@code nginx.conf} for a server with these blocks. */
     public static String configuration(String locations) {
         return """
                 daemon off; pid /tmp/pid; events {}
