@@ -209,9 +209,9 @@ final class InjectCommandTest {
 
     @Test
     void annotationsReplaceOptionsAndDefaultsFollowTheGivenResources() throws IOException {
-        assertThat(resources(inject(annotated("synod.dev/agent-cpu-limit: 50m"), "--cpu-limit", "1",
+        assertThat(resources(inject(annotated("synod.dev/agent-cpu-limit: 10m"), "--cpu-limit", "1",
                 "--memory-request", "512Mi")))
-                .isEqualTo(load("{requests: {cpu: 50m, memory: 512Mi}, limits: {cpu: 50m, memory: 512Mi}}"));
+                .isEqualTo(load("{requests: {cpu: 10m, memory: 512Mi}, limits: {cpu: 10m, memory: 512Mi}}"));
         assertThat(resources(inject(POD, "--cpu-limit", "1")))
                 .isEqualTo(load("{requests: {cpu: 20m, memory: 64Mi}, limits: {cpu: '1', memory: 256Mi}}"));
         assertThat(inject(POD, "--cpu-limit", "much").err()).contains("--cpu-limit is much; allowed");
