@@ -269,11 +269,11 @@ has_pulled() {
         jq -r '.items[].involvedObject | "\(.namespace)/\(.name) \(.fieldPath)"' | grep -E "$1"
 }
 
-# Runs a command, and shows the last warnings of Kubernetes after it, which explain a failure.
+# Runs a command, and then shows warnings, pods and conditions, which explain a failure.
 with_events() {
     trap 'kubectl get events -A --field-selector type=Warning --sort-by=.lastTimestamp | tail -n 8
         kubectl get pods -A
-        kubectl get coordinationclusters -A -o yaml | grep "^ *message:"' EXIT
+        kubectl get coordinationclusters -A -o yaml | grep "^ *message:" || true' EXIT
     "$@"
 }
 
