@@ -33,8 +33,9 @@ public abstract class InstalledScenario extends Scenario {
 
     @BeforeAll
     void deleteEverything() {
+        // Kubernetes looks at a deleted namespace again only after half the grace period of its pods.
         NAMESPACES.forEach(name -> Waiting.until("the end of namespace " + name,
-                Duration.ofMinutes(2), () -> client().namespaces().withName(name).get() == null,
+                Duration.ofMinutes(5), () -> client().namespaces().withName(name).get() == null,
                 () -> "it exists"));
         stage().operator().kill();
         definition().delete();
