@@ -34,6 +34,9 @@ final class PinnedSeedsTest {
                     0x9f39321661, offered=74, coordination, a slow handover looked like a timer
                     0xb443040195, offered=93, coordination, a member died between two answers to one release
                     0xb443040775, offered=81, coordination, a client asked a removed member 18 times in a row
+                    0xf4389, safety=40s offered=96 windowBytes=1048576 frameBytes=262144 chunkBytes=131072 \
+                    segmentBytes=1048576 snapshotEvery=100 historyRevisions=50, coordination, \
+                    a request was given up before its new sidecar had proposed it
                     """)
     void passes(String seed, String knobs, String subject, String fault) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();

@@ -317,6 +317,7 @@ final class Applications {
         Ask ask = question.ask;
         if (reply instanceof Reply.Attached attached) {
             AttachedSession session = new AttachedSession(attached, ask.app(), revision, machine.nowNanos());
+            session.firstRequest = ask.request().id();
             sessions.put(session.id, session);
         }
         if (question.attaching && ask.kind() != Ask.Kind.OPEN && reply instanceof Reply.Attached) {
@@ -350,7 +351,8 @@ final class Applications {
         }
         Command.AcquireLock command = AppCommands.acquire(ask);
         AttachedSession session = sessions.get(ask.session());
-        if (session != null) {
+        // If the previous sidecar has queued this request, only the client knows that, and must cancel it.
+        if (session != null && ask.request().id() != session.firstRequest) {
             var claim = new Claim(
                     new Claimant(ask.session(), command.owner()), command.mode(), command.holdersMax());
             session.givenUp.put(ask.claim(),
