@@ -317,7 +317,9 @@ final class Applications {
         Ask ask = question.ask;
         if (reply instanceof Reply.Attached attached) {
             AttachedSession session = new AttachedSession(attached, ask.app(), revision, machine.nowNanos());
-            session.firstRequest = ask.request().id();
+            if (claimsLock(ask) && isQueued(ask)) {
+                session.inheritedRequest = ask.request().id();
+            }
             sessions.put(session.id, session);
         }
         if (question.attaching && ask.kind() != Ask.Kind.OPEN && reply instanceof Reply.Attached) {
@@ -342,6 +344,12 @@ final class Applications {
         return ask.kind() == Ask.Kind.TRY || ask.kind() == Ask.Kind.WAIT;
     }
 
+    private boolean isQueued(Ask ask) {
+        var claimant = new Claimant(ask.session(), ask.owner());
+        return member().state().lock(ask.name()).queue().stream()
+                .anyMatch(waiter -> waiter.claimant().equals(claimant));
+    }
+
     /** The application no longer waits for the answer. If it waited for a lock, it leaves the queue. */
     private void abandon(Question question) {
         Ask ask = question.ask;
@@ -352,7 +360,7 @@ final class Applications {
         Command.AcquireLock command = AppCommands.acquire(ask);
         AttachedSession session = sessions.get(ask.session());
         // If the previous sidecar has queued this request, only the client knows that, and must cancel it.
-        if (session != null && ask.request().id() != session.firstRequest) {
+        if (session != null && ask.request().id() != session.inheritedRequest) {
             var claim = new Claim(
                     new Claimant(ask.session(), command.owner()), command.mode(), command.holdersMax());
             session.givenUp.put(ask.claim(),

@@ -45,8 +45,8 @@ final class AttachedSession {
     final List<String> lost = new ArrayList<>();
     /** Locks for which the application stopped waiting, by claim. */
     final TreeMap<String, GivenUp> givenUp = new TreeMap<>();
-    /** The id of the request with which the session came to this member. */
-    long firstRequest;
+    /** The id of a request that was already in the queue of its lock when the session came here, or 0. */
+    long inheritedRequest;
     /** When the application last sent something, by the machine's clock. */
     long heardNanos;
     /** Whether {@link KeyOracle} has noted the key. */
