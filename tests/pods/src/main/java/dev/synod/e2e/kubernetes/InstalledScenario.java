@@ -3,7 +3,6 @@ package dev.synod.e2e.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -33,10 +32,7 @@ public abstract class InstalledScenario extends Scenario {
 
     @BeforeAll
     void deleteEverything() {
-        // Kubernetes looks at a deleted namespace again only after half the grace period of its pods.
-        NAMESPACES.forEach(name -> Waiting.until("the end of namespace " + name,
-                Duration.ofMinutes(5), () -> client().namespaces().withName(name).get() == null,
-                () -> "it exists"));
+        NAMESPACES.forEach(name -> TestNamespace.awaitEnd(client(), name));
         stage().operator().kill();
         definition().delete();
         shared = cluster(PLATFORM, "shared", 3);

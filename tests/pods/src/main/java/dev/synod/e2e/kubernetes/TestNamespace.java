@@ -39,7 +39,13 @@ final class TestNamespace implements AutoCloseable {
     @Override
     public void close() {
         leave();
-        Waiting.until("the end of namespace " + name, Duration.ofMinutes(2),
-                () -> client.namespaces().withName(name).get() == null, () -> "it ends");
+        awaitEnd(client, name);
+    }
+
+    /** Waits until a deleted namespace is gone. */
+    static void awaitEnd(KubernetesClient client, String name) {
+        // Kubernetes looks at a deleted namespace again only after half the grace period of its pods.
+        Waiting.until("the end of namespace " + name, Duration.ofMinutes(5),
+                () -> client.namespaces().withName(name).get() == null, () -> "it exists");
     }
 }
