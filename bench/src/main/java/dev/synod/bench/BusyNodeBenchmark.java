@@ -3,6 +3,7 @@ package dev.synod.bench;
 import dev.synod.bench.cluster.Client;
 import dev.synod.bench.cluster.Client.SessionHealth;
 import dev.synod.bench.cluster.SynodCluster;
+import dev.synod.launcher.Await;
 import dev.synod.launcher.Certificate;
 import dev.synod.launcher.SidecarProcess;
 import java.io.IOException;
@@ -27,7 +28,7 @@ public final class BusyNodeBenchmark implements AutoCloseable {
     private static final int HELD_MINUTES = 10;
     /** The period of the startup probe of an injected agent. */
     private static final Duration PROBE_PERIOD = Duration.ofSeconds(1);
-    private static final int PROBES_MAX = 600;
+    private static final Duration START_MAX = Duration.ofMinutes(10);
     /** How long the application calls its agent without a pause, after the idle minutes. */
     private static final Duration BURST = Duration.ofSeconds(30);
 
@@ -80,12 +81,7 @@ public final class BusyNodeBenchmark implements AutoCloseable {
         long began = System.nanoTime();
         SidecarProcess agent = cluster.launchAgent();
         requests.add(Quota.request(agent.handle(), millicores));
-        for (int probes = 0; !agent.isReady(); probes++) {
-            if (probes == PROBES_MAX) {
-                throw new IllegalStateException("the agent with " + millicores + "m does not start");
-            }
-            Thread.sleep(PROBE_PERIOD);
-        }
+        Await.until("the agent with " + millicores + "m to start", PROBE_PERIOD, START_MAX, agent::isReady);
         double startSeconds = secondsSince(began);
         began = System.nanoTime();
         try (Client client = cluster.connect(agent)) {

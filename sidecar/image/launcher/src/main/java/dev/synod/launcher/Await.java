@@ -22,11 +22,16 @@ public final class Await {
 
     /** Checks a condition after each {@code pause}, for a check that slows down what it waits for. */
     public static void until(String what, Duration pause, BooleanSupplier condition) {
+        until(what, pause, TIMEOUT, condition);
+    }
+
+    /** Checks a condition after each {@code pause}, for a step that may take longer than {@link #TIMEOUT}. */
+    public static void until(String what, Duration pause, Duration timeout, BooleanSupplier condition) {
         long began = System.nanoTime();
         while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - began > TIMEOUT.toNanos()) {
+            if (System.nanoTime() - began > timeout.toNanos()) {
                 throw new IllegalStateException(
-                        "timed out after %s s while waiting for %s".formatted(TIMEOUT.toSeconds(), what));
+                        "timed out after %s s while waiting for %s".formatted(timeout.toSeconds(), what));
             }
             LockSupport.parkNanos(pause.toNanos());
         }
