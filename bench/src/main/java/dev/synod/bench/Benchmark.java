@@ -211,6 +211,7 @@ final class Benchmark {
         switch (scenario) {
             case COLD, COLD_3MS -> ColdRun.measure(cluster, longTime, scenario, figures);
             case AGENT -> IdleAgent.measure((SynodCluster) cluster, longTime, figures);
+            case AGENT_GATE -> IdleAgent.measureStartWithGate((SynodCluster) cluster, figures);
             case JOBS_1000 -> figures.add(scenario, scenario.headline, cluster.name(),
                     DueJobs.measure((SynodCluster) cluster));
             case CAPACITY_KEYS, CAPACITY_NODES -> figures.add(scenario, Quantity.OBJECTS, cluster.name(),

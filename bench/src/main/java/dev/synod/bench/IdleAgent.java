@@ -6,15 +6,20 @@ import dev.synod.launcher.SidecarProcess;
 import java.time.Duration;
 import java.util.List;
 
-/** Measures a new agent whose application has made a few calls, and then only holds a lock. */
+/** Measures new agents that have almost nothing to do. */
 final class IdleAgent {
     private static final int CALLS = 10;
     /** The JVM returns the free memory of its start to the system every 5 s. */
     private static final Duration REST = Duration.ofSeconds(11);
+    /** With TLS, a gate refuses to forward to 127.0.0.1. */
+    private static final String POD_ADDRESS = "192.0.2.1";
 
     private IdleAgent() {}
 
-    /** Adds the time of the start, the processor time while it is idle for this time, and the memory. */
+    /**
+     * Adds the time of the start, the processor time while it is idle for this time, and the memory. The
+     * application makes a few calls, and then only holds a lock.
+     */
     static void measure(SynodCluster cluster, Duration time, Figures figures) throws Exception {
         try (SidecarProcess agent = cluster.launchAgent()) {
             figures.add(Scenario.AGENT, Quantity.START, cluster.name(), agent.awaitReady() / 1e9);
@@ -31,6 +36,15 @@ final class IdleAgent {
                 figures.add(Scenario.AGENT, Quantity.AGENT_MILLICORES, cluster.name(), idle.average());
                 figures.add(Scenario.AGENT, Quantity.PRIVATE_MEMORY, cluster.name(), agent.ownMib());
             }
+        }
+    }
+
+    /** Adds the time of the start of a candidate. As in a new pod, its application does not listen yet. */
+    static void measureStartWithGate(SynodCluster cluster, Figures figures) throws Exception {
+        Kernel.addAddress(POD_ADDRESS);
+        try (SidecarProcess agent = cluster.launchAgent("--election=agent", "--pod-uid=agent",
+                "--pod-address=" + POD_ADDRESS, "--leader-port=8080", "--leader-route=true")) {
+            figures.add(Scenario.AGENT_GATE, Quantity.START, cluster.name(), agent.awaitReady() / 1e9);
         }
     }
 }

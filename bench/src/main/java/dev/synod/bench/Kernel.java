@@ -89,6 +89,11 @@ final class Kernel {
         run("ip rule add pref 0 lookup local && ip rule del pref 1 && ip rule del pref 2", "");
     }
 
+    /** Adds an address to the loopback interface of this network namespace, unless it has it already. */
+    static void addAddress(String address) throws IOException, InterruptedException {
+        run("ip address replace \"$1\" dev lo", address);
+    }
+
     /** Sends a signal for which the JDK has no method, such as STOP. */
     static void signal(ProcessHandle process, String name) throws IOException, InterruptedException {
         run("kill -" + name + " \"$1\"", String.valueOf(process.pid()));

@@ -101,8 +101,8 @@ record Report(Machine machine, Map<String, String> systems, Options options, Fig
     private static Section cold() {
         List<Row> rows = new ArrayList<>(rows(List.of(Scenario.COLD, Scenario.COLD_3MS), Quantity.P50,
                 Quantity.P99, Quantity.MILLICORES, Quantity.IDLE_MILLICORES));
-        rows.addAll(rows(List.of(Scenario.AGENT), Quantity.AGENT_MILLICORES, Quantity.PRIVATE_MEMORY,
-                Quantity.START));
+        rows.addAll(rows(List.of(Scenario.AGENT, Scenario.AGENT_GATE), Quantity.AGENT_MILLICORES,
+                Quantity.PRIVATE_MEMORY, Quantity.START));
         return new Section("New clusters and agents", true, rows);
     }
 

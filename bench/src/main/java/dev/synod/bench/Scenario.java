@@ -54,6 +54,7 @@ enum Scenario {
     COLD("cold", "10 writes/s", Quantity.P50, null),
     COLD_3MS("cold-3ms", "10 writes/s, syncs of 3 ms", Quantity.P50, null),
     AGENT("agent", "an agent with one lock", Quantity.PRIVATE_MEMORY, null),
+    AGENT_GATE("agent-gate", "an agent with a gate and a route", Quantity.START, null),
     CAPACITY_KEYS("capacity-keys", "keys of 20 bytes in the default state", Quantity.OBJECTS, null),
     CAPACITY_NODES("capacity-nodes", "ZooKeeper nodes of 300 bytes in the default state", Quantity.OBJECTS,
             null, Protocol.ZOOKEEPER),
@@ -131,12 +132,12 @@ enum Scenario {
 
     /** Whether the scenario measures processes in their first minute. */
     boolean isCold() {
-        return this == COLD || this == COLD_3MS || this == AGENT;
+        return this == COLD || this == COLD_3MS || this == AGENT || this == AGENT_GATE;
     }
 
     /** Whether the peers have nothing like it. */
     boolean isOnlyForSynod() {
-        return this == AGENT || this == JOBS_1000 || headline == Quantity.OBJECTS;
+        return this == AGENT || this == AGENT_GATE || this == JOBS_1000 || headline == Quantity.OBJECTS;
     }
 
     /** Whether the scenario has only one round, because it takes long and hardly varies. */

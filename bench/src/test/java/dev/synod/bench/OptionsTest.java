@@ -59,7 +59,8 @@ final class OptionsTest {
     @Test
     void coldScenariosReplaceTheOthersAndLastLonger() {
         Options options = Options.parse(List.of("--cold"));
-        assertThat(options.scenarios()).containsExactly(Scenario.COLD, Scenario.COLD_3MS, Scenario.AGENT);
+        assertThat(options.scenarios())
+                .containsExactly(Scenario.COLD, Scenario.COLD_3MS, Scenario.AGENT, Scenario.AGENT_GATE);
         assertThat(options.longSeconds()).isEqualTo(45);
     }
 

@@ -208,10 +208,12 @@ public final class SynodCluster implements Cluster {
         return agent;
     }
 
-    /** Starts another agent of the members, which is not ready yet. */
-    public synchronized SidecarProcess launchAgent() throws IOException {
+    /** Starts another agent of the members with these additional flags. It is not ready yet. */
+    public synchronized SidecarProcess launchAgent(String... additional) throws IOException {
+        List<String> flags = new ArrayList<>(SidecarProcess.agentFlags(members));
+        flags.addAll(List.of(additional));
         SidecarProcess agent = new SidecarProcess(distribution, work.resolve("agent-" + agents.size()),
-                credentials, SidecarProcess.agentFlags(members));
+                credentials, flags);
         agents.add(agent);
         agent.start(new Distribution.Start.Shipped());
         return agent;
