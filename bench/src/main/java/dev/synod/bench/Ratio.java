@@ -14,7 +14,8 @@ record Ratio(double median, double least, double most) {
     static final Ratio NONE = new Ratio(Double.NaN, Double.NaN, Double.NaN);
 
     /**
-     * Compares values of the same rounds. A round is left out if one of the values is missing.
+     * Compares values of the same rounds. A round is left out if one of the values is missing, or if its
+     * ratio would need a division by zero.
      *
      * @param moreIsBetter whether greater values are better
      */
@@ -26,6 +27,7 @@ record Ratio(double median, double least, double most) {
                 ratios.add(moreIsBetter ? our / their : their / our);
             }
         });
+        ratios.removeIf(ratio -> !Double.isFinite(ratio));
         return new Ratio(median(ratios), ratios.stream().reduce(Double::min).orElse(Double.NaN),
                 ratios.stream().reduce(Double::max).orElse(Double.NaN));
     }

@@ -27,6 +27,12 @@ final class RatioTest {
     }
 
     @Test
+    void aRoundThatWouldDivideByZeroIsNotCompared() {
+        assertThat(Ratio.of(Map.of(0, 0.0, 1, 0.0, 2, 1.0), Map.of(0, 0.0, 1, 3.0, 2, 2.0), false))
+                .hasToString("2.00×");
+    }
+
+    @Test
     void aRoundWithAMissingValueIsNotCompared() {
         assertThat(Ratio.of(Map.of(0, 100.0, 1, 8.0), Map.of(1, 4.0), true)).isEqualTo(new Ratio(2, 2, 2));
         assertThat(Ratio.of(Map.of(0, 1.0), Map.of(1, 1.0), true)).hasToString("–");
