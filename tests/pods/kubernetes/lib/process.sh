@@ -2,8 +2,8 @@
 # Processes of a cluster. Each has a file with its id and its start time, so that another process that later gets the
 # same id is never stopped.
 
-# Field $2 in the stat file of a process, counted after its name, which may contain any character: 1 is the state, 20
-# the start time.
+# The fields $2 in the stat file of a process, counted after its name, which may contain any character: 1 is the state,
+# 20 the start time.
 stat_field() { sed 's/.*) //' "/proc/$1/stat" 2>/dev/null | cut -d' ' -f"$2"; }
 
 pid_of() { cut -d' ' -f1 "$home/pids/$1"; }
@@ -13,7 +13,8 @@ resident() { awk '/^VmRSS/ {kib = $2} END {print int(kib / 1024)}' "/proc/$1/sta
 alive() {
     local pid since
     read -r pid since 2>/dev/null <"$home/pids/$1" || return 1
-    [[ -n $since && $(stat_field "$pid" 20) == "$since" && $(stat_field "$pid" 1) != Z ]]
+    # One read for both fields, because a process that has ended can disappear between two.
+    [[ $(stat_field "$pid" 1,20) == [!ZX]" $since" ]]
 }
 
 # start NAME COMMAND...: starts the component if it does not run.
