@@ -74,6 +74,9 @@ final class UpgradeScenario extends Scenario {
     private String upgradeAndReturn(String release, int level) {
         String image = Stage.releasedSidecarImage(release);
         assumeThat(image).as("an image of the %s release", release).isNotEmpty();
+        if (cluster != null) {
+            cluster.delete(); // its workload would take the processors from this scenario
+        }
         cluster = cluster(release, 3);
         cluster.create(3, "image: " + image + "\nupgrade: {level: " + level + "}");
         cluster.awaitReady(3);
