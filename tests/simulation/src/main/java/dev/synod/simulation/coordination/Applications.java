@@ -317,7 +317,7 @@ final class Applications {
         Ask ask = question.ask;
         if (reply instanceof Reply.Attached attached) {
             AttachedSession session = new AttachedSession(attached, ask.app(), revision, machine.nowNanos());
-            if (claimsLock(ask) && isQueued(ask)) {
+            if (claimsLock(ask) && wasQueued(ask, revision)) {
                 session.inheritedRequest = ask.request().id();
             }
             sessions.put(session.id, session);
@@ -344,10 +344,13 @@ final class Applications {
         return ask.kind() == Ask.Kind.TRY || ask.kind() == Ask.Kind.WAIT;
     }
 
-    private boolean isQueued(Ask ask) {
+    /** The state may be newer than this revision, so a later grant also counts. */
+    private boolean wasQueued(Ask ask, long revision) {
         var claimant = new Claimant(ask.session(), ask.owner());
-        return member().state().lock(ask.name()).queue().stream()
-                .anyMatch(waiter -> waiter.claimant().equals(claimant));
+        var lock = member().state().lock(ask.name());
+        return lock.queue().stream().anyMatch(waiter -> waiter.claimant().equals(claimant))
+                || lock.holders().stream()
+                        .anyMatch(holder -> holder.claimant().equals(claimant) && holder.token() > revision);
     }
 
     /** The application no longer waits for the answer. If it waited for a lock, it leaves the queue. */
