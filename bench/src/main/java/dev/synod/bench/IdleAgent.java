@@ -39,7 +39,7 @@ final class IdleAgent {
         }
     }
 
-    /** Adds the time of the start of a candidate. As in a new pod, its application does not listen yet. */
+    /** Adds how long an agent with a gate takes to start. Its application does not listen yet. */
     static void measureStartWithGate(SynodCluster cluster, Figures figures) throws Exception {
         Kernel.addAddress(POD_ADDRESS);
         try (SidecarProcess agent = cluster.launchAgent("--election=agent", "--pod-uid=agent",

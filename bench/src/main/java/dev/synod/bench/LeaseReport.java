@@ -58,9 +58,7 @@ final class LeaseReport {
                 cells.add("%s (%s)".formatted(number(Ratio.median(all)), number(Collections.max(all))));
             }
             Map<Integer, Double> ours = medians(row, systems.get(0));
-            cells.add((ours.containsValue(0.0)
-                    ? Ratio.NONE
-                    : Ratio.of(ours, medians(row, systems.get(1)), false)).toString());
+            cells.add(Ratio.of(ours, medians(row, systems.get(1)), false).toString());
             rows.add(cells);
         }
         return new Report.Table("Time without a working leader, and costs: the median, and the highest value",

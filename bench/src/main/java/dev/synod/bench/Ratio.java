@@ -10,12 +10,11 @@ import java.util.Map;
  * Compares two systems round by round: 2 means that the first is twice as fast, or has half the cost.
  */
 record Ratio(double median, double least, double most) {
-    /** The ratio without any common round. */
+    /** The ratio without any common round, or with a round that would divide by zero. */
     static final Ratio NONE = new Ratio(Double.NaN, Double.NaN, Double.NaN);
 
     /**
-     * Compares values of the same rounds. A round is left out if one of the values is missing, or if its
-     * ratio would need a division by zero.
+     * Compares values of the same rounds. A round is left out if one of the values is missing.
      *
      * @param moreIsBetter whether greater values are better
      */
@@ -27,7 +26,9 @@ record Ratio(double median, double least, double most) {
                 ratios.add(moreIsBetter ? our / their : their / our);
             }
         });
-        ratios.removeIf(ratio -> !Double.isFinite(ratio));
+        if (!ratios.stream().allMatch(Double::isFinite)) {
+            return NONE;
+        }
         return new Ratio(median(ratios), ratios.stream().reduce(Double::min).orElse(Double.NaN),
                 ratios.stream().reduce(Double::max).orElse(Double.NaN));
     }

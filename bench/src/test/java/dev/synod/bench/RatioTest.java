@@ -27,9 +27,8 @@ final class RatioTest {
     }
 
     @Test
-    void aRoundThatWouldDivideByZeroIsNotCompared() {
-        assertThat(Ratio.of(Map.of(0, 0.0, 1, 0.0, 2, 1.0), Map.of(0, 0.0, 1, 3.0, 2, 2.0), false))
-                .hasToString("2.00×");
+    void aCostOfZeroHasNoRatio() {
+        assertThat(Ratio.of(Map.of(0, 0.0, 1, 1.0), Map.of(0, 3.0, 1, 2.0), false)).hasToString("–");
     }
 
     @Test
