@@ -3,17 +3,16 @@
 # package there and micromamba can install it. Otherwise it is built from its Go module (programs/, with one go.mod in
 # each folder). The name of each file has a checksum of its package or sources, so only changed programs are replaced.
 
-kubernetes_version=v1.34.4
-go_needed=1.24
+go_needed=1.26
 go_that_fetches=1.21 # the first version that downloads a later one automatically
 store=$cache/store
 
 # program | folder of its module | Go package | seconds of the first build on two idle cores | package of conda-forge
 programs=(
     "etcd|etcd|go.etcd.io/etcd/server/v3|60|" # the package is too old for this Kubernetes
-    "kube-apiserver|kubernetes|k8s.io/kubernetes/cmd/kube-apiserver|240|kubernetes-server=1.34.3"
+    "kube-apiserver|kubernetes|k8s.io/kubernetes/cmd/kube-apiserver|480|kubernetes-server=1.34.3"
     "kubectl|kubernetes|k8s.io/kubernetes/cmd/kubectl|25|kubernetes-client=1.34.3"
-    "kube-controller-manager|kubernetes|k8s.io/kubernetes/cmd/kube-controller-manager|45|kubernetes-server=1.34.3"
+    "kube-controller-manager|kubernetes|k8s.io/kubernetes/cmd/kube-controller-manager|120|kubernetes-server=1.34.3"
     "kube-scheduler|kubernetes|k8s.io/kubernetes/cmd/kube-scheduler|15|kubernetes-server=1.34.3"
     "kubelet|kubernetes|k8s.io/kubernetes/cmd/kubelet|40|kubernetes-node=1.34.3"
     "kube-proxy|kubernetes|k8s.io/kubernetes/cmd/kube-proxy|12|kubernetes-node=1.34.3"
@@ -32,11 +31,13 @@ programs=(
 
 # A program that is built from its module has no version unless the linker sets it. Clients read the version.
 linker_flags() {
-    local version=k8s.io/component-base/version helm=helm.sh/helm/v3
+    local version=k8s.io/component-base/version helm=helm.sh/helm/v3 release minor
     case $1 in
         kubernetes)
-            echo "-s -w -X $version.gitVersion=$kubernetes_version -X $version.gitMajor=1 -X $version.gitMinor=34" \
-                "-X k8s.io/client-go/pkg/version.gitVersion=$kubernetes_version"
+            release=$(module_version kubernetes k8s.io/kubernetes)
+            IFS=. read -r _ minor _ <<<"$release"
+            echo "-s -w -X $version.gitVersion=$release -X $version.gitMajor=1 -X $version.gitMinor=$minor" \
+                "-X k8s.io/client-go/pkg/version.gitVersion=$release"
             ;;
         helm)
             echo "-s -w -X $helm/internal/version.version=$(module_version helm helm.sh/helm/v3)" \
@@ -84,7 +85,13 @@ take_checksum() {
     checksums[$1]=${sum:0:12}
 }
 
-conda_package() { program_line "$1" | cut -d'|' -f5; }
+# The Go module has the newest Kubernetes that Synod supports, and conda-forge the oldest.
+needs_newest() { [[ -n ${SYNOD_E2E_NEWEST:-} && $1 == kube* ]]; }
+
+conda_package() { needs_newest "$1" || program_line "$1" | cut -d'|' -f5; }
+
+# The link to a program on the PATH. Each version of Kubernetes has its own, because both may run at the same time.
+link_of() { if needs_newest "$1"; then echo "$cache/newest/$1"; else echo "$cache/bin/$1"; fi; }
 
 # The path of a program from conda-forge, which may not be installed.
 installed() { echo "$store/$1-$(conda_package "$1" | sha256sum | cut -c1-12)"; }
@@ -123,7 +130,7 @@ find_missing() {
     local name
     missing=()
     for name in "$@"; do
-        [[ -x $(stored "$name") && $cache/bin/$name -ef $(stored "$name") ]] || missing+=("$name")
+        [[ -x $(stored "$name") && $(link_of "$name") -ef $(stored "$name") ]] || missing+=("$name")
     done
 }
 
@@ -137,7 +144,7 @@ build_programs() {
     for folder in kubernetes etcd coredns node policies helm; do take_checksum "$folder"; done
     find_missing "$@"
     ((${#missing[@]})) || return 0
-    mkdir -p "$store" "$cache/bin"
+    mkdir -p "$store" "$cache"/{bin,newest}
     # If another process builds at the same time, wait for it and use its result.
     exec 9>"$cache/lock"
     flock -n 9 || { say "waiting for another build" && flock 9; }
@@ -153,7 +160,7 @@ remove_the_old() {
     local file name
     find "$store" -maxdepth 1 -type f -mtime +30 | while read -r file; do
         name=$(basename "$file" | sed 's/-[0-9a-f]*\(\.tar\)\?$//')
-        [[ ${file%.tar} -ef $cache/bin/$name ]] || rm -f "$file"
+        [[ ${file%.tar} -ef $cache/bin/$name || $file -ef $cache/newest/$name ]] || rm -f "$file"
     done
 }
 
@@ -203,8 +210,8 @@ build_missing() {
             build_program "$name" "$folder" "$package" "$number of ${#unbuilt[@]}: $name (up to $seconds s)"
         fi
         [[ $name != @(pause|coredns|probe) || -f $(stored "$name").tar ]] || make_image "$name"
-        ln -sfn "$(stored "$name")" "$cache/bin/$name.new"
-        mv -T "$cache/bin/$name.new" "$cache/bin/$name"
+        ln -sfn "$(stored "$name")" "$(link_of "$name").new"
+        mv -T "$(link_of "$name")"{.new,}
     done
 }
 
