@@ -3,7 +3,7 @@
 # package there and micromamba can install it. Otherwise it is built from its Go module (programs/, with one go.mod in
 # each folder). The name of each file has a checksum of its package or sources, so only changed programs are replaced.
 
-go_needed=1.26
+go_needed=1.24
 go_that_fetches=1.21 # the first version that downloads a later one automatically
 store=$cache/store
 
@@ -85,7 +85,7 @@ take_checksum() {
     checksums[$1]=${sum:0:12}
 }
 
-# The Go module has the newest Kubernetes that Synod supports, and conda-forge the oldest.
+# Whether program $1 must come from the newest Kubernetes, which only the Go module has.
 needs_newest() { [[ -n ${SYNOD_E2E_NEWEST:-} && $1 == kube* ]]; }
 
 conda_package() { needs_newest "$1" || program_line "$1" | cut -d'|' -f5; }
@@ -177,6 +177,8 @@ install_missing() {
             cp "$prefix/bin/${name%3}" "$work/$name"
             mv "$work/$name" "$(installed "$name")"
         else
+            # The module has another version, which must not be mixed with that of the other programs.
+            [[ $name != kube* ]] || fail "micromamba cannot install $package; see $log, or set SYNOD_E2E_NEWEST=yes"
             say "micromamba cannot install $package, so $name is built instead: $(tail -n 1 "$log")"
             rm -rf "$prefix"
         fi
@@ -195,6 +197,7 @@ build_missing() {
         [[ -x $(stored "$name") ]] || unbuilt+=("$name")
     done
     if ((${#unbuilt[@]})); then
+        [[ " ${unbuilt[*]}" != *" kube"* ]] || go_needed=1.26
         check_go
         for name in "${unbuilt[@]}"; do
             IFS='|' read -r _ _ _ seconds _ <<<"$(program_line "$name")"
