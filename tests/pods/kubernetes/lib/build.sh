@@ -2,6 +2,7 @@
 # Provides the programs of a cluster, and the images that the node needs. A program comes from conda-forge if it has a
 # package there and micromamba can install it. Otherwise it is built from its Go module (programs/, with one go.mod in
 # each folder). The name of each file has a checksum of its package or sources, so only changed programs are replaced.
+# With micromamba, Kubernetes itself is built only if SYNOD_E2E_NEWEST is set, because its module has a later version.
 
 go_needed=1.24
 go_that_fetches=1.21 # the first version that downloads a later one automatically
