@@ -52,8 +52,9 @@ public final class ZoneData {
         for (String line : source) {
             String[] words = line.split(" ", -1);
             String name = words[0].equals("Z") ? words[1] : words[0].equals("L") ? words[2] : "";
-            if (!name.isEmpty() && !name.equals("Factory") && Files.exists(folder.resolve(name))) {
-                zones.put(name, offsets(Files.readAllBytes(folder.resolve(name))));
+            // A link may have no file of its own, because Debian and Ubuntu keep old names in tzdata-legacy.
+            if (!name.isEmpty() && !name.equals("Factory") && Files.exists(folder.resolve(words[1]))) {
+                zones.put(name, offsets(Files.readAllBytes(folder.resolve(words[1]))));
             }
         }
         if (arguments[0].equals("check")) {
