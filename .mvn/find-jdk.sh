@@ -5,7 +5,10 @@
 #   find_jdk || exit 1        # sets SYNOD_JDK to the JDK's folder, or says what to install
 #
 # Asked in this order: SYNOD_JDK (if it is set, nothing else is tried), JAVA_HOME, the java on the PATH,
-# and then the folders where packages and version managers put theirs (Maven's own search knows the same ones).
+# and then the folders where packages and version managers put theirs.
+
+# shellcheck source=.mvn/needs.sh
+. "$(dirname "${BASH_SOURCE[0]}")/needs.sh"
 
 SYNOD_JDK_VERSION_MIN=25
 
@@ -37,15 +40,15 @@ find_jdk() {
         java=$(readlink -f "$java") && candidates+=("${java%/bin/java}")
     fi
     candidates+=(/usr/lib/jvm/* ~/.sdkman/candidates/java/* ~/.jdks/* # ~ is known without HOME, too
-        /Library/Java/JavaVirtualMachines/*/Contents/Home)
+        /usr/lib64/jvm/* {~,}/Library/Java/JavaVirtualMachines/*/Contents/Home
+        {/opt/homebrew,/usr/local}/opt/openjdk{@25,}/libexec/openjdk.jdk/Contents/Home)
     for folder in "${candidates[@]}"; do
         if [[ -n $folder ]] && jdk_suits "$folder"; then
             SYNOD_JDK=$folder
             return 0
         fi
     done
-    echo "No JDK $SYNOD_JDK_VERSION_MIN or later was found (looked at JAVA_HOME, the java on the PATH, /usr/lib/jvm," \
-        "\$HOME/.sdkman, \$HOME/.jdks). Install one, for example the package temurin-25-jdk or openjdk-25-jdk-headless," \
-        "or set SYNOD_JDK to its folder." >&2
+    printf '%s\n' "No JDK $SYNOD_JDK_VERSION_MIN or later was found. Set SYNOD_JDK to its folder, or install one with:" \
+        "  $(install_command openjdk-25-jdk-headless maven)" >&2
     return 1
 }

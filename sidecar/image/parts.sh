@@ -8,10 +8,22 @@
 # shellcheck disable=SC2154 # self, tree, target, modules, SYNOD_JDK come from the caller
 parts=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")" && pwd)
 . "$tree/.mvn/build.sh"
+# The same bytes in every locale. In a Turkish one, [a-z] would not even match an i.
+[[ $(uname -s) != Linux ]] || export LC_ALL=C.UTF-8
 
 fail() {
     echo "$self: $1" >&2
     exit 1
+}
+
+# Checks that this machine can build the folder distribution, and if $1 is not empty, also images.
+check_machine() {
+    if [[ $(uname -s) != Linux ]] || { [[ -n $1 ]] && ! builds_images; }; then
+        fail "this needs Linux, and for images Debian or Ubuntu with the package ca-certificates. On other systems,
+use Docker or Podman; the commands are at the top of the Dockerfile"
+    fi
+    find_jdk && needs mvn=maven flock=util-linux find=findutils cmp=diffutils tar gzip || exit 1
+    [[ -x $SYNOD_JDK/bin/jlink ]] || fail "'$SYNOD_JDK' has no bin/jlink; set SYNOD_JDK to a complete JDK"
 }
 
 # Runs a command with its output in a log file, and shows the elapsed time.
@@ -40,17 +52,19 @@ step() {
 # Links the modules that the caller lists in "modules" into $target/runtime.
 link_runtime() {
     rm -rf "$target/runtime"
+    # --strip-debug would need objcopy, and keep the 700 MiB of symbols that the JDK of Debian has in separate files.
     "$SYNOD_JDK/bin/jlink" --add-modules "$(IFS=, && echo "${modules[*]}")" \
-        --strip-debug --no-header-files --no-man-pages --compress zip-6 --output "$target/runtime"
+        --strip-java-debug-attributes '--exclude-files=**.debuginfo,**.diz' \
+        --no-header-files --no-man-pages --compress zip-6 --output "$target/runtime"
     [[ -z $zones ]] || replace_zones
     # The store of a JDK is often that of its machine, with the private authorities of a company. Other systems cannot
     # build an image or a release, so their folder keeps it.
-    command -v dpkg-query >/dev/null || return 0
+    builds_images || return 0
     local certificates store=$target/runtime/lib/security/cacerts
     mapfile -t certificates < <(authorities)
     ((${#certificates[@]})) || fail "the package ca-certificates is missing; install it"
     rm "$store"
-    LC_ALL=C.UTF-8 "$SYNOD_JDK/bin/java" "$parts/src/main/java/dev/synod/image/Authorities.java" "$store" \
+    "$SYNOD_JDK/bin/java" "$parts/src/main/java/dev/synod/image/Authorities.java" "$store" \
         "${certificates[@]}"
 }
 
@@ -100,7 +114,6 @@ build_runtime() {
     if [[ -f $stamp && $(<"$stamp") == "$made" ]]; then
         return
     fi
-    [[ -x $SYNOD_JDK/bin/jlink ]] || fail "'$SYNOD_JDK' has no bin/jlink; set SYNOD_JDK to a complete JDK"
     step "linking the runtime" runtime link_runtime
     [[ $(zone_version "$target/runtime") == "$zone_source" ]] ||
         echo "warning: the time zones $zone_source could not be converted, so those of the JDK remain; see" \
@@ -112,16 +125,17 @@ build_runtime() {
 
 mebibytes() { awk -v bytes="$1" 'BEGIN {printf "%.1f MiB", bytes / 1048576}'; }
 
-# Prints the shared libraries of the system that the runtime $1 needs, and the loader, one path on each line.
+# Prints the shared libraries of the system that the runtime $1 needs, one path on each line.
 system_libraries() {
-    find "$1" \( -name '*.so' -o -path '*/bin/*' -o -name jspawnhelper \) -type f -exec ldd {} + |
-        sed -nE 's/^.* => (\/[^ ]+) .*|^[[:space:]]+(\/[^ ]+) .*/\1\2/p' | grep -v "^$target/" | LC_ALL=C sort -u
+    find "$1" \( -name '*.so' -o -path '*/bin/*' \) -type f -exec ldd {} + |
+        sed -nE 's/^.* => (\/.+) \(0x.*/\1/p' | grep -vF "$target/" | sort -u
 }
 
+# Prints the package of a file. The lines about diversions have spaces before their colon.
 owner_of() {
     local file=$1 each
     for each in "$file" "/usr$file" "$(readlink -f "$file")"; do
-        dpkg -S "$each" 2>/dev/null | sed -n '1s/[:,].*//p' | grep . && return
+        dpkg -S "$each" 2>/dev/null | sed -nE 's/^([^ :,]+)[:,].*/\1/p' | grep -m1 . && return
     done
     fail "no package on this machine contains '$file', so its licence is unknown; build the image on Debian or Ubuntu"
 }
@@ -130,30 +144,51 @@ owner_of() {
 # other arguments, such as the cache, the class path and the main class.
 start_file() {
     sed -e '/^#/d' -e '/^$/d' "$1"
+    echo -Djdk.lang.Process.launchMechanism=FORK # see stage_runtime
     shift
     printf '%s\n' "$@"
 }
 
-# Writes the licence of package $2, and its entry for vulnerability scanners, to the root file system $1.
+# Writes the licence of package $2, and its entry for vulnerability scanners, to the layers in $1.
 stage_package() {
-    mkdir -p "$1/usr/share/doc/$2" "$1/var/lib/dpkg/status.d"
-    cp -L "/usr/share/doc/$2/copyright" "$1/usr/share/doc/$2/"
-    dpkg-query -s "$2" >"$1/var/lib/dpkg/status.d/$2"
+    install -D -m 644 "/usr/share/doc/$2/copyright" "$1/base/opt/synod/runtime/legal/$2/copyright"
+    mkdir -p "$1/base/var/lib/dpkg/status.d"
+    dpkg-query -s "$2:$(dpkg --print-architecture)" >"$1/base/var/lib/dpkg/status.d/$2" 2>/dev/null ||
+        dpkg-query -s "$2" >"$1/base/var/lib/dpkg/status.d/$2"
 }
 
-# Writes the root file system without the programs of Synod to $1, for the runtime $2.
-stage_base() {
-    local base=$1 runtime=$2 library package
-    mkdir -p "$base/tmp"
-    cp -R "$parts/oci/rootfs/." "$base/"
-    # Without this locale, the JVM would treat arguments and file names as ASCII.
-    { system_libraries "$runtime" && find /usr/lib/locale/C.utf8 -type f; } | while read -r library; do
-        mkdir -p "$base$(dirname "$library")"
-        cp -L "$library" "$base$library"
-        package=$(owner_of "$library") || exit 1
-        stage_package "$base" "$package"
+# Copies the file $2 of this system to the path $3 in the layers in $1.
+stage_file() {
+    local package
+    install -D -m 644 "$2" "$1/base$3"
+    package=$(owner_of "$2") || exit 1
+    stage_package "$1" "$package"
+}
+
+# Writes the layers "base" and "runtime" to $1, for the runtime $2.
+#
+# Applications copy /opt/synod into images whose C library may be too old for this JDK. So the libraries of the system
+# are in runtime/lib, where the programs of a JDK look first, and these programs name a loader in /opt/synod. Only
+# jspawnhelper does not look there, so the JVMs start their processes without it.
+stage_runtime() {
+    local layers=$1 runtime=$2 file loader offset own_loader=/opt/synod/lib/ld.so
+    mkdir -p "$layers"/{base/tmp,runtime}
+    cp -R "$parts/oci/rootfs/." "$layers/base/"
+    cp -R "$runtime" "$layers/runtime/runtime"
+    rm "$layers/runtime/runtime/lib/jspawnhelper"
+    for file in "$layers"/runtime/runtime/bin/*; do
+        IFS=: read -r offset loader < <(LC_ALL=C grep -abo '/lib[0-9]*/ld-linux[-a-z0-9]*\.so\.[0-9]' "$file") ||
+            fail "'$file' does not use the loader of glibc; set SYNOD_JDK to a JDK for Debian or Ubuntu"
+        # The new path is shorter, and the rest is filled with zeros.
+        printf %s "$own_loader" | dd "of=$file" "bs=${#loader}" "seek=$offset" oflag=seek_bytes conv=sync,notrunc
     done
-    stage_package "$base" ca-certificates
+    stage_file "$layers" "$loader" "$own_loader"
+    system_libraries "$runtime" | while read -r file; do
+        stage_file "$layers" "$file" "/opt/synod/runtime/lib/${file##*/}"
+    done
+    # Without this locale, the JVM would treat arguments and file names as ASCII.
+    find /usr/lib/locale/C.utf8 -type f | while read -r file; do stage_file "$layers" "$file" "$file"; done
+    stage_package "$layers" ca-certificates
 }
 
 # Packs the folder $target/layers as the image of program $1 into the tar $2, with the ports $3 and the title $4. Other
@@ -168,5 +203,5 @@ pack_image() {
         -Djib.useOnlyProjectCache=true -Djib.baseImageCache="$target/jib" -Djib.applicationCache="$target/jib" \
         "-Djib.container.ports=$ports" "-Dsynod.program=$program" "-Dsynod.title=$title" \
         "-Dsynod.layers=$target/layers" "-Dsynod.tar=$tar" "-Dsynod.architecture=$(dpkg --print-architecture)" \
-        "-Dsynod.commit=$(git -C "$tree" rev-parse HEAD 2>/dev/null || echo unknown)" "$@"
+        "-Dsynod.commit=$(git -C "$tree" rev-parse HEAD 2>/dev/null || echo "${SYNOD_COMMIT:-unknown}")" "$@"
 }

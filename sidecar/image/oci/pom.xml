@@ -81,7 +81,7 @@
                                 <mode>755</mode>
                             </permission>
                             <permission>
-                                <file>${synod.home}/runtime/lib/jspawnhelper</file>
+                                <file>${synod.home}/lib/ld.so</file>
                                 <mode>755</mode>
                             </permission>
                             <permission>
@@ -90,10 +90,6 @@
                             </permission>
                             <permission>
                                 <file>/usr/bin/*</file>
-                                <mode>755</mode>
-                            </permission>
-                            <permission>
-                                <file>/lib*/**</file>
                                 <mode>755</mode>
                             </permission>
                             <permission>
