@@ -11,6 +11,9 @@ permissions:
 concurrency: release-${{ github.ref }}
 
 jobs:
+  test:
+    uses: ./.github/workflows/test.yml
+
   build:
     strategy:
       matrix:
@@ -27,9 +30,21 @@ jobs:
         with:
           distribution: temurin
           java-version: "25"
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - run: .ci/install
       - name: Update the packages that are copied into the images
         run: sudo apt-get update && sudo apt-get install --yes ca-certificates libc6 libgcc-s1
       - run: deploy/release --version "${GITHUB_REF_NAME#v}" --into "$RUNNER_TEMP/release"
+      - name: Take a lock with the folder and with the image of this release
+        working-directory: ${{ runner.temp }}
+        run: |
+          lock=(dev --quiet -- synodctl lock run test -- synodctl --version)
+          tar -xzf release/synodctl-*-linux-*.tar.gz
+          PATH=$PWD/synodctl-${GITHUB_REF_NAME#v}/bin:$PATH synodctl "${lock[@]}"
+          docker load --input release/images/sidecar-*.tar
+          docker run --rm --pull=never --entrypoint synodctl "synod/sidecar:${GITHUB_REF_NAME#v}" "${lock[@]}"
       - uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.runner }}
@@ -38,7 +53,7 @@ jobs:
 
   # Repeating only this job publishes the same bytes. A new build would not.
   publish:
-    needs: build
+    needs: [test, build]
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions:

@@ -4,6 +4,7 @@ on:
   push:
     branches: [main]
   pull_request:
+  workflow_call: # before a release
 
 permissions:
   contents: read
@@ -25,8 +26,10 @@ jobs:
           distribution: temurin
           java-version: "25"
           cache: maven
-      - name: Install buf, which checks the protos
-        run: npm install --global --no-fund --no-audit @bufbuild/buf@1.75.0
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - run: .ci/install
       - name: Allow user namespaces, in which tests mount small disks
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: ./test
@@ -35,3 +38,17 @@ jobs:
         with:
           name: logs
           path: target/test
+
+  images:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - run: docker build --target sidecar --tag synod/sidecar .
+      - run: docker build --target operator --tag synod/operator .
+      - name: Take a lock in the image
+        run: >-
+          docker run --rm --pull=never --entrypoint synodctl synod/sidecar
+          dev --quiet -- synodctl lock run test -- synodctl --version
