@@ -12,7 +12,6 @@ output=target/fast
 [[ ! ${SYNOD_BUILT:-} -ef $tree ]] || output=${SYNOD_BUILT_IN:-target}
 
 maven() {
-    command -v mvn >/dev/null || { echo "Maven is not on the PATH; install Maven 3.8.7 or later" >&2 && return 1; }
     # Maven runs on the same JDK, so that javac runs in its process. The option hides a warning about Maven's libraries.
     JAVA_HOME=$SYNOD_JDK MAVEN_OPTS="${MAVEN_OPTS:-} --sun-misc-unsafe-memory-access=allow" mvn -q -B "$@"
 }
@@ -70,8 +69,10 @@ build_module() {
         echo "$module has to be built, but this user cannot write to $folder: run this once as its owner" >&2
         return 1
     fi
+    needs mvn=maven || return 1
     (
-        flock 9 # builds share modules, so they take turns
+        # Builds share modules, so they take turns. macOS has Perl instead of flock.
+        if command -v flock >/dev/null; then flock 9; else perl -e 'flock(STDOUT, 2) or die $!' >&9; fi || exit 1
         ! is_built "$module" || exit 0
         sources_of "$module" >"$folder/sources.building" # written first, so that later changes are newer
         rm -rf "${folder:?}/lib" # Maven would leave the jars of earlier versions there
@@ -85,7 +86,7 @@ build_module() {
 build_cli() {
     local folder=$tree/sidecar/cli/$output library libraries
     find_jdk && build_module sidecar/cli compile || return 1
-    IFS=: read -ra libraries <"$folder/class-path" || [[ ${libraries[*]} ]] || return 1
+    IFS=: read -ra libraries <"$folder/class-path" || [[ ${libraries[*]:-} ]] || return 1
     for library in "${libraries[@]}"; do # Maven keeps them in the home folder of the user who built
         if [[ ! -r $library ]]; then
             echo "this user cannot read $library, which synodctl needs: make the file readable, or use a" \

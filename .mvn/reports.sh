@@ -4,7 +4,7 @@
 # results_in FILE...: prints a line "passed|failed|skipped CLASS.METHOD" for each test. After a tab follows the
 # reason why it failed or was skipped. Missing files are ignored.
 results_in() {
-    { cat "$@" 2>/dev/null || true; } | awk '
+    { cat "$@" 2>/dev/null || true; } | LC_ALL=C awk '
         function attribute(name) {
             return match($0, " " name "=\"[^\"]*") ? substr($0, RSTART + length(name) + 3, RLENGTH - length(name) - 3) : ""
         }

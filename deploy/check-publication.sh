@@ -315,7 +315,7 @@ runs_the_readme() {
     [[ $version != *-* ]] || options+=" --version $version" # Helm does not choose a release candidate
     give_secrets
     cd "$work" || return
-    mapfile -t commands < <({ grep '^helm install ' "$tree/README.md" &&
+    mapfile -t commands < <({ grep '^helm install .* oci:' "$tree/README.md" &&
         sed '/logs deployment/q' "$tree/docs/operate/many-teams.md" | grep '^kubectl '; } |
         sed "s/ *# .*//; s|registry.example.com|$first|")
     for command in "${commands[@]}"; do

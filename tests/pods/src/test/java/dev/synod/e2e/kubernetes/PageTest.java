@@ -13,8 +13,7 @@ final class PageTest {
 
     @Test
     void theReadmeInstallsAsThePageDoes() {
-        assertThat(new Page(Path.of("../../README.md")).commandsAfter("## Install").getLast()
-                .replace("oci://registry.example.com/team/synod", "charts/synod"))
+        assertThat(new Page(Path.of("../../README.md")).commandsAfter("## Install").getLast())
                 .isEqualTo(new Page(MANY_TEAMS).commandsAfter("## The platform team").getFirst())
                 .startsWith("helm install synod charts/synod --namespace");
     }

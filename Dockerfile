@@ -1,0 +1,71 @@
+# Builds Synod with Docker 23 or Podman 4.3, or later versions. The host needs nothing else.
+#
+#   docker build --target sidecar --tag synod/sidecar:0.6.0-SNAPSHOT .
+#   docker build --target operator --tag synod/operator:0.6.0-SNAPSHOT .
+#   docker build --target release --output target/release .
+#
+# docs/internals/image.md describes the arguments.
+ARG BASE=debian:13-slim
+
+# ./quickstart and ./test --quick run in this stage if the host has no JDK 25 (.mvn/container.sh).
+FROM ${BASE} AS tools
+RUN export DEBIAN_FRONTEND=noninteractive && apt-get update && apt-get upgrade --yes \
+    && mkdir -p /usr/share/man/man1 \
+    && apt-get install --yes --no-install-recommends ca-certificates openjdk-25-jdk-headless maven procps tini tzdata \
+    && apt-get clean && rm -rf /var/lib/apt/lists/*
+ENV LANG=C.UTF-8
+
+# The scripts build both images as archives. The final stages only copy their layers.
+FROM tools AS archives
+WORKDIR /synod
+COPY . .
+ARG SYNOD_COMMIT=unknown
+RUN --mount=type=cache,id=synod-downloads,target=/downloads,sharing=locked \
+    export MAVEN_OPTS=-Dmaven.repo.local=/downloads/maven \
+    && sidecar/image/build --images && operator/image/build \
+    && sidecar/image/unpack sidecar/image/target/images/*.tar /layers/sidecar \
+    && sidecar/image/unpack operator/image/target/images/*.tar /layers/operator
+
+FROM tools AS release-build
+RUN export DEBIAN_FRONTEND=noninteractive && apt-get update \
+    && apt-get install --yes --no-install-recommends npm python3-venv \
+    && apt-get clean && rm -rf /var/lib/apt/lists/*
+WORKDIR /synod
+COPY . .
+ARG SYNOD_COMMIT=unknown
+ARG VERSION
+# Python and Node would ignore the certificate authorities of the base image.
+ENV PIP_CERT=/etc/ssl/certs/ca-certificates.crt NODE_EXTRA_CA_CERTS=/etc/ssl/certs/ca-certificates.crt
+RUN --mount=type=cache,id=synod-downloads,target=/downloads,sharing=locked \
+    export MAVEN_OPTS=-Dmaven.repo.local=/downloads/maven PIP_CACHE_DIR=/downloads/pip npm_config_cache=/downloads/npm \
+    && deploy/release ${VERSION:+--version "$VERSION"} \
+    && mkdir /release && mv target/release/synod-* /release && rm -rf target
+
+FROM scratch AS release
+COPY --from=release-build /release /
+
+# A Dockerfile cannot read the settings of an archive, so it repeats those of sidecar/image/oci/pom.xml.
+# tests/systems/run compares them.
+FROM scratch AS settings
+ARG SYNOD_COMMIT=unknown
+LABEL org.opencontainers.image.version="0.6.0-SNAPSHOT" org.opencontainers.image.revision="${SYNOD_COMMIT}"
+ENV PATH=/usr/bin LANG=C.UTF-8 MALLOC_ARENA_MAX=2
+USER 65532:65532
+
+FROM settings AS operator
+COPY --from=archives /layers/operator/1 /
+COPY --from=archives /layers/operator/2 /
+COPY --from=archives /layers/operator/3 /
+COPY --from=archives /layers/operator/4 /
+EXPOSE 8080
+ENTRYPOINT ["/opt/synod/runtime/bin/java", "@/opt/synod/lib/operator.start"]
+
+FROM settings AS sidecar
+COPY --from=archives /layers/sidecar/1 /
+COPY --from=archives /layers/sidecar/2 /
+COPY --from=archives /layers/sidecar/3 /
+COPY --from=archives /layers/sidecar/4 /
+COPY --from=archives /layers/sidecar/5 /
+EXPOSE 7401 7402 7403
+VOLUME /var/lib/synod
+ENTRYPOINT ["/opt/synod/runtime/bin/java", "@/opt/synod/lib/sidecar.start"]
