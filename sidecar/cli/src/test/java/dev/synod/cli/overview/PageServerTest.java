@@ -39,7 +39,6 @@ final class PageServerTest {
         "403, GET /overview.json HTTP/1.0",
         "403, GET /overview.json HTTP/1.1;Host: example.test",
         "403, GET /overview.json HTTP/1.1;Host: localhost.example.test:8080",
-        "403, GET /overview.json HTTP/1.1;Host: localhost;Host: example.test",
         "403, GET /overview.json HTTP/1.1;Host: localhost:9;Origin: http://example.test",
         "403, GET /overview.json HTTP/1.1;Host: localhost:9;Origin: http://localhost:10",
         "403, GET /overview.json HTTP/1.1;Host: localhost:9;Origin: null",
@@ -51,6 +50,13 @@ final class PageServerTest {
 
         assertThat(response).startsWith("HTTP/1.1 " + status);
         assertThat(response.contains("orders")).isEqualTo(status == 200);
+    }
+
+    /** Some JDKs refuse this request themselves, with another status. */
+    @Test
+    void aRequestWithTwoHostsGetsNoData() throws IOException {
+        assertThat(ask(ORDERS, "GET /overview.json HTTP/1.1;Host: localhost;Host: example.test"))
+                .startsWith("HTTP/1.1 4").doesNotContain("orders");
     }
 
     @Test
