@@ -56,8 +56,10 @@ public final class AdminPort implements AutoCloseable {
     private final ManagedChannel channel;
     private final Channel calls;
     private final String address;
+    private final Duration callTimeout;
 
-    private AdminPort(String address, ManagedChannel channel) {
+    private AdminPort(String address, ManagedChannel channel, Duration callTimeout) {
+        this.callTimeout = callTimeout;
         this.address = address;
         this.channel = channel;
         this.calls = ClientInterceptors.intercept(channel, Unanswered.ofMember(address));
@@ -69,7 +71,12 @@ public final class AdminPort implements AutoCloseable {
      * @param address host:port
      */
     public AdminPort(String address) {
-        this(address, channel(address, InsecureChannelCredentials.create(), null));
+        this(address, PATIENT);
+    }
+
+    /** Like {@link #AdminPort(String)}, with another time limit for ordinary calls. */
+    public AdminPort(String address, Duration callTimeout) {
+        this(address, channel(address, InsecureChannelCredentials.create(), null), callTimeout);
     }
 
     /**
@@ -84,7 +91,7 @@ public final class AdminPort implements AutoCloseable {
         try {
             ChannelCredentials credentials =
                     new CertificateFiles(certificate, key, authorities).forClient();
-            return new AdminPort(address, channel(address, credentials, serverName));
+            return new AdminPort(address, channel(address, credentials, serverName), PATIENT);
         } catch (StartException e) {
             throw new CommandException(ExitStatus.CONFIGURATION, String.valueOf(e.getMessage()), e);
         }
@@ -145,7 +152,7 @@ public final class AdminPort implements AutoCloseable {
 
     /** The status of the member. */
     public MemberStatus status() {
-        return stub(PATIENT).getStatus(GetStatusRequest.getDefaultInstance()).getStatus();
+        return stub(callTimeout).getStatus(GetStatusRequest.getDefaultInstance()).getStatus();
     }
 
     /** The status of the member, which a quorum has confirmed to be current. */
@@ -155,7 +162,7 @@ public final class AdminPort implements AutoCloseable {
 
     /** The digest of the state up to the last applied entry. */
     public GetDigestResponse digest() {
-        return stub(PATIENT).getDigest(GetDigestRequest.getDefaultInstance());
+        return stub(callTimeout).getDigest(GetDigestRequest.getDefaultInstance());
     }
 
     /**
@@ -164,14 +171,14 @@ public final class AdminPort implements AutoCloseable {
      * @param voters the voters of the first configuration; empty for a member that joins later
      */
     public void format(UUID cluster, UUID member, List<InitialMember> voters) {
-        stub(PATIENT).format(formatRequest(cluster, member, voters).build());
+        stub(callTimeout).format(formatRequest(cluster, member, voters).build());
     }
 
     /** Formats the volume of an initial voter, with the state that all of them get. */
     public void format(UUID cluster, UUID member, List<InitialMember> voters, InitialState state) {
         FormatRequest.Builder request = formatRequest(cluster, member, voters);
         request.getInitialStateBuilder().setLevel(state.level()).setRevision(state.revision());
-        stub(PATIENT).format(request.build());
+        stub(callTimeout).format(request.build());
     }
 
     private static FormatRequest.Builder formatRequest(UUID cluster, UUID member,
@@ -182,12 +189,12 @@ public final class AdminPort implements AutoCloseable {
 
     /** Allows the member to vote. */
     public void activate(UUID cluster) {
-        stub(PATIENT).activate(ActivateRequest.newBuilder().setClusterId(cluster.toString()).build());
+        stub(callTimeout).activate(ActivateRequest.newBuilder().setClusterId(cluster.toString()).build());
     }
 
     /** Adds an observer. Only the leader accepts this. */
     public void addObserver(UUID member, String peerAddress) {
-        stub(PATIENT).addObserver(AddObserverRequest.newBuilder()
+        stub(callTimeout).addObserver(AddObserverRequest.newBuilder()
                 .setMemberId(member.toString()).setAddress(peerAddress).build());
     }
 
@@ -197,7 +204,7 @@ public final class AdminPort implements AutoCloseable {
      * @param target the id of the next leader; empty for the first member that answers
     */
     public String transferLeadership(String target) {
-        return stub(PATIENT)
+        return stub(callTimeout)
                 .transferLeadership(TransferLeadershipRequest.newBuilder().setTarget(target).build())
                 .getLeader();
     }
@@ -206,7 +213,7 @@ public final class AdminPort implements AutoCloseable {
      * Makes all members use the newest data formats that all of them support. Only the leader accepts this.
      */
     public void raiseLevel() {
-        stub(PATIENT).raiseLevel(RaiseLevelRequest.getDefaultInstance());
+        stub(callTimeout).raiseLevel(RaiseLevelRequest.getDefaultInstance());
     }
 
     /** Writes nodes of another tree, all or none. */

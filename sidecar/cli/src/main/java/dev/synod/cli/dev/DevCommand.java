@@ -253,7 +253,7 @@ public final class DevCommand implements Callable<Integer> {
                 JavaProgram.agent(name, addresses, ports), log, console)) {
             ending.agent(agent);
             agent.start();
-            awaitAgent(agent, ports); // if this fails, the log is kept, and the message names it
+            awaitAgent(agent, ports, log); // if this fails, the log is kept, and the message names it
             if (file == null) {
                 log.toFile().deleteOnExit();
             }
@@ -276,15 +276,12 @@ public final class DevCommand implements Callable<Integer> {
         return status;
     }
 
-    private static void awaitAgent(Supervised agent, Ports ports) throws InterruptedException {
-        long until = System.nanoTime() + AGENT_MAX.toNanos();
-        while (PortBlock.isFree(ports.api())) {
-            String why = agent.givenUp();
-            if (why != null || System.nanoTime() - until > 0) {
-                throw new CommandException(ExitStatus.UNAVAILABLE, "the agent did not start"
-                        + (why == null ? " in time" : ": " + why));
-            }
-            Thread.sleep(10);
+    private static void awaitAgent(Supervised agent, Ports ports, Path log) throws InterruptedException {
+        new ProgressWait("the agent to start", AGENT_MAX, () -> StartProgress.of(agent.handle()))
+                .until(() -> agent.givenUp() != null || !PortBlock.isFree(ports.api()), log::toString);
+        String why = agent.givenUp();
+        if (why != null) {
+            throw new CommandException(ExitStatus.UNAVAILABLE, "the agent did not start: " + why);
         }
     }
 }

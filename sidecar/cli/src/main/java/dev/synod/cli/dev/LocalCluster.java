@@ -6,7 +6,6 @@ import dev.synod.admin.port.AdminPort;
 import dev.synod.admin.v1.MemberStatus;
 import dev.synod.admin.v1.Phase;
 import dev.synod.admin.v1.Role;
-import dev.synod.cli.command.Spans;
 import dev.synod.node.testing.PortBlock;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -23,15 +22,22 @@ import org.jspecify.annotations.Nullable;
 
 /** A cluster whose members are processes on this machine. Thread-safe after the start. */
 public final class LocalCluster implements AutoCloseable {
-    private static final Duration START_MAX = Duration.ofSeconds(60);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration END_MAX = Duration.ofSeconds(15);
-    private static final long POLL_MILLIS = 10;
 
     /** A member: its plan, its process, and its admin port. */
     public record LocalMember(MemberPlan plan, Supervised process, AdminPort admin) {
         /** The name of the member. */
         public String name() {
             return plan.name();
+        }
+
+        /** Grows while the member starts, and then while it applies the entries up to this index. */
+        long progress(long index) {
+            MemberStatus status = admin.statusIfAny();
+            return status == null || status.getPhase() == Phase.PHASE_STARTING
+                    ? StartProgress.of(process.handle())
+                    : StartProgress.COMPLETE + Math.min(index, status.getAppliedIndex());
         }
     }
 
@@ -103,12 +109,14 @@ public final class LocalCluster implements AutoCloseable {
             arguments.addAll(zookeeper.arguments(member));
             Supervised process =
                     new Supervised(place++, member.name(), arguments, state.log(member.name()), console);
-            AdminPort admin = new AdminPort(Ports.loopback(member.ports().admin()));
+            AdminPort admin = new AdminPort(Ports.loopback(member.ports().admin()), PATIENCE);
             members.put(member.name(), new LocalMember(member, process, admin));
             process.start();
         }
         long began = System.nanoTime();
-        await("all members to respond", START_MAX, () -> allAnswer(began));
+        new ProgressWait("all members to respond", PATIENCE,
+                () -> members.values().stream().mapToLong(member -> member.progress(0)).sum())
+                .until(() -> allAnswer(began), this::keepLogs);
         Map<MemberPlan, AdminPort> ports = new LinkedHashMap<>();
         members.values().forEach(member -> ports.put(member.plan(), member.admin()));
         try {
@@ -117,7 +125,7 @@ public final class LocalCluster implements AutoCloseable {
             } else {
                 resume(bootstrap, ports);
             }
-            await("a leader", START_MAX, () -> leader() != null);
+            await("a leader", PATIENCE, () -> leader() != null);
             addObservers();
             awaitReady();
         } catch (StatusRuntimeException e) {
@@ -182,7 +190,7 @@ public final class LocalCluster implements AutoCloseable {
                 continue;
             }
             member.admin().format(plan.cluster(), member.plan().id(), List.of());
-            await("a leader to add " + member.name(), START_MAX, () -> {
+            await("a leader to add " + member.name(), PATIENCE, () -> {
                 LocalMember leader = leader();
                 if (leader != null) {
                     leader.admin().addObserver(member.plan().id(), member.plan().address());
@@ -195,28 +203,34 @@ public final class LocalCluster implements AutoCloseable {
     private void awaitReady() throws InterruptedException {
         for (LocalMember member : members.values()) {
             if (!out.contains(member.name())) {
-                await(member.name() + " to be ready", START_MAX, () -> isReady(member));
+                awaitReady(member);
             }
         }
     }
 
-    private static boolean isReady(LocalMember member) {
+    /** Waits until a member is ready, and has applied all entries that are decided now. */
+    public void awaitReady(LocalMember member) throws InterruptedException {
+        LocalMember leader = leader();
+        MemberStatus ahead = leader == null ? null : leader.admin().statusIfAny();
+        long decided = ahead == null ? 0 : ahead.getDecidedIndex();
+        new ProgressWait(member.name() + " to be ready", PATIENCE, () -> member.progress(decided))
+                .until(() -> isReady(member, decided), this::keepLogs);
+    }
+
+    private static boolean isReady(LocalMember member, long index) {
         MemberStatus status = member.admin().statusIfAny();
-        return status != null && status.getReady();
+        return status != null && status.getReady() && status.getAppliedIndex() >= index;
     }
 
-    /** Waits until a condition is true, and fails after a time. */
-    public void await(String what, Duration patience, BooleanSupplier condition) throws InterruptedException {
-        long until = System.nanoTime() + patience.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - until > 0) {
-                state.keep();
-                throw new CommandException(ExitStatus.UNAVAILABLE,
-                        "waited %s for %s; the logs of the members are in %s"
-                                .formatted(Spans.rough(patience), what, state.path()));
-            }
-            Thread.sleep(POLL_MILLIS);
-        }
+    /** Waits for one step, and fails after a time. */
+    void await(String what, Duration patience, BooleanSupplier condition) throws InterruptedException {
+        new ProgressWait(what, patience).until(condition, this::keepLogs);
+    }
+
+    /** Keeps the folder with the logs after a failure, and returns its path. */
+    public String keepLogs() {
+        state.keep();
+        return state.path().toString();
     }
 
     Plan plan() {

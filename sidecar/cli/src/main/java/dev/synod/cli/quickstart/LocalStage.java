@@ -10,12 +10,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the quickstart with members that are processes on this machine. */
 final class LocalStage implements Stage {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final int APPLICATIONS = 3;
 
     private final LocalCluster cluster;
@@ -73,14 +71,8 @@ final class LocalStage implements Stage {
     @Override
     public void bringBack(String name) throws InterruptedException {
         LocalMember member = member(name);
-        LocalMember leader = cluster.leader();
-        MemberStatus ahead = leader == null ? null : leader.admin().statusIfAny();
-        long decided = ahead == null ? 0 : ahead.getDecidedIndex();
         member.process().startAgain();
-        await(name + " to catch up", PATIENCE, () -> {
-            MemberStatus status = member.admin().statusIfAny();
-            return status != null && status.getReady() && status.getAppliedIndex() >= decided;
-        });
+        cluster.awaitReady(member);
     }
 
     @Override
@@ -114,13 +106,6 @@ final class LocalStage implements Stage {
 
     @Override
     public String whereLogsAre() {
-        return cluster.state().path().toString();
-    }
-
-    /** Keeps the folder with the logs if the condition is not met in time. */
-    @Override
-    public void await(String what, Duration patience, BooleanSupplier condition)
-            throws InterruptedException {
-        cluster.await(what, patience, condition);
+        return cluster.keepLogs();
     }
 }

@@ -2,6 +2,7 @@ package dev.synod.cli.quickstart;
 
 import dev.synod.cli.command.Spans;
 import dev.synod.cli.dev.Console;
+import dev.synod.cli.dev.ProgressWait;
 import dev.synod.client.Candidacy;
 import dev.synod.client.Coordination;
 import dev.synod.client.KeyRange;
@@ -14,8 +15,10 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 
 /**
  * Demonstrates and measures a cluster: applications at each sidecar take part in an election, acquire locks,
@@ -29,6 +32,8 @@ final class Quickstart {
     private static final int CYCLES = 200;
     private static final int CHANGES = 20;
     private static final Duration PATIENCE = Duration.ofMinutes(2);
+    /** On a busy machine, the first calls to a new member take longer than the default allows. */
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
     private static final String PREFIX = "quickstart/";
 
     private final Stage stage;
@@ -73,6 +78,10 @@ final class Quickstart {
         return String.format(Locale.ROOT, "%.1f ms", span.toNanos() / 1e6);
     }
 
+    private void awaitCount(String what, LongSupplier count, long wanted) throws InterruptedException {
+        new ProgressWait(what, PATIENCE, count).until(() -> count.getAsLong() >= wanted, stage::whereLogsAre);
+    }
+
     // Step 1: the cluster.
 
     private void start() throws IOException, InterruptedException {
@@ -83,7 +92,7 @@ final class Quickstart {
                 leader == null ? "not elected yet" : leader);
         for (String endpoint : stage.endpoints()) {
             sidecars.add(Coordination.builder().endpoint(endpoint).identity("app-" + sidecars.size())
-                    .connect());
+                    .connectTimeout(PATIENCE).callTimeout(CALL_TIMEOUT).connect());
         }
     }
 
@@ -136,7 +145,7 @@ final class Quickstart {
         long began = System.nanoTime();
         LockLoad load = new LockLoad(PREFIX + "lock", sidecars);
         try (load) {
-            stage.await("lock cycles", PATIENCE, () -> load.cycles() >= CYCLES);
+            awaitCount("lock cycles", load::cycles, CYCLES);
         }
         figures.lockTime = Duration.ofNanos(System.nanoTime() - began);
         figures.lockCycles = load.cycles();
@@ -178,24 +187,20 @@ final class Quickstart {
         LockLoad locks = new LockLoad(PREFIX + "lock", sidecars);
         Figures.FailOver failOver;
         try (writes; locks) {
-            stage.await("writes", PATIENCE, () -> writes.acknowledged() >= WRITES_MIN / 2);
-            String leader = stage.leader();
-            if (leader == null) {
-                throw new IllegalStateException("the cluster accepts writes but reports no leader");
-            }
+            awaitCount("writes", writes::acknowledged, WRITES_MIN / 2);
+            String leader = awaitClusterLeader();
             say("%d writes are acknowledged; %s is the leader, and %s", writes.acknowledged(), leader,
                     stage.weapon(leader));
             long killed = System.nanoTime();
             stage.kill(leader);
-            stage.await("writes after the kill", PATIENCE,
-                    () -> writes.acknowledgedAfter(killed) >= WRITES_AFTER_MIN);
+            awaitCount("writes after the kill", () -> writes.acknowledgedAfter(killed), WRITES_AFTER_MIN);
             String next = stage.leader();
             Duration gap = writes.longestGapFrom(killed);
             say("%s is the new leader; %s passed without an acknowledged write",
                     next == null ? "no member" : next,
                     console.strong(Spans.rough(gap)));
             Duration caughtUp = restart(leader);
-            stage.await("writes", PATIENCE, () -> writes.acknowledged() >= WRITES_MIN);
+            awaitCount("writes", writes::acknowledged, WRITES_MIN);
             figures.loaded.clear();
             figures.loaded.addAll(stage.footprints());
             failOver = new Figures.FailOver(leader, gap, caughtUp, writes.acknowledgedAfter(killed));
@@ -214,8 +219,19 @@ final class Quickstart {
                 locks.violations() + writes.orderViolations() == 0
                         ? console.good("tokens and revisions in order")
                         : console.bad("tokens or revisions OUT OF ORDER"));
-        Sessions.renew(sidecars.getFirst(), () -> false); // it ends if its member takes long to restart
+        // A session ends if its member takes long to restart.
+        stage.await("a session", PATIENCE, () -> Sessions.tryRenew(sidecars.getFirst()));
         sidecars.getFirst().values().deleteAll(KeyRange.prefix(prefix));
+    }
+
+    /** A busy leader may not answer the first question in time. */
+    private String awaitClusterLeader() throws InterruptedException {
+        List<String> found = new ArrayList<>();
+        stage.await("a leader", PATIENCE, () -> {
+            Optional.ofNullable(stage.leader()).ifPresent(found::add);
+            return !found.isEmpty();
+        });
+        return found.getFirst();
     }
 
     private Duration restart(String member) throws InterruptedException {

@@ -15,15 +15,20 @@ final class Sessions {
      * have done it.
      */
     static void renew(Coordination sidecar, BooleanSupplier stopping) {
-        while (!stopping.getAsBoolean()) {
-            try {
-                sidecar.renew();
-                return;
-            } catch (IllegalStateException e) {
-                return; // another thread was first
-            } catch (CoordinationException e) {
-                pause(); // the sidecar is not available yet
-            }
+        while (!stopping.getAsBoolean() && !tryRenew(sidecar)) {
+            pause();
+        }
+    }
+
+    /** Tries once, and returns whether the application has a session now. */
+    static boolean tryRenew(Coordination sidecar) {
+        try {
+            sidecar.renew();
+            return true;
+        } catch (IllegalStateException e) {
+            return true; // another thread was first
+        } catch (CoordinationException e) {
+            return false; // the sidecar is not available yet
         }
     }
 

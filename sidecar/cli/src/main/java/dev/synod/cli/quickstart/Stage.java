@@ -1,8 +1,6 @@
 package dev.synod.cli.quickstart;
 
-import dev.synod.admin.failure.CommandException;
-import dev.synod.admin.failure.ExitStatus;
-import dev.synod.cli.command.Spans;
+import dev.synod.cli.dev.ProgressWait;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -53,18 +51,10 @@ interface Stage {
     /** Where the logs are, for the message of a failure. */
     String whereLogsAre();
 
-    /** Waits until a condition is true, and fails after a time. */
+    /** Waits for one step, and fails after a time. */
     default void await(String what, Duration patience, BooleanSupplier condition)
             throws InterruptedException {
-        long until = System.nanoTime() + patience.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - until > 0) {
-                throw new CommandException(ExitStatus.UNAVAILABLE,
-                        "waited %s for %s; the logs of the members are in %s"
-                                .formatted(Spans.rough(patience), what, whereLogsAre()));
-            }
-            Thread.sleep(10);
-        }
+        new ProgressWait(what, patience).until(condition, this::whereLogsAre);
     }
 
     /** Prints lines for people. */
