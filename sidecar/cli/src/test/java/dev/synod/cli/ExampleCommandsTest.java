@@ -29,6 +29,10 @@ final class ExampleCommandsTest {
                 }
                 found.add(call);
             }
+            if (List.of("synodctl").equals(map.get("entrypoint"))
+                    && map.get("command") instanceof List<?> ofCompose) {
+                found.add(ofCompose.stream().map(String::valueOf).toList());
+            }
             map.values().forEach(child -> found.addAll(calls(child)));
         } else if (node instanceof List<?> list) {
             list.forEach(child -> found.addAll(calls(child)));

@@ -143,6 +143,7 @@ final class UserErrorsTest {
         "backup --into {folder} --keep 0; --keep is 0 | 1 to 10000",
         "demo --rounds -1                                    ; --rounds is -1 | 0, for no limit",
         "dev                                                 ; nothing to run | -f | --",
+        "dev --publish --members 127.0.0.1:1                 ; --publish | --members | use one",
         "lock ls -- true                                     ; lock ls is a command | lock run ls --"
                 + " ./job.sh",
         "lock --wait 5s show -- true                         ; lock show is a command | lock run show --",

@@ -69,13 +69,17 @@ final class PagesTest {
         assertThat(broken).isEmpty();
     }
 
-    /** After an installation from a registry, the nodes neither have nor pull such an image. */
+    /**
+     * After an installation from a registry, the nodes neither have nor pull such an image. Commands that
+     * build it first are exempt.
+     */
     @Test
     void noCommandOfTheManualNamesAnImageWithoutItsRegistry() throws IOException {
         Pattern image = Pattern.compile("(?<![\\w/])synod/(sidecar|operator):\\d");
         for (Path page : files()) {
             if (page.startsWith(TREE.resolve("docs/use")) || page.startsWith(TREE.resolve("docs/operate"))) {
                 assertThat(FENCED.matcher(Files.readString(page)).results().map(MatchResult::group))
+                        .filteredOn(commands -> !commands.contains("docker build --target"))
                         .as("commands in %s", TREE.relativize(page))
                         .noneMatch(image.asPredicate());
             }

@@ -49,6 +49,15 @@ public record ClusterFile(
     /** The fields whose parts are listed one by one if they have no effect. */
     private static final Set<String> DIVIDED = Set.of("spec.storage", "spec.sidecar", "spec.sidecar.ports");
 
+    /** The cluster for a user who names no file. */
+    static ClusterFile ofOneVoter() {
+        return parse("the default cluster", """
+                apiVersion: synod.dev/v1alpha1
+                kind: CoordinationCluster
+                spec: {voters: {replicas: 1}}
+                """);
+    }
+
     /** Reads a file. */
     public static ClusterFile read(Path file) throws IOException {
         if (!file.toString().equals("-") && !Files.isReadable(file)) {

@@ -42,6 +42,7 @@ import picocli.CommandLine.Spec;
             "  synodctl dev -f cluster.yaml --keep-data ./data --quiet",
             "  synodctl dev -f cluster.yaml -- ./my-app --port 8080",
             "  synodctl dev -f examples/access.yaml --as container:web -- ./my-app",
+            "  synodctl dev --publish          # in a container, for programs on its host",
             "  synodctl dev -- ./my-app        # beside a cluster that another synodctl dev runs"})
 public final class DevCommand implements Callable<Integer> {
     private static final List<Integer> USUAL_PEERS = List.of(7_401, 7_411, 7_421);
@@ -65,6 +66,13 @@ public final class DevCommand implements Callable<Integer> {
                     Serve ZooKeeper's protocol, such as on 2181: the first member on this port, the others \
                     on the following ones. Default is spec.sidecar.ports.zookeeper of the file.""")
     private @Nullable Integer zookeeper;
+
+    @Option(names = "--publish",
+            description = """
+                    For a container: open the ports for applications on all its IPv4 addresses. Without \
+                    access rules, everybody who reaches them has full access. Without -f, run one member. In \
+                    the image of the sidecar, the data is kept in /var/lib/synod/dev.""")
+    private boolean publish;
 
     @Option(names = "--quiet",
             description = "Do not print the logs of the members. They are in files in any case.")
@@ -98,37 +106,45 @@ public final class DevCommand implements Callable<Integer> {
         if (forTest) {
             return runForTest();
         }
-        if (file == null && command.isEmpty()) {
+        if (publish && !peers.isEmpty()) {
+            throw new CommandException(ExitStatus.USAGE,
+                    "--publish starts a cluster, but --members names one that runs already; use one of them");
+        }
+        if (!startsCluster() && command.isEmpty()) {
             throw new CommandException(ExitStatus.USAGE,
                     "nothing to run: name a cluster with -f, an application after --, or both");
         }
-        if (file == null && data != null) {
+        if (!startsCluster() && data != null) {
             throw new CommandException(ExitStatus.USAGE, "--keep-data is for a cluster: name one with -f");
         }
-        if (zookeeper != null && (file == null || zookeeper < 1 || zookeeper > 65_535)) {
-            throw new CommandException(ExitStatus.USAGE, file == null
+        if (zookeeper != null && (!startsCluster() || zookeeper < 1 || zookeeper > 65_535)) {
+            throw new CommandException(ExitStatus.USAGE, !startsCluster()
                     ? "--zookeeper is for a cluster: name one with -f"
                     : "--zookeeper is " + zookeeper + "; it must be a port such as 2181");
         }
         if (client != null && command.isEmpty()) {
             throw new CommandException(ExitStatus.USAGE, "--as is for a command: give one after --");
         }
-        if (client != null && file == null) {
+        if (client != null && !startsCluster()) {
             throw new CommandException(ExitStatus.USAGE, """
                     --as is for a cluster that this command starts with -f. Beside a cluster that runs \
                     already, start the command itself, and set SYNOD_ENDPOINT and SYNOD_TOKEN_FILE as \
                     synodctl dev -f printed them""");
         }
-        Console console = new Console(spec.commandLine(), quiet || !command.isEmpty() && file == null);
+        Console console = new Console(spec.commandLine(), quiet || !command.isEmpty() && !startsCluster());
         Ending ending = new Ending(console).onShutdown();
-        if (file == null) {
+        if (!startsCluster()) {
             return runApplication(console, ending, peers.isEmpty() ? usualPeers() : peers, "synod",
                     agentLog(), Map.of());
         }
-        ClusterFile written = ClusterFile.read(file);
+        ClusterFile written = file == null ? ClusterFile.ofOneVoter() : ClusterFile.read(file);
         ClusterFile wanted = zookeeper == null ? written : written.withZooKeeper(zookeeper);
         String caller = command.isEmpty() ? "" : wanted.access().client(client);
-        try (LocalCluster cluster = start(wanted, console, ending)) {
+        try (LocalCluster cluster = start(wanted, console, ending);
+                PublishedPorts published = new PublishedPorts(console)) {
+            if (publish) {
+                published.open(PublishedPorts.addresses(), cluster.applicationPorts());
+            }
             if (command.isEmpty()) {
                 return runUntilInterrupted(cluster, console);
             }
@@ -147,6 +163,10 @@ public final class DevCommand implements Callable<Integer> {
         }
     }
 
+    private boolean startsCluster() {
+        return file != null || publish;
+    }
+
     private int runForTest() throws IOException, InterruptedException {
         if (spec.commandLine().getParseResult().matchedArgs().size() > 1) {
             throw new CommandException(ExitStatus.USAGE,
@@ -158,7 +178,8 @@ public final class DevCommand implements Callable<Integer> {
 
     private LocalCluster start(ClusterFile cluster, Console console, Ending ending)
             throws IOException, InterruptedException {
-        StateFolder state = data == null ? StateFolder.temporary() : StateFolder.kept(data);
+        Path kept = data == null && publish && SidecarImage.runsThisProgram() ? SidecarImage.DATA : data;
+        StateFolder state = kept == null ? StateFolder.temporary() : StateFolder.kept(kept);
         console.say(
                 "%s: %s voters, %s observers; data in %s%s"
                         .formatted(console.strong(cluster.name()), cluster.voters(), cluster.observers(),
@@ -254,7 +275,7 @@ public final class DevCommand implements Callable<Integer> {
             ending.agent(agent);
             agent.start();
             awaitAgent(agent, ports, log); // if this fails, the log is kept, and the message names it
-            if (file == null) {
+            if (!startsCluster()) {
                 log.toFile().deleteOnExit();
             }
             Map<String, String> environment = new HashMap<>(more);

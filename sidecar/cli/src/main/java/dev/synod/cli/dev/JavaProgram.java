@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the command that starts a member or an agent: the launcher in the system property
- * {@code synod.sidecar} or, without it, this program's class path with options for a small process.
+ * {@code synod.sidecar}, the entry point of the image, or this program's class path with options for a small
+ * process.
  */
 final class JavaProgram {
     private static final Path SHELL = Path.of("/bin/sh");
@@ -38,7 +39,12 @@ final class JavaProgram {
         String more = System.getenv("SYNOD_MEMBER_JAVA_OPTIONS");
         String launcher = System.getProperty("synod.sidecar");
         List<String> command = new ArrayList<>(deafToKeyboard());
-        command.addAll(launcher == null ? ofThisProgram(more) : List.of(launcher));
+        boolean inImage = SidecarImage.runsThisProgram();
+        if (inImage) {
+            command.addAll(SidecarImage.ENTRY_POINT);
+        } else {
+            command.addAll(launcher == null ? ofThisProgram(more) : List.of(launcher));
+        }
         command.addAll(arguments);
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().put("MALLOC_ARENA_MAX", "2");
@@ -46,7 +52,9 @@ final class JavaProgram {
         builder.environment().keySet().removeIf(name -> name.startsWith("SYNOD_"));
         // The launcher of the archive without a runtime needs a JDK.
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        if (launcher != null && more != null) {
+        if (inImage && more != null) {
+            builder.environment().put("_JAVA_OPTIONS", more);
+        } else if (launcher != null && more != null) {
             builder.environment().put("SYNOD_JAVA_OPTIONS", more);
         }
         return builder;

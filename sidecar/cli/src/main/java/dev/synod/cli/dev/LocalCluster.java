@@ -245,6 +245,14 @@ public final class LocalCluster implements AutoCloseable {
         return zookeeper;
     }
 
+    /** The ports of all members for applications: gRPC, HTTP and ZooKeeper's protocol. */
+    List<Integer> applicationPorts() {
+        List<Integer> ports = new ArrayList<>();
+        plan.members().forEach(member -> ports.addAll(List.of(member.ports().api(), member.ports().http())));
+        ports.addAll(zookeeper.all());
+        return ports;
+    }
+
     /** The folder of the cluster. */
     public StateFolder state() {
         return state;

@@ -49,6 +49,10 @@ final class ZooKeeperPorts {
         return first.orElseThrow() + members.indexOf(member);
     }
 
+    List<Integer> all() {
+        return first.isEmpty() ? List.of() : members.stream().map(this::port).toList();
+    }
+
     /** Additional arguments of a member. */
     List<String> arguments(MemberPlan member) {
         return first.isEmpty()
