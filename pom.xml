@@ -216,6 +216,11 @@
             </dependency>
             <dependency>
                 <groupId>dev.synod</groupId>
+                <artifactId>synod-repository</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.synod</groupId>
                 <artifactId>synod-claim</artifactId>
                 <version>${project.version}</version>
             </dependency>
@@ -595,10 +600,6 @@
                                 junit.jupiter.execution.parallel.config.executor-service=WORKER_THREAD_POOL
                             </configurationParameters>
                         </properties>
-                        <systemPropertyVariables>
-                            <!-- Where the tests on the source tree itself find it. -->
-                            <synod.tree>${maven.multiModuleProjectDirectory}</synod.tree>
-                        </systemPropertyVariables>
                     </configuration>
                 </plugin>
                 <plugin>

@@ -128,6 +128,12 @@
             <groupId>org.assertj</groupId>
             <artifactId>assertj-core</artifactId>
         </dependency>
+        <!-- Finds the files of the repository. -->
+        <dependency>
+            <groupId>dev.synod</groupId>
+            <artifactId>synod-repository</artifactId>
+            <scope>test</scope>
+        </dependency>
     </dependencies>
 
     <build>

@@ -69,6 +69,12 @@
             <artifactId>slf4j-nop</artifactId>
             <scope>test</scope>
         </dependency>
+        <!-- Finds the files of the repository. -->
+        <dependency>
+            <groupId>dev.synod</groupId>
+            <artifactId>synod-repository</artifactId>
+            <scope>test</scope>
+        </dependency>
     </dependencies>
 
     <build>

@@ -16,6 +16,7 @@
 
     <!-- A module may depend only on modules before it in this list. -->
     <modules>
+        <module>repository</module>
         <module>bytes</module>
         <module>paxos</module>
         <module>state</module>

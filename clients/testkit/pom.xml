@@ -68,5 +68,11 @@
             <groupId>org.slf4j</groupId>
             <artifactId>slf4j-nop</artifactId>
         </dependency>
+        <!-- Finds the files of the repository. -->
+        <dependency>
+            <groupId>dev.synod</groupId>
+            <artifactId>synod-repository</artifactId>
+            <scope>test</scope>
+        </dependency>
     </dependencies>
 </project>

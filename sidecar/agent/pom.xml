@@ -41,5 +41,11 @@
             <groupId>org.assertj</groupId>
             <artifactId>assertj-core</artifactId>
         </dependency>
+        <!-- Finds the files of the repository. -->
+        <dependency>
+            <groupId>dev.synod</groupId>
+            <artifactId>synod-repository</artifactId>
+            <scope>test</scope>
+        </dependency>
     </dependencies>
 </project>

@@ -80,6 +80,11 @@
             <groupId>org.assertj</groupId>
             <artifactId>assertj-core</artifactId>
         </dependency>
+        <!-- Finds the files of the repository. -->
+        <dependency>
+            <groupId>dev.synod</groupId>
+            <artifactId>synod-repository</artifactId>
+        </dependency>
     </dependencies>
 
     <build>

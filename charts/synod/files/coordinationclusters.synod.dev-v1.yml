@@ -1,5 +1,5 @@
 # Generated from the types in crds/src/main/java by
-#   mvn -q -Dfast -pl :synod-crds test -Dsynod.regenerate=true
+#   mvn -q -Dfast -pl :synod-crds -am test -Dsynod.regenerate=true
 # kubectl apply --server-side --field-manager=helm -f crds/
 apiVersion: "apiextensions.k8s.io/v1"
 kind: "CustomResourceDefinition"

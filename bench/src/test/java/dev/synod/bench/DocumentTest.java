@@ -3,6 +3,7 @@ package dev.synod.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.synod.repository.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class DocumentTest {
-    private static final Path PAGE = Path.of(System.getProperty("synod.tree", ".."), "docs/performance.md");
+    private static final Path PAGE = Repository.path("docs/performance.md");
 
     @Test
     void onlyTheTextBetweenTheTwoLinesIsReplaced() throws IOException {

@@ -2,6 +2,7 @@ package dev.synod.charts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.repository.Repository;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -18,7 +19,7 @@ final class Chart {
     private Chart() {}
 
     static Path tree() {
-        return Path.of(Objects.requireNonNull(System.getProperty("synod.tree")));
+        return Repository.root();
     }
 
     static Path folder() {

@@ -1,5 +1,6 @@
 package dev.synod.crd;
 
+import dev.synod.repository.Repository;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -112,7 +113,7 @@ public final class ApiServer implements BeforeAllCallback {
         }
 
         private static String script() {
-            return Path.of(Objects.requireNonNull(System.getProperty("synod.tree")), "tests/pods/cluster")
+            return Repository.path("tests/pods/cluster")
                     .toString();
         }
 

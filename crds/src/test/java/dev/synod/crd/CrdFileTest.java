@@ -2,16 +2,16 @@ package dev.synod.crd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.repository.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /** The CRD file in the repository matches the Java types. */
 final class CrdFileTest {
     static Path tree() {
-        return Path.of(Objects.requireNonNull(System.getProperty("synod.tree")));
+        return Repository.root();
     }
 
     private static void assertGenerated(String file, String wanted) throws IOException {

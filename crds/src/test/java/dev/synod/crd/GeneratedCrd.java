@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * express.
  */
 final class GeneratedCrd {
-    static final String REGENERATE = "mvn -q -Dfast -pl :synod-crds test -Dsynod.regenerate=true";
+    static final String REGENERATE = "mvn -q -Dfast -pl :synod-crds -am test -Dsynod.regenerate=true";
     static final String FILE = "crds/coordinationclusters.synod.dev-v1.yml";
 
     /**

@@ -13,6 +13,7 @@ import dev.synod.crd.ApiServer;
 import dev.synod.crd.CoordinationCluster;
 import dev.synod.crd.Labels;
 import dev.synod.operator.members.OwnAddress;
+import dev.synod.repository.Repository;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -42,8 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class MonitoringTest {
     @RegisterExtension static final ApiServer api = new ApiServer();
 
-    private static final Path FILES =
-            Path.of(Objects.requireNonNull(System.getProperty("synod.tree")), "charts/synod/files");
+    private static final Path FILES = Repository.path("charts/synod/files");
     private static final Duration HOUR = Duration.ofHours(1);
     /** The address of the operator, the agent and Prometheus, which no member gets. */
     private static final String HOST = OwnAddress.of(249);

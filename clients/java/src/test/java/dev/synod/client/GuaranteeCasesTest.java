@@ -4,6 +4,7 @@ import static dev.synod.coordination.v1.SessionState.SESSION_STATE_ACTIVE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.api.SessionClock;
+import dev.synod.repository.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +36,7 @@ final class GuaranteeCasesTest {
     }
 
     static Stream<Arguments> cases() throws IOException {
-        Path table = Path.of(System.getProperty("synod.tree", "../.."), "tests/clients/guarantee-cases.txt");
+        Path table = Repository.path("tests/clients/guarantee-cases.txt");
         List<List<String>> rows = Files.readAllLines(table).stream()
                 .filter(line -> !line.isEmpty() && !line.startsWith("#"))
                 .map(line -> List.of(line.split(" *\\| *", -1))).toList();

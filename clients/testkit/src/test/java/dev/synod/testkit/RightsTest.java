@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.synod.client.Coordination;
 import dev.synod.client.CoordinationException;
 import dev.synod.client.Value;
+import dev.synod.repository.Repository;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /** The example of rights in {@code docs/use/testkit.md}, as it stands there. */
@@ -57,7 +57,7 @@ final class RightsTest {
 
     @Test
     void theDocumentationContainsThisExample() throws Exception {
-        Path tree = Path.of(Objects.requireNonNull(System.getProperty("synod.tree")));
+        Path tree = Repository.root();
         String source = Files.readString(
                 tree.resolve("clients/testkit/src/test/java/dev/synod/testkit/RightsTest.java"));
         String example = source.substring(source.indexOf("// begin\n") + 9, source.indexOf("    // end"));

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.client.Coordination;
 import dev.synod.client.LockHandle;
+import dev.synod.repository.Repository;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -36,7 +36,7 @@ final class ShippingTest {
 
     @Test
     void theDocumentationContainsThisExample() throws Exception {
-        Path tree = Path.of(Objects.requireNonNull(System.getProperty("synod.tree")));
+        Path tree = Repository.root();
         String source = Files.readString(tree.resolve("clients/testkit/src/test/java/dev/synod/testkit/"
                 + "ShippingTest.java"));
         String example = source.substring(source.indexOf("// begin\n") + 9, source.indexOf("    // end"));

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.synod.crd.ApiServer;
 import dev.synod.operator.model.Pulling;
+import dev.synod.repository.Repository;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
@@ -55,7 +56,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class WebhookOnApiServerTest {
     @RegisterExtension static final ApiServer api = new ApiServer();
 
-    private static final Path TREE = Path.of(Objects.requireNonNull(System.getProperty("synod.tree")));
+    private static final Path TREE = Repository.root();
     private static final String NAMESPACE = "inject-" + UUID.randomUUID().toString().substring(0, 8);
     private static final String NAME = "synod-inject-" + NAMESPACE;
     private static final Duration SOON = Duration.ofSeconds(60);

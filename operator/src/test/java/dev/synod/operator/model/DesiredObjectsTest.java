@@ -6,6 +6,7 @@ import dev.synod.crd.Annotations;
 import dev.synod.crd.CoordinationCluster;
 import dev.synod.node.settings.Setting;
 import dev.synod.operator.plan.PodSet;
+import dev.synod.repository.Repository;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.PodSpec;
@@ -16,11 +17,9 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPort;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
@@ -98,8 +97,7 @@ final class DesiredObjectsTest {
 
     @Test
     void settingsAreThoseOfTheConfigurationPage() throws IOException {
-        String page = Files.readString(Path.of(Objects.requireNonNull(System.getProperty("synod.tree")),
-                "docs/operate/configuration.md"));
+        String page = Files.readString(Repository.path("docs/operate/configuration.md"));
         List<String> arguments = pod("tuning: {heartbeat: 50ms}").getContainers().getFirst().getArgs();
         assertThat(arguments).contains("--heartbeat=50ms", "--election-timeout=1s", "--cluster-name=orders")
                 .allSatisfy(argument -> assertThat(page).contains("| `" + argument.split("=", 2)[0] + "` |"));

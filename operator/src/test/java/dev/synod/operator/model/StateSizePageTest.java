@@ -6,13 +6,12 @@ import dev.synod.crd.Sidecar;
 import dev.synod.operator.plan.Desired;
 import dev.synod.operator.plan.Mebibytes;
 import dev.synod.operator.plan.PodSet;
+import dev.synod.repository.Repository;
 import dev.synod.spec.SidecarMemory;
 import dev.synod.storage.VolumeLimits;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,8 +27,7 @@ final class StateSizePageTest {
         ResourceRequirements resources = Clusters.desired("sidecar: {stateSize: " + mebibytes + "Mi}")
                 .set(PodSet.VOTERS, 3, "1Gi").getSpec().getTemplate().getSpec().getContainers().getFirst()
                 .getResources();
-        String page = Files.readString(Path.of(Objects.requireNonNull(System.getProperty("synod.tree")),
-                "docs/operate/scale.md"));
+        String page = Files.readString(Repository.path("docs/operate/scale.md"));
         assertThat(page).contains("| `%sMi` | %s MiB | `%s` | `%s` | `%s` | `%s` |".formatted(mebibytes,
                 Mebibytes.of(SidecarMemory.heapBytes(state)), resources.getRequests().get("memory"),
                 resources.getLimits().get("memory"), Mebibytes.text(SidecarMemory.containerBytes(state)),

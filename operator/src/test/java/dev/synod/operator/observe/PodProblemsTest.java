@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.operator.model.Names;
 import dev.synod.operator.plan.Slot;
+import dev.synod.repository.Repository;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
@@ -12,12 +13,10 @@ import io.fabric8.kubernetes.api.model.events.v1.Event;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -392,7 +391,6 @@ final class PodProblemsTest {
     }
 
     private static String page(String path) throws IOException {
-        return Files.readString(
-                Path.of(Objects.requireNonNull(System.getProperty("synod.tree"))).resolve(path));
+        return Files.readString(Repository.path(path));
     }
 }

@@ -2,10 +2,9 @@ package dev.synod.operator.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.repository.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Objects;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -14,8 +13,7 @@ final class TroubleshootingPageTest {
     @ParameterizedTest
     @EnumSource(Reason.class)
     void everyReasonIsExplained(Reason reason) throws IOException {
-        String page = Files.readString(Path.of(Objects.requireNonNull(System.getProperty("synod.tree")))
-                .resolve("docs/operate/troubleshooting.md"));
+        String page = Files.readString(Repository.path("docs/operate/troubleshooting.md"));
         assertThat(page.lines())
                 .as("a heading ### %s or a table row for `%s` in the page", reason, reason)
                 .anyMatch(

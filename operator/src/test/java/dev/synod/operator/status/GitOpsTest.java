@@ -14,6 +14,7 @@ import dev.synod.operator.plan.Decision;
 import dev.synod.operator.plan.Observed;
 import dev.synod.operator.plan.Reason;
 import dev.synod.operator.plan.Slot;
+import dev.synod.repository.Repository;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.io.File;
 import java.nio.file.Files;
@@ -207,7 +208,7 @@ final class GitOpsTest {
                 local script = assert(loadfile('deploy/examples/argocd-health.lua'))
                 local health = setfenv(script, {obj = %s, ipairs = ipairs})()
                 io.write(health.status, ': ', health.message)""".formatted(table(object)))
-                .directory(new File(Objects.requireNonNull(System.getProperty("synod.tree"))))
+                .directory(Repository.root().toFile())
                 .redirectErrorStream(true).start();
         String output = new String(lua.getInputStream().readAllBytes(), UTF_8);
         assertThat(lua.waitFor()).as(output).isZero();

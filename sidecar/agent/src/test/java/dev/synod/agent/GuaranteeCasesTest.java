@@ -7,6 +7,7 @@ import dev.synod.member.Guarantee;
 import dev.synod.member.MemberOptions;
 import dev.synod.member.Moment;
 import dev.synod.member.SessionStatus;
+import dev.synod.repository.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +40,7 @@ final class GuaranteeCasesTest {
     }
 
     private static List<List<String>> rows() throws IOException {
-        Path table = Path.of(System.getProperty("synod.tree", "../.."), "tests/clients/guarantee-cases.txt");
+        Path table = Repository.path("tests/clients/guarantee-cases.txt");
         return Files.readAllLines(table).stream().filter(line -> !line.isEmpty() && !line.startsWith("#"))
                 .map(line -> List.of(line.split(" *\\| *", -1))).toList();
     }

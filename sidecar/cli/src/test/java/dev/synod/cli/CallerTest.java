@@ -2,12 +2,12 @@ package dev.synod.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.repository.Repository;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,8 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests {@code lib/caller.sh} of the folder distribution, which prepares the environment for Java. */
 @Tag("slow")
 final class CallerTest {
-    private static final Path CALLER = Path.of(Objects.requireNonNull(System.getProperty("synod.tree")),
-            "sidecar/image/folder/lib/caller.sh");
+    private static final Path CALLER = Repository.path("sidecar/image/folder/lib/caller.sh");
 
     private static String after(String script, Map<String, String> environment)
             throws IOException, InterruptedException {

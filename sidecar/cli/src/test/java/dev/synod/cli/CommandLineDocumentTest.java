@@ -3,10 +3,10 @@ package dev.synod.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.admin.failure.ExitStatus;
+import dev.synod.repository.Repository;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,7 +51,7 @@ final class CommandLineDocumentTest {
 
     @Test
     void theDocumentHoldsTheHelpOfEveryCommand() throws Exception {
-        Path tree = Path.of(Objects.requireNonNull(System.getProperty("synod.tree")));
+        Path tree = Repository.root();
         Path document = tree.resolve("docs/use/cli.md");
         String text = Files.readString(document);
         int from = text.indexOf(BEGIN) + BEGIN.length();

@@ -3,13 +3,13 @@ package dev.synod.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import dev.synod.repository.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.snakeyaml.engine.v2.api.Load;
@@ -42,7 +42,7 @@ final class ExampleCommandsTest {
 
     @Test
     void everyCallOfAnExampleIsUnderstood() throws IOException {
-        Path folder = Path.of(Objects.requireNonNull(System.getProperty("synod.tree")), "deploy/examples");
+        Path folder = Repository.path("deploy/examples");
         int tried = 0;
         try (Stream<Path> files = Files.walk(folder)) {
             for (Path file : files.filter(each -> each.toString().endsWith(".yaml")).toList()) {

@@ -2,6 +2,7 @@ package dev.synod.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.repository.Repository;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.nio.charset.StandardCharsets;
@@ -31,8 +32,7 @@ final class DirectMemoryTest {
 
     @Test
     void aBufferWithoutSpaceIsRefusedByNettyAndNotByTheJvmWhichWouldSleepFirst() throws Exception {
-        Path options =
-                Path.of(System.getProperty("synod.tree"), "sidecar/image/folder/lib/sidecar.options");
+        Path options = Repository.path("sidecar/image/folder/lib/sidecar.options");
         List<String> command = new ArrayList<>(
                 List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
         Files.readAllLines(options).stream()

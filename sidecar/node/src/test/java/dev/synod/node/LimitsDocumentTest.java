@@ -3,6 +3,7 @@ package dev.synod.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.node.rpc.CallLimits;
+import dev.synod.repository.Repository;
 import dev.synod.state.Limits;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +27,7 @@ final class LimitsDocumentTest {
 
     @Test
     void thePageHasTheLimitsOfTheStateMachine() throws Exception {
-        Path page = Path.of(System.getProperty("synod.tree"), "docs", "use", "limits.md");
+        Path page = Repository.path("docs", "use", "limits.md");
         List<String> lines = Files.readAllLines(page);
         ROWS.forEach((what, bound) -> assertThat(lines)
                 .filteredOn(line -> line.startsWith("| " + what)).singleElement().asString()
@@ -36,8 +37,7 @@ final class LimitsDocumentTest {
     @Test
     void thePageHasTheLimitsOfEachSidecar() throws Exception {
         CallLimits limits = CallLimits.DEFAULT;
-        List<String> lines =
-                Files.readAllLines(Path.of(System.getProperty("synod.tree"), "docs", "use", "limits.md"));
+        List<String> lines = Files.readAllLines(Repository.path("docs", "use", "limits.md"));
         Map.of(
                 "sessions over one connection", count(limits.sessionsMax()),
                 "watches, campaigns and observations over one", count(limits.watchesMax()),

@@ -7,6 +7,7 @@ import dev.synod.node.core.StartException;
 import dev.synod.node.front.HeapPart;
 import dev.synod.node.settings.Setting;
 import dev.synod.node.settings.Settings;
+import dev.synod.repository.Repository;
 import dev.synod.spec.SidecarMemory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -21,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class MemoryBudgetTest {
     private static final long MIB = 1 << 20;
-    private static final Path TREE = Path.of(System.getProperty("synod.tree"));
+    private static final Path TREE = Repository.root();
 
     @ParameterizedTest
     @ValueSource(ints = {16, 24, 32, 64, 100, 256, 1_024})

@@ -3,6 +3,7 @@ package dev.synod.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.node.settings.Setting;
+import dev.synod.repository.Repository;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -27,7 +28,7 @@ final class MetricsDocumentTest {
 
     @Test
     void thePageListsAllMetricsOfMembersAndAgents() throws Exception {
-        Path page = Path.of(System.getProperty("synod.tree"), "docs", "operate", "metrics.md");
+        Path page = Repository.path("docs", "operate", "metrics.md");
         String text = Files.readString(page);
         String head = text.substring(0, text.indexOf(MARK) + MARK.length());
         String wanted = head + table(scrape());
@@ -43,7 +44,7 @@ final class MetricsDocumentTest {
     @ValueSource(
             strings = {"docs/operate/metrics.md", "docs/operate/alerts.md", "charts/synod/files/alerts.yaml"})
     void thePagesAndTheAlertRulesNameOnlyMetricsThatExist(String file) throws Exception {
-        Path tree = Path.of(System.getProperty("synod.tree"));
+        Path tree = Repository.root();
         String page = Files.readString(tree.resolve("docs/operate/metrics.md"));
         // synod_dev_cluster is a label.
         assertThat(

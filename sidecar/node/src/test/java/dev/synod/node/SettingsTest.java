@@ -10,6 +10,7 @@ import dev.synod.node.core.StartException;
 import dev.synod.node.registry.FrontEndRegistry;
 import dev.synod.node.settings.Setting;
 import dev.synod.node.settings.Settings;
+import dev.synod.repository.Repository;
 import dev.synod.state.Level;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -193,7 +194,7 @@ final class SettingsTest {
     /** Run with {@code -Dsynod.golden=write} to write the table again. */
     @Test
     void thePageOnConfigurationHoldsTheTable() throws Exception {
-        Path page = Path.of(System.getProperty("synod.tree"), "docs", "operate", "configuration.md");
+        Path page = Repository.path("docs", "operate", "configuration.md");
         String text = Files.readString(page);
         String begin = "<!-- table -->\n";
         String end = "<!-- end of table -->";

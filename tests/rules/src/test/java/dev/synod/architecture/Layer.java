@@ -31,7 +31,8 @@ enum Layer {
             "java.util.regex", "java.util.stream", "java.time..", "java.math"),
     SIMULATION("dev.synod.simulation..", "dev.synod.bytes", "dev.synod.paxos", "dev.synod.state..",
             "dev.synod.storage", "dev.synod.member..", "dev.synod.agent", "dev.synod.claim",
-            "dev.synod.job", "java..", "javax.tools", "com.sun.management", "picocli", "com.google.gson");
+            "dev.synod.job", "java..", "javax.tools", "com.sun.management", "picocli", "com.google.gson",
+            "dev.synod.repository");
 
     /** Several tests read the classes of a layer, and importing them takes most of their time. */
     private static final Map<Layer, JavaClasses> IMPORTED = new ConcurrentHashMap<>();

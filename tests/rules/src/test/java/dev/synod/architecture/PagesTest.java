@@ -2,6 +2,7 @@ package dev.synod.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.repository.Repository;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitResult;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.Test;
 /** All links between pages work, and all pages exist that messages, scripts and comments name. */
 final class PagesTest {
 
-    private static final Path TREE = Path.of(System.getProperty("synod.tree", "../..")).normalize();
+    private static final Path TREE = Repository.root();
     private static final Set<String> NO_SOURCES = Set.of(".git", "target", "node_modules");
     private static final int FILE_BYTES_MAX = 1 << 20;
 

@@ -2,6 +2,7 @@ package dev.synod.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.repository.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** The dependencies between the Maven modules: in any scope, and also through other modules. */
 final class ProductModulesTest {
-    private static final Path TREE = Path.of(System.getProperty("synod.tree", "../.."));
+    private static final Path TREE = Repository.root();
     private static final Pattern MODULE = Pattern.compile("<module>(.+)</module>");
     /** Only the name of the module itself has this indentation. */
     private static final Pattern OWN = Pattern.compile("(?m)^    <artifactId>(.+)</artifactId>");

@@ -2,6 +2,7 @@ package dev.synod.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.repository.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +37,7 @@ final class ProtocolNamesTest {
     @FieldSource("MODULES")
     void outsideItsOwnPackagesAndRegistrationsNoFileNamesZooKeeperOrTheTree(Module module)
             throws IOException {
-        Path root = Path.of(System.getProperty("synod.tree", "../.."), "sidecar", module.name(),
+        Path root = Repository.path("sidecar", module.name(),
                 "src/main/java/dev/synod", module.name());
         assertThat(module.allowed()).allSatisfy(allowed -> assertThat(root.resolve(allowed)).exists());
 

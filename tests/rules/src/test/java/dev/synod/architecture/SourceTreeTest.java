@@ -2,6 +2,7 @@ package dev.synod.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.repository.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -101,7 +102,7 @@ final class SourceTreeTest {
     }
 
     static List<Path> javaFiles() throws IOException {
-        Path tree = Path.of(System.getProperty("synod.tree", "../.."));
+        Path tree = Repository.root();
         List<Path> files = new ArrayList<>();
         for (String folder : FOLDERS) {
             List<Path> found = CommentFiller.sources(tree.resolve(folder));

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
+import dev.synod.repository.Repository;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -17,8 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class ProtosTest {
-    private static final Path FOLDER =
-            Path.of(System.getProperty("synod.tree", "../.."), "sidecar", "api", "src", "main", "protobuf");
+    private static final Path FOLDER = Repository.path("sidecar", "api", "src", "main", "protobuf");
 
     /** {@code npm install -g @bufbuild/buf} brings it. */
     @Test

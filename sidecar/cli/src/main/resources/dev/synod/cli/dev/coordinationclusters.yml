@@ -1,5 +1,5 @@
 # Generated from the types in crds/src/main/java by
-#   mvn -q -Dfast -pl :synod-crds test -Dsynod.regenerate=true
+#   mvn -q -Dfast -pl :synod-crds -am test -Dsynod.regenerate=true
 spec:
   versions:
   - schema:

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
+import dev.synod.repository.Repository;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Objects;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
@@ -35,8 +35,7 @@ final class ClusterFileTest {
 
     @Test
     void everyExampleWithAClusterIsAccepted() throws Exception {
-        Path examples =
-                Path.of(Objects.requireNonNull(System.getProperty("synod.tree"))).resolve("deploy/examples");
+        Path examples = Repository.path("deploy/examples");
         ClusterFile minimal = ClusterFile.read(examples.resolve("minimal.yaml"));
         assertThat(minimal.voters()).isEqualTo(3);
         assertThat(minimal.unused()).isEmpty();

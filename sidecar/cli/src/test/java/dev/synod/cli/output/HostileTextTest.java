@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.synod.admin.output.Output;
 import dev.synod.cli.Main;
 import dev.synod.cli.Run;
+import dev.synod.repository.Repository;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -12,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -123,7 +123,7 @@ final class HostileTextTest {
     /** A command that used System.out directly would not replace control characters. */
     @Test
     void onlyTheClassesOutputAndConsolePrint() throws IOException {
-        Path sidecar = Path.of(Objects.requireNonNull(System.getProperty("synod.tree")), "sidecar");
+        Path sidecar = Repository.path("sidecar");
         Pattern prints = Pattern.compile("getOut\\(\\)|getErr\\(\\)|System\\.(out|err)|printStackTrace");
         try (Stream<Path> cli = Files.walk(sidecar.resolve("cli/src/main/java"));
                 Stream<Path> admin = Files.walk(sidecar.resolve("admin/src/main/java"))) {

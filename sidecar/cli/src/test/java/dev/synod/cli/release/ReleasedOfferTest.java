@@ -2,6 +2,7 @@ package dev.synod.cli.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.repository.Repository;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -20,7 +21,7 @@ final class ReleasedOfferTest {
     private static final String MISSED =
             "this breaks users of %s; keep the old form, or see"
                     + " docs/internals/storage.md#what-earlier-releases-wrote";
-    private static final Path TREE = Path.of(System.getProperty("synod.tree", "../.."));
+    private static final Path TREE = Repository.root();
 
     private static Offer released(String file) throws IOException {
         try (InputStream in = Objects.requireNonNull(

@@ -10,6 +10,7 @@ import dev.synod.member.Answer;
 import dev.synod.member.Failure;
 import dev.synod.node.front.grpc.ServedCoordinator;
 import dev.synod.node.front.grpc.Shown;
+import dev.synod.repository.Repository;
 import dev.synod.state.Cause;
 import dev.synod.state.Refusal;
 import dev.synod.state.Reply;
@@ -29,7 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ErrorsTest {
     /** The statuses that the comments of the published protos promise. */
     private static Map<ErrorReason, Status.Code> published() throws IOException {
-        Path tree = Path.of(System.getProperty("synod.tree"));
+        Path tree = Repository.root();
         String proto = Files.readString(
                 tree.resolve("sidecar/api/src/main/protobuf/synod/coordination/v1/common.proto"));
         Matcher rows = Pattern.compile("// ([A-Z_]+): [^;]*?(ERROR_REASON_[A-Z_]+) = \\d+;", Pattern.DOTALL)

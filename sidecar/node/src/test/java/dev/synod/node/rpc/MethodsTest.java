@@ -19,6 +19,7 @@ import dev.synod.node.access.Needs;
 import dev.synod.node.access.Rights;
 import dev.synod.node.access.Verb;
 import dev.synod.node.front.grpc.ServedCoordinator;
+import dev.synod.repository.Repository;
 import dev.synod.state.SessionKey;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
@@ -112,7 +113,7 @@ final class MethodsTest {
             CallRule rule = method.rights();
             table.append("| `").append(rule.method()).append("` | ").append(rule.words()).append(" |\n");
         }
-        Path page = Path.of(System.getProperty("synod.tree"), "docs", "operate", "access.md");
+        Path page = Repository.path("docs", "operate", "access.md");
         String text = Files.readString(page);
         String begin = "<!-- calls -->\n";
         int from = text.indexOf(begin) + begin.length();

@@ -1,5 +1,6 @@
 package dev.synod.simulation.mutants;
 
+import dev.synod.repository.Repository;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -48,12 +49,9 @@ public final class MutantCatalogue {
 
     /** The top of the source tree, to which the planted bugs are applied. */
     static Path tree() {
+        // tests/simulation/run sets the property, because it can be started in any folder.
         String tree = System.getProperty("synod.tree");
-        if (tree == null) {
-            throw new IllegalStateException(
-                    "planting a bug needs the sources: start tests/simulation/run, or set -Dsynod.tree");
-        }
-        return Path.of(tree);
+        return tree == null ? Repository.root() : Path.of(tree);
     }
 
     /** All mutants, including those that the simulation cannot find. */
