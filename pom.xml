@@ -588,6 +588,10 @@
                         <!-- As in a member, whose memory some tests measure. Most tests end before the second compiler
                              would pay: without it, they need a third less processor time. -->
                         <argLine>-Xmx2g -XX:+UseSerialGC -XX:+UseCompactObjectHeaders -XX:TieredStopAtLevel=1</argLine>
+                        <environmentVariables>
+                            <!-- Some tests expect the error messages of the C library in English. -->
+                            <LANGUAGE>C</LANGUAGE>
+                        </environmentVariables>
                         <trimStackTrace>false</trimStackTrace>
                         <properties>
                             <!-- More threads than processors, because such tests wait. -->

@@ -2,6 +2,7 @@ package dev.synod.bench;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -26,7 +27,8 @@ final class Parallel {
                     task.run(i);
                 } catch (Exception e) {
                     next.set(count);
-                    throw new IllegalStateException("number %,d of %,d failed".formatted(i + 1, count), e);
+                    throw new IllegalStateException(
+                            String.format(Locale.ROOT, "number %,d of %,d failed", i + 1, count), e);
                 }
             }
             return true;

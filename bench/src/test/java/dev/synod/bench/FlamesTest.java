@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class FlamesTest {
     @Test
-    @EnabledOnOs(OS.LINUX) // the JDK has this event only there
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "the JDK has this event only on Linux")
     void aMethodThatUsesProcessorTimeIsInTheGraph(@TempDir Path folder) throws Exception {
         try (Recording recording = new Recording()) {
             recording.enable(Flames.EVENT).with("throttle", "1ms").withStackTrace();

@@ -7,6 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 final class OwnUserTest {
@@ -16,6 +18,7 @@ final class OwnUserTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "reads the users of its namespace from /proc")
     void aWrittenProgramPassesItsArgumentsOnUnchanged(@TempDir Path folder) throws Exception {
         Path script = folder.resolve("started/bin/synod");
         Files.writeString(Files.createDirectory(folder.resolve("bin")).resolve("synod"), "printf \"$@\"");

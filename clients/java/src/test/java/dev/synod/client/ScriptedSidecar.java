@@ -74,6 +74,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.condition.OS;
 
 /** A sidecar whose responses a test sets, behind a real socket on the loopback interface. */
 final class ScriptedSidecar implements AutoCloseable {
@@ -139,10 +140,13 @@ final class ScriptedSidecar implements AutoCloseable {
         try {
             reserved = SocketChannel.open().setOption(StandardSocketOptions.SO_REUSEADDR, true)
                     .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            port = reserved.socket().getLocalPort();
+            if (!OS.LINUX.isCurrentOs()) {
+                reserved.close(); // only Linux lets a second socket bind the same address
+            }
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
-        port = reserved.socket().getLocalPort();
         server = started(port);
     }
 

@@ -1,15 +1,13 @@
 package dev.synod.cli;
 
 import dev.synod.admin.output.Output;
+import dev.synod.node.testing.PortBlock;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -29,7 +27,7 @@ public record Run(int status, String out, String err) {
         Awaitility.setDefaultTimeout(Duration.ofMinutes(1)); // for a busy machine
     }
 
-    private static final List<SocketChannel> BOUND = new CopyOnWriteArrayList<>();
+    private static final List<PortBlock> RESERVED = new CopyOnWriteArrayList<>();
 
     /** Runs a command line. */
     public static Run of(Object... arguments) {
@@ -65,16 +63,15 @@ public record Run(int status, String out, String err) {
     }
 
     /**
-     * Returns a port on which nothing listens. It stays bound until this process ends, so that no other
-     * program listens on it.
+     * Returns a port on which nothing listens. It stays reserved until this process ends. It is not bound,
+     * because macOS would then drop connections instead of refusing them.
      */
     @SuppressWarnings("resource") // open on purpose
     public static int freePort() {
         try {
-            SocketChannel bound =
-                    SocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-            BOUND.add(bound);
-            return bound.socket().getLocalPort();
+            PortBlock block = PortBlock.reserve();
+            RESERVED.add(block);
+            return block.ports().getFirst();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

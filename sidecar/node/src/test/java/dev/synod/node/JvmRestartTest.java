@@ -31,7 +31,7 @@ final class JvmRestartTest {
     }
 
     @Test
-    @EnabledOnOs(OS.LINUX)
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs /proc")
     void theProcessContinuesWithTheOptionsForAgentsAndTheSameArguments() throws Exception {
         Process process = new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),

@@ -236,7 +236,7 @@ final class FileDiskTest {
     @Test
     void theSystemsOwnWordsForNoSpaceAreKnown() throws IOException {
         Path full = Path.of("/dev/full");
-        org.assertj.core.api.Assumptions.assumeThat(full).exists();
+        org.assertj.core.api.Assumptions.assumeThat(full).as("a device of Linux").exists();
         try (FileChannel channel = FileChannel.open(full, StandardOpenOption.WRITE)) {
             assertThatThrownBy(() -> channel.write(ByteBuffer.allocate(1))).satisfies(e -> assertThat(
                     FileDiskErrors.growing("write", folder.resolve("a"), 1, (IOException) e))

@@ -3,6 +3,7 @@ package dev.synod.faults;
 import dev.synod.e2e.judge.Findings;
 import java.io.PrintStream;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 
 /** The sums of all rounds, and the result of each check. Thread-safe. */
@@ -53,7 +54,7 @@ final class Results {
         row("  acknowledged", acknowledged);
         row("  with an unknown result", unknown);
         row("grants of locks and elections", grants);
-        row("longest time without service", "%.1f s".formatted(longestGapMillis / 1_000));
+        row("longest time without service", String.format(Locale.ROOT, "%.1f s", longestGapMillis / 1_000));
         String claim = "the run had faults, snapshots and grants";
         boolean cutsWork = droppedPackets > 0 || !faults.containsKey(Fault.ISOLATE_MEMBER);
         if (!faults.isEmpty() && cutsWork && entriesInSnapshots > 0 && acknowledged > 0 && grants > 0) {

@@ -20,6 +20,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(60)
 final class GuardedChildTest {
     private static final Duration TTL = Duration.ofSeconds(3);
+    private static final String NO_ORPHANS = "only Linux finds a process whose parent has ended";
 
     @TempDir private Path folder = Path.of("");
 
@@ -71,8 +74,8 @@ final class GuardedChildTest {
     }
 
     private OptionalInt run(String script, Supplier<Duration> guaranteedFor) throws InterruptedException {
-        return new GuardedChild(List.of("sh", "-c", script), Map.of("TOKEN", "17", "HERE", folder.toString()),
-                TTL, guaranteedFor, notices::add).run(exit);
+        return new GuardedChild(List.of("sh", "-c", "cd \"$HERE\" || exit; " + script),
+                Map.of("TOKEN", "17", "HERE", folder.toString()), TTL, guaranteedFor, notices::add).run(exit);
     }
 
     private BooleanSupplier there(String name) {
@@ -91,7 +94,7 @@ final class GuardedChildTest {
 
     @Test
     void aChildIsAskedToEndBeforeTheGuaranteeEnds() throws Exception {
-        OptionalInt status = run("trap 'touch $HERE/asked; exit 0' TERM; touch $HERE/up;"
+        OptionalInt status = run("trap 'touch asked; exit 0' TERM; touch up;"
                 + " while true; do sleep 0.02; done", runningOut(there("up")));
         assertThat(status).isEmpty();
         assertThat(folder.resolve("asked")).exists();
@@ -100,14 +103,14 @@ final class GuardedChildTest {
     /** Repeated, because without the protection the signal hits such a process often, but not always. */
     @RepeatedTest(3)
     void processesThatAChildStartsToCleanUpAreNotAskedToEnd() throws Exception {
-        run("trap 'sleep 0.1 && touch $HERE/cleaned; exit' TERM; touch $HERE/up; sleep 600 & wait",
+        run("trap 'sleep 0.1 && touch cleaned; exit' TERM; touch up; sleep 600 & wait",
                 runningOut(there("up")));
         assertThat(folder.resolve("cleaned")).exists();
     }
 
     @Test
     void aChildThatIgnoresTermIsKilled() throws Exception {
-        OptionalInt status = run("trap '' TERM; touch $HERE/up; while true; do sleep 0.02; done",
+        OptionalInt status = run("trap '' TERM; touch up; while true; do sleep 0.02; done",
                 new Ending(there("up"), false));
         assertThat(status).isEmpty();
     }
@@ -115,21 +118,21 @@ final class GuardedChildTest {
     @Test
     void aChildIsStoppedWhenTheGuaranteeIsTakenAway() throws Exception {
         OptionalInt status =
-                run("touch $HERE/up; while true; do sleep 0.02; done", new Ending(there("up"), true));
+                run("touch up; while true; do sleep 0.02; done", new Ending(there("up"), true));
         assertThat(status).isEmpty();
     }
 
     @Test
     void processesThatTheChildStartedAreAlsoStopped() throws Exception {
-        run("sh -c 'echo $$ > $HERE/pid; touch $HERE/up; while true; do sleep 0.02; done' & wait",
+        run("sh -c 'echo $$ > pid; touch up; while true; do sleep 0.02; done' & wait",
                 new Ending(there("up"), true));
         assertEnded("pid");
     }
 
     @Test
     void aWorkerThatOutlivesItsShellAfterTermIsWaitedFor() throws Exception {
-        OptionalInt status = run("sh -c 'trap \"sleep 0.2; touch $HERE/finished; exit\" TERM;"
-                + " touch $HERE/up; while true; do sleep 0.02; done'; exit 1",
+        OptionalInt status = run("sh -c 'trap \"sleep 0.2; touch finished; exit\" TERM;"
+                + " touch up; while true; do sleep 0.02; done'; exit 1",
                 runningOut(there("up")));
         assertThat(status).isEmpty();
         assertThat(folder.resolve("finished")).exists();
@@ -137,7 +140,7 @@ final class GuardedChildTest {
 
     @Test
     void aWorkerThatOutlivesItsShellAndIgnoresTermIsKilled() throws Exception {
-        OptionalInt status = run("sh -c 'trap \"\" TERM; echo $$ > $HERE/pid; touch $HERE/up;"
+        OptionalInt status = run("sh -c 'trap \"\" TERM; echo $$ > pid; touch up;"
                 + " while true; do sleep 0.02; done'; exit 1", new Ending(there("up"), true));
         assertThat(status).isEmpty();
         assertEnded("pid");
@@ -145,35 +148,39 @@ final class GuardedChildTest {
 
     /** Its parents have ended long before the search, so only the inherited variable leads to it. */
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = NO_ORPHANS)
     void backgroundProcessesAreWaitedForAndStoppedWithTheGuarantee() throws Exception {
-        assertThat(run("(sleep 0.3; touch $HERE/finished) & exit 7", GuardedChildTest::forEver))
+        assertThat(run("(sleep 0.3; touch finished) & exit 7", GuardedChildTest::forEver))
                 .hasValue(7);
         assertThat(folder.resolve("finished")).exists();
-        OptionalInt status = run("(sh -c 'echo $$ > $HERE/pid; touch $HERE/up; exec sleep 600' &) ; exit 0",
+        OptionalInt status = run("(sh -c 'echo $$ > pid; touch up; exec sleep 600' &) ; exit 0",
                 new Ending(there("up"), true));
         assertThat(status).isEmpty();
         assertEnded("pid");
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = NO_ORPHANS)
     void theUserIsNotifiedAboutProcessesThatAreWaitedFor() throws Exception {
-        run("sleep 600 & echo $! > $HERE/pid", new Ending(() -> !notices.isEmpty(), true));
+        run("sleep 600 & echo $! > pid", new Ending(() -> !notices.isEmpty(), true));
         assertThat(notices).singleElement().asString()
                 .contains("process " + Files.readString(folder.resolve("pid")).strip());
     }
 
     /** Its shell has ended, and it has no terminal or process group in common with the command. */
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = NO_ORPHANS)
     void aWorkerWithItsOwnSessionIsStoppedWithTheGuarantee() throws Exception {
-        OptionalInt status = run("setsid sh -c 'echo $$ > $HERE/pid; touch $HERE/up; exec sleep 600' &",
+        OptionalInt status = run("setsid sh -c 'echo $$ > pid; touch up; exec sleep 600' &",
                 new Ending(there("up"), true));
         assertThat(status).isEmpty();
         assertEnded("pid");
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = NO_ORPHANS)
     void aDaemonWithoutTheVariableIsNotStopped() throws Exception {
-        assertThat(run("env -u SYNOD_COMMAND_ID setsid sh -c 'echo $$ > $HERE/pid; touch $HERE/up;"
+        assertThat(run("env -u SYNOD_COMMAND_ID setsid sh -c 'echo $$ > pid; touch up;"
                 + " exec sleep 600' &", GuardedChildTest::forEver)).hasValue(0);
         await().atMost(Duration.ofMinutes(1)).until(there("up")::getAsBoolean);
         ProcessHandle daemon = ProcessHandle.of(pid("pid")).orElseThrow();

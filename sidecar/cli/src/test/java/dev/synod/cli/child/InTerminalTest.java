@@ -14,10 +14,13 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A command in its own terminal, where both the command and this program receive Ctrl-C. */
 @Timeout(60)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux shows which processes have received a Ctrl-C")
 final class InTerminalTest {
     private static final Path SCRIPT = Path.of("/usr/bin/script");
     private static final String CTRL_C = "\u0003";
@@ -39,14 +42,13 @@ final class InTerminalTest {
 
     private void interrupt(String text) throws Exception {
         Assumptions.assumeTrue(Files.isExecutable(SCRIPT), "the program script is not installed");
-        Path file = Files.writeString(folder.resolve("command"), text);
+        Files.writeString(folder.resolve("command"), text);
         // If a script started the tests in the background, all their processes would ignore Ctrl-C.
         ProcessBuilder builder = new ProcessBuilder("env", "--default-signal=INT", SCRIPT.toString(), "-qc",
-                "exec " + Path.of(System.getProperty("java.home"), "bin", "java") + " -cp "
-                        + System.getProperty("java.class.path") + " '" + Program.class.getName() + "' "
-                        + file,
+                "exec \"$JDK/bin/java\" '" + Program.class.getName() + "' ./command",
                 "/dev/null").redirectErrorStream(true).redirectOutput(folder.resolve("out").toFile());
-        builder.environment().put("HERE", folder.toString());
+        builder.directory(folder.toFile()).environment().putAll(Map.of("SHELL", "/bin/sh",
+                "JDK", System.getProperty("java.home"), "CLASSPATH", System.getProperty("java.class.path")));
         Process terminal = builder.start();
         try (OutputStream keys = terminal.getOutputStream()) {
             await().atMost(Duration.ofSeconds(30)).until(() -> Files.exists(folder.resolve("up")));
@@ -60,7 +62,7 @@ final class InTerminalTest {
 
     @Test
     void aProgramThatCleansUpAfterCtrlCGetsNoSecondSignal() throws Exception {
-        interrupt("trap 'sleep 2; touch $HERE/cleaned; exit' INT; touch $HERE/up;"
+        interrupt("trap 'sleep 2; touch cleaned; exit' INT; touch up;"
                 + " while true; do sleep 0.02; done");
         assertThat(folder.resolve("cleaned")).exists();
     }
@@ -68,7 +70,7 @@ final class InTerminalTest {
     /** Background processes of a shell ignore Ctrl-C. */
     @Test
     void processesThatDidNotGetTheCtrlCAreAskedToEnd() throws Exception {
-        interrupt("sh -c 'trap \"touch $HERE/asked; exit\" TERM; touch $HERE/up;"
+        interrupt("sh -c 'trap \"touch asked; exit\" TERM; touch up;"
                 + " while true; do sleep 0.02; done' & wait");
         assertThat(folder.resolve("asked")).exists();
     }

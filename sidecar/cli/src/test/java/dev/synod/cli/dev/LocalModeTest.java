@@ -86,8 +86,8 @@ final class LocalModeTest {
             assertThat(Run.of("kv", "get", "a", "--endpoint", voter.plan().endpoint()).out())
                     .isEqualTo("1");
 
-            String synodctl = Path.of(System.getProperty("java.home"), "bin", "java") + " -cp "
-                    + System.getProperty("java.class.path") + " " + Main.class.getName();
+            String synodctl = "'%s/bin/java' -cp '%s' %s".formatted(System.getProperty("java.home"),
+                    System.getProperty("java.class.path"), Main.class.getName());
             Run beside = Run.of("dev", "--members", observer.plan().address(), "--", "sh", "-c",
                     synodctl + " kv put b $SYNOD_ENDPOINT --timeout 20s && exit 7");
             assertThat(beside.status()).as(beside.err()).isEqualTo(7);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /** The check of an application with two ports, by the real tables of the kernel. */
-@EnabledOnOs(OS.LINUX)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs /proc and the address 127.0.0.2")
 final class ApplicationSocketsTest {
     private static final InetAddress POD = InetAddress.ofLiteral("127.0.0.2");
     private static final Duration PATIENCE = Duration.ofMinutes(1);

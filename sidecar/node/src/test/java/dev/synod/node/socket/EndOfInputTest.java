@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-@EnabledOnOs(OS.LINUX)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs epoll")
 final class EndOfInputTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int READ_BYTES = 100;

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@EnabledOnOs(OS.LINUX)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs epoll")
 final class EpollHandlerTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     /** More than the buffers of the sockets take. */

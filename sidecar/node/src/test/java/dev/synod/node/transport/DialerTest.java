@@ -21,7 +21,7 @@ import org.junit.jupiter.api.condition.OS;
 
 final class DialerTest {
     @Test
-    @EnabledOnOs(OS.LINUX)
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs epoll")
     void theOperatingSystemDoesNotAbortTheLinkToABusyPeer() throws Exception {
         EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, Sockets.EPOLL.handlers());
         try (var peer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());

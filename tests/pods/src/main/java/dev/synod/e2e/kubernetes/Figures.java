@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
@@ -23,7 +24,7 @@ public final class Figures {
 
     /** Adds a time. */
     public static void add(String scenario, String what, Duration time) {
-        add(scenario, what, String.format("%.1f s", time.toMillis() / 1e3));
+        add(scenario, what, String.format(Locale.ROOT, "%.1f s", time.toMillis() / 1e3));
     }
 
     /** The table, sorted by scenario. */
