@@ -2,6 +2,7 @@ package dev.synod.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.job.JobRecord.Requests;
 import dev.synod.job.Run.Outcome;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,18 +10,21 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** This build reads the records that release 0.4.0 wrote, and writes records that it can read. */
+/** This build reads the records that earlier releases wrote, and writes records that they can read. */
 final class ReleasedRecordsTest {
     private static final long FIRST = 1_767_236_400;
     private static final long DAY = 86_400;
     private static final long LAST = FIRST + 5 * DAY;
 
-    /** A job with runs of all outcomes, a new job, and a deleted one. */
-    private static List<String> texts() throws IOException {
+    /** The records of a release. The first one has runs, and the last one is that of a deleted job. */
+    private static List<String> texts(String commit) throws IOException {
         try (InputStream in = Objects.requireNonNull(
-                ReleasedRecordsTest.class.getResourceAsStream("/released/9220f511/records.txt"))) {
-            return List.of(new String(in.readAllBytes(), StandardCharsets.UTF_8).strip().split("\n\n", -1));
+                ReleasedRecordsTest.class.getResourceAsStream("/released/" + commit + "/records.txt"))) {
+            String all = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+            return List.of(all.substring(0, all.length() - 1).split("\n\n", -1));
         }
     }
 
@@ -30,7 +34,7 @@ final class ReleasedRecordsTest {
 
     @Test
     void aJobKeepsItsSettingsItsMarkAndItsRuns() throws IOException {
-        JobRecord record = parse(texts().getFirst());
+        JobRecord record = parse(texts("9220f511").getFirst());
 
         assertThat(record.settings())
                 .isEqualTo(new JobSettings.Stored("0 4 * * *", "Europe/Berlin", 3_600, 3, 0, 0));
@@ -52,17 +56,33 @@ final class ReleasedRecordsTest {
 
     @Test
     void aDeletedJobKeepsItsMark() throws IOException {
-        JobRecord record = parse(texts().getLast());
+        JobRecord record = parse(texts("9220f511").getLast());
 
         assertThat(record.exists()).isFalse();
         assertThat(record.mark()).isEqualTo(LAST);
     }
 
     @Test
-    void aRecordIsWrittenWithTheSameLinesAndAtMostFurtherFields() throws IOException {
-        assertThat(texts()).hasSize(3).allSatisfy(text -> {
+    void aJobKeepsItsLimitsItsRequestsAndTheReasonOfAFailure() throws IOException {
+        JobRecord record = parse(texts("53940700").getFirst());
+
+        assertThat(record.settings())
+                .isEqualTo(new JobSettings.Stored("0 4 * * *", "Europe/Berlin", 3_600, 3, 90_000, 2));
+        assertThat(record.requests())
+                .isEqualTo(
+                        new Requests(LAST + 70, "bob", LAST - DAY + 30, new Trigger(53, LAST + 60, "ann")));
+        assertThat(record.runs()).map(Run::outcome).containsExactly(Outcome.RUNNING, Outcome.FAILED,
+                Outcome.SKIPPED, Outcome.STOPPED);
+        assertThat(record.runs().get(1).details())
+                .isEqualTo(new Run.Details(null, 0, 1, LAST * 1_000 + 5_920, false, "exit status 3"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"9220f511", "53940700"})
+    void aRecordIsWrittenWithTheSameLinesAndAtMostFurtherFields(String commit) throws IOException {
+        assertThat(texts(commit)).hasSize(3).allSatisfy(text -> {
             List<String> written = parse(text).text().lines().toList();
-            assertThat(written.getFirst()).isEqualTo("synod-job 1");
+            assertThat(text).startsWith(written.getFirst() + "\n");
             assertThat(written).zipSatisfy(text.lines().toList(),
                     (line, released) -> assertThat(line + "\t").startsWith(released + "\t"));
         });

@@ -54,16 +54,16 @@ final class FileOffer {
                 .loadFromString(Files.readString(tree.resolve(file))));
     }
 
-    private static Object at(Map<?, ?> map, String key) {
+    static Object at(Map<?, ?> map, String key) {
         Object value = map.get(key);
         return value == null ? "" : value;
     }
 
-    private static Map<?, ?> map(Object value) {
+    static Map<?, ?> map(Object value) {
         return value instanceof Map<?, ?> map ? map : Map.of();
     }
 
-    private static List<?> list(Object value) {
+    static List<?> list(Object value) {
         return value instanceof List<?> list ? list : List.of();
     }
 

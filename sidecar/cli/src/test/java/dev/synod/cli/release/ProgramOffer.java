@@ -14,6 +14,7 @@ import dev.synod.coordination.v1.AccessServiceProto;
 import dev.synod.coordination.v1.CallServiceProto;
 import dev.synod.coordination.v1.ElectionServiceProto;
 import dev.synod.coordination.v1.HoldServiceProto;
+import dev.synod.coordination.v1.JobServiceProto;
 import dev.synod.coordination.v1.LockServiceProto;
 import dev.synod.coordination.v1.OverviewServiceProto;
 import dev.synod.coordination.v1.SessionServiceProto;
@@ -66,7 +67,7 @@ final class ProgramOffer {
                 HoldServiceProto.getDescriptor(), CallServiceProto.getDescriptor(),
                 AccessServiceProto.getDescriptor(), OverviewServiceProto.getDescriptor(),
                 AdminServiceProto.getDescriptor(), TransportServiceProto.getDescriptor(),
-                TunnelServiceProto.getDescriptor())
+                TunnelServiceProto.getDescriptor(), JobServiceProto.getDescriptor())
                 .forEach(file -> file(file, files));
         for (Class<?> one : List.of(Coordination.class, TestCluster.class)) {
             for (String name : classes(one)) {

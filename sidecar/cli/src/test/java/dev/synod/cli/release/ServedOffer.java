@@ -3,10 +3,18 @@ package dev.synod.cli.release;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 import com.google.protobuf.util.JsonFormat;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
 import dev.synod.cli.Run;
 import dev.synod.coordination.v1.GetOverviewResponse;
+import dev.synod.node.AgentNode;
 import dev.synod.node.Node;
+import dev.synod.node.settings.Setting;
+import dev.synod.node.settings.Settings;
+import dev.synod.node.testing.LoopbackMember;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -18,6 +26,9 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Base64;
 import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -77,6 +88,35 @@ final class ServedOffer implements AutoCloseable {
         output("election show old/election", "--endpoint", endpoint);
         output("whoami", "--endpoint", endpoint);
         output("can read", "--endpoint", endpoint);
+    }
+
+    /** Lets an agent run a job, and reads its request. In the values, N stands for a number. */
+    void readJobRequest() throws Exception {
+        var received = new CompletableFuture<HttpExchange>();
+        HttpServer application = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                0, "/run", exchange -> {
+                    received.complete(exchange);
+                    exchange.sendResponseHeaders(204, -1);
+                });
+        application.start();
+        Settings settings = LoopbackMember.settings(Path.of("unused"), "agent", "127.0.0.1")
+                .with(Setting.FORM, "agent")
+                .with(Setting.MEMBERS, "127.0.0.1:" + nodes.getFirst().ports().ofPeers())
+                .with(Setting.JOBS,
+                        "report schedule='@every 2s' catch-up=1m path=/run port="
+                                + application.getAddress().getPort());
+        try (AgentNode _ = AgentNode.start(settings, (code, message, cause) -> System.err.println(message))) {
+            HttpExchange request = received.get(SampleCluster.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            offer.has("job request", "method " + request.getRequestMethod());
+            request.getRequestHeaders().forEach((name, values) -> {
+                String header = name.toLowerCase(Locale.ROOT);
+                if (header.startsWith("synod-")) {
+                    offer.has("job request", header + ": " + values.getFirst().replaceAll("[0-9]+", "N"));
+                }
+            });
+        } finally {
+            application.stop(0);
+        }
     }
 
     /** Runs kubectl synod with a script in place of kubectl, which returns the overview of a real member. */

@@ -23,6 +23,7 @@ final class WriteOffer {
         Offer offer = new Offer();
         new ProgramOffer(offer).read();
         new FileOffer(offer, tree).read();
+        new PodOffer(offer, tree).read();
         return offer;
     }
 
@@ -32,6 +33,7 @@ final class WriteOffer {
         try (ServedOffer served = new ServedOffer(offer, SampleCluster.created(folder, Map.of()))) {
             served.read();
             served.readPlugin(folder);
+            served.readJobRequest();
         }
         return offer;
     }
