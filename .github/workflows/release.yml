@@ -44,7 +44,7 @@ jobs:
           tar -xzf release/synodctl-*-linux-*.tar.gz
           PATH=$PWD/synodctl-${GITHUB_REF_NAME#v}/bin:$PATH synodctl "${lock[@]}"
           docker load --input release/images/sidecar-*.tar
-          docker run --rm --pull=never --entrypoint synodctl "synod/sidecar:${GITHUB_REF_NAME#v}" "${lock[@]}"
+          docker run --rm --pull=never --tmpfs /tmp --entrypoint synodctl "synod/sidecar:${GITHUB_REF_NAME#v}" "${lock[@]}"
       - uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.runner }}

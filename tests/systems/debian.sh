@@ -60,10 +60,14 @@ imitate_a_mac() {
             mkdir mkfifo mktemp mv od paste printf readlink rm sleep sort tail tee test touch tr true uname wc which xargs; do
             ln -s /usr/bin/busybox $program
         done
-        ln -s /usr/bin/{bash,kill,locale,mvn,nice,nohup,openssl,perl,ps} .
+        ln -s /usr/bin/{bash,kill,locale,nice,nohup,openssl,perl,ps} .
         ln -s /usr/bin/bash sh
         ln -s /usr/bin/original-awk awk
-        printf "#!/bin/sh\nexec /usr/bin/sed --posix \"\$@\"\n" >sed && chmod +x sed'
+        printf "#!/bin/sh\nexec /usr/bin/sed --posix \"\$@\"\n" >sed
+        # Java knows that this is Linux, so it also runs the tests that need these programs.
+        mkdir /linux; ln -s /usr/bin/{script,setsid} /linux
+        printf "#!/bin/sh\nPATH=/mac:/linux exec /usr/bin/mvn \"\$@\"\n" >mvn
+        chmod +x sed mvn'
 }
 
 check_mac() {

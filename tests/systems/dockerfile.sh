@@ -84,8 +84,12 @@ copies_synodctl() {
     { echo "FROM $1" && grep -E '^(COPY|ENV) ' "$source/docs/use/install-synodctl.md"; } |
         sed "s|--from=[^ ]*|--from=synod/sidecar:$version|" >"$work/application/Dockerfile"
     podman build --pull-never --tag synod-build/application "$work/application"
-    podman run --rm --network none --tmpfs /tmp synod-build/application \
-        synodctl dev --quiet -- synodctl lock run copied --timeout 2m -- synodctl --version | grep -Fx "synodctl $version"
+    takes_a_lock synod-build/application
+}
+
+takes_a_lock() {
+    podman run --rm --network none --tmpfs /tmp --entrypoint synodctl "$1" \
+        dev --quiet -- synodctl lock run test --timeout 2m -- synodctl --version | grep -Fx "synodctl $version"
 }
 
 builds_offline() {
@@ -109,12 +113,26 @@ on_own_host() {
 
 serves_the_host() {
     local line
-    line=$(sed -n '/^docker run /,/^```/p' "$source/docs/use/local-mode.md" | sed '/[^\\]$/q')
+    line=$(grep -m1 '^docker run ' "$source/docs/use/local-mode.md")
     trap 'podman logs "$name"; podman rm --force --volumes "$name"' EXIT
     eval "podman run --detach --replace --name $name ${line#docker run}"
     until curl -fsS -X PUT --data hello 127.0.0.1:7404/v1/values/greeting; do podman top "$name" >/dev/null; sleep 1; done
     podman run --rm --network host --entrypoint synodctl "$(podman inspect --format '{{.Image}}' "$name")" \
         kv get greeting --timeout 2m | grep -x hello
+}
+
+# When the replica that has run the job stops, the other one continues, and no number is stored twice.
+shares_a_job() {
+    compose() { podman-compose --project-name "$name" --file "$source/deploy/examples/compose/compose.yaml" "$@"; }
+    stored() { podman logs "${name}_replica-$1_1" | grep -o 'stored [0-9]*'; }
+    local first=1 before
+    trap 'compose down --volumes' EXIT
+    compose up --detach
+    until stored $first; do first=$((3 - first)) && podman top "${name}_replica-${first}_1" >/dev/null; sleep 1; done
+    compose stop replica-$first
+    before=$(stored $((3 - first))) || true
+    while [[ $(stored $((3 - first))) == "$before" ]]; do sleep 1; done
+    [[ -z $({ stored 1 && stored 2; } | sort | uniq -d) ]]
 }
 
 check_dockerfile() {
@@ -125,6 +143,7 @@ check_dockerfile() {
     it "so is the operator" is_small operator 100
     cat "$work/sizes" || true
     it "members, agents and synodctl start with their AOT caches" uses_its_caches
+    it "the image takes a lock, as in the workflows" takes_a_lock "synod/sidecar:$version"
     it "COPY --from gives synodctl to an image of Debian" copies_synodctl "$SYNOD_BASE_IMAGE"
     it "it needs no library of that image" copies_synodctl scratch
     it "the line with docker run serves HTTP and gRPC on the loopback of the host" on_own_host serves_the_host
