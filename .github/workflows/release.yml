@@ -40,11 +40,12 @@ jobs:
       - name: Take a lock with the folder and with the image of this release
         working-directory: ${{ runner.temp }}
         run: |
-          lock=(dev --quiet -- synodctl lock run test -- synodctl --version)
+          lock=(dev --quiet -f - -- synodctl lock run test -- synodctl --version)
           tar -xzf release/synodctl-*-linux-*.tar.gz
-          PATH=$PWD/synodctl-${GITHUB_REF_NAME#v}/bin:$PATH synodctl "${lock[@]}"
+          PATH=$PWD/synodctl-${GITHUB_REF_NAME#v}/bin:$PATH synodctl "${lock[@]}" <release/examples/minimal.yaml
           docker load --input release/images/sidecar-*.tar
-          docker run --rm --pull=never --tmpfs /tmp --entrypoint synodctl "synod/sidecar:${GITHUB_REF_NAME#v}" "${lock[@]}"
+          docker run --rm -i --pull=never --tmpfs /tmp --entrypoint synodctl "synod/sidecar:${GITHUB_REF_NAME#v}" \
+            "${lock[@]}" <release/examples/minimal.yaml
       - uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.runner }}

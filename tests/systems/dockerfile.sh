@@ -88,8 +88,9 @@ copies_synodctl() {
 }
 
 takes_a_lock() {
-    podman run --rm --network none --tmpfs /tmp --entrypoint synodctl "$1" \
-        dev --quiet -- synodctl lock run test --timeout 2m -- synodctl --version | grep -Fx "synodctl $version"
+    podman run --rm -i --network none --tmpfs /tmp --entrypoint synodctl "$1" dev --quiet -f - -- \
+        synodctl lock run test --timeout 2m -- synodctl --version <"$source/deploy/examples/minimal.yaml" |
+        grep -Fx "synodctl $version"
 }
 
 builds_offline() {
