@@ -1,4 +1,4 @@
-# Builds Synod with Docker 23 or Podman 4.3, or later versions. The host needs nothing else.
+# Builds Synod with Docker and its plugin buildx, or with Podman 4.3 or later. The host needs nothing else.
 #
 #   docker build --target sidecar --tag synod/sidecar:0.6.0-SNAPSHOT .
 #   docker build --target operator --tag synod/operator:0.6.0-SNAPSHOT .
@@ -48,7 +48,9 @@ COPY --from=release-build /release /
 # tests/systems/run compares them.
 FROM scratch AS settings
 ARG SYNOD_COMMIT=unknown
-LABEL org.opencontainers.image.version="0.6.0-SNAPSHOT" org.opencontainers.image.revision="${SYNOD_COMMIT}"
+LABEL org.opencontainers.image.version="0.6.0-SNAPSHOT" org.opencontainers.image.revision="${SYNOD_COMMIT}" \
+    org.opencontainers.image.vendor="Synod" \
+    org.opencontainers.image.licenses="Apache-2.0 AND GPL-2.0-only WITH Classpath-exception-2.0 AND LGPL-2.1-or-later AND GPL-3.0-or-later WITH GCC-exception-3.1 AND MPL-2.0 AND Zlib"
 ENV PATH=/usr/bin LANG=C.UTF-8 MALLOC_ARENA_MAX=2
 USER 65532:65532
 
@@ -57,6 +59,7 @@ COPY --from=archives /layers/operator/1 /
 COPY --from=archives /layers/operator/2 /
 COPY --from=archives /layers/operator/3 /
 COPY --from=archives /layers/operator/4 /
+LABEL org.opencontainers.image.title="Synod operator"
 EXPOSE 8080
 ENTRYPOINT ["/opt/synod/runtime/bin/java", "@/opt/synod/lib/operator.start"]
 
@@ -66,6 +69,7 @@ COPY --from=archives /layers/sidecar/2 /
 COPY --from=archives /layers/sidecar/3 /
 COPY --from=archives /layers/sidecar/4 /
 COPY --from=archives /layers/sidecar/5 /
+LABEL org.opencontainers.image.title="Synod sidecar"
 EXPOSE 7401 7402 7403
 VOLUME /var/lib/synod
 ENTRYPOINT ["/opt/synod/runtime/bin/java", "@/opt/synod/lib/sidecar.start"]

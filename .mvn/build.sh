@@ -69,7 +69,7 @@ build_module() {
         echo "$module has to be built, but this user cannot write to $folder: run this once as its owner" >&2
         return 1
     fi
-    needs mvn=maven || return 1
+    needs_maven || return 1
     (
         # Builds share modules, so they take turns. macOS has Perl instead of flock.
         if command -v flock >/dev/null; then flock 9; else perl -e 'flock(STDOUT, 2) or die $!' >&9; fi || exit 1

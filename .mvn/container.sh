@@ -17,28 +17,35 @@ find_engine() {
 # Sets "engine" to nothing if this machine has a JDK and Maven, and else to Docker or Podman. Without these, it fails.
 choose_engine() {
     engine=
-    if find_jdk 2>/dev/null && command -v mvn >/dev/null; then return 0; fi
+    if find_jdk 2>/dev/null && needs_maven 2>/dev/null; then return 0; fi
     # A wrong SYNOD_JDK is a mistake that the user wants to know about.
     [[ -z ${SYNOD_JDK:-} ]] || find_jdk || return 1
     ! find_engine || return 0
-    if find_jdk; then needs mvn=maven || true; fi
+    if find_jdk; then needs_maven || true; fi
     echo "Or start Docker or Podman, and run this command again. It then uses a container." >&2
     return 1
 }
 
 # Builds the stage $1 of the Dockerfile as the image synod-build/$1.
 build_stage() {
-    "$engine" build --target "$1" --tag "synod-build/$1" ${SYNOD_BASE_IMAGE:+"--build-arg=BASE=$SYNOD_BASE_IMAGE"} \
-        "$tree" >&2
+    local build=(build)
+    if [[ $engine == docker ]]; then
+        build=(buildx build --load)
+        docker buildx version >/dev/null 2>&1 ||
+            { echo "Docker needs its plugin buildx. Install it with: $(install_command docker-buildx)" >&2 && return 1; }
+    fi
+    "$engine" "${build[@]}" --target "$1" --tag "synod-build/$1" \
+        ${SYNOD_BASE_IMAGE:+"--build-arg=BASE=$SYNOD_BASE_IMAGE"} "$tree" </dev/null >&2
 }
 
 # use_jdk_or_container SCRIPT ARGUMENT...: returns if this machine has a JDK and Maven. Otherwise, this process is
 # replaced by a container that runs the script.
 use_jdk_or_container() {
-    local home=~ terminal='' folder=$tree
+    local home=~ terminal=-i folder=$tree
     choose_engine || exit 1
     [[ -n $engine ]] || return 0
     echo "This machine lacks a JDK 25 or Maven, so this runs with $engine. It sees only the files in $tree." >&2
+    echo "For a Synod that your own programs can use, see \"In a container\" in docs/use/local-mode.md." >&2
     build_stage tools || exit 1
     mkdir -p "$home/.m2"
     [[ ! -t 0 || ! -t 1 ]] || terminal=-it

@@ -36,5 +36,18 @@ needs() {
     return 1
 }
 
+# Fails if Maven is missing or too old. Call find_jdk first.
+needs_maven() {
+    local version
+    needs mvn=maven || return 1
+    version=$(JAVA_HOME=$SYNOD_JDK mvn -B --version 2>/dev/null | sed -n 's/.*Apache Maven \([0-9.]*\).*/\1/p')
+    case $version in
+        [12].* | 3.[0-7].* | 3.8.[0-6])
+            echo "Maven is $version; install 3.8.7 or later from https://maven.apache.org/download.cgi" >&2
+            return 1
+            ;;
+    esac
+}
+
 # Whether the scripts can build images here, without a container. They take the C library from packages of Debian.
 builds_images() { [[ $(uname -s) == Linux ]] && dpkg-query -W libc6 ca-certificates >/dev/null 2>&1; }

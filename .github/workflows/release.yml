@@ -44,7 +44,7 @@ jobs:
           tar -xzf release/synodctl-*-linux-*.tar.gz
           PATH=$PWD/synodctl-${GITHUB_REF_NAME#v}/bin:$PATH synodctl "${lock[@]}" <release/examples/minimal.yaml
           docker load --input release/images/sidecar-*.tar
-          docker run --rm -i --pull=never --tmpfs /tmp --entrypoint synodctl "synod/sidecar:${GITHUB_REF_NAME#v}" \
+          docker run --rm -i --pull=never --entrypoint synodctl "synod/sidecar:${GITHUB_REF_NAME#v}" \
             "${lock[@]}" <release/examples/minimal.yaml
       - uses: actions/upload-artifact@v7
         with:

@@ -50,5 +50,5 @@ jobs:
       - run: docker build --target operator --tag synod/operator .
       - name: Take a lock in the image
         run: >-
-          docker run --rm -i --pull=never --tmpfs /tmp --entrypoint synodctl synod/sidecar
+          docker run --rm -i --pull=never --entrypoint synodctl synod/sidecar
           dev --quiet -f - -- synodctl lock run test -- synodctl --version <deploy/examples/minimal.yaml

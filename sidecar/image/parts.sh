@@ -22,7 +22,7 @@ check_machine() {
         fail "this needs Linux, and for images Debian or Ubuntu with the package ca-certificates. On other systems,
 use Docker or Podman; the commands are at the top of the Dockerfile"
     fi
-    find_jdk && needs mvn=maven flock=util-linux find=findutils cmp=diffutils tar gzip || exit 1
+    find_jdk && needs_maven && needs flock=util-linux find=findutils cmp=diffutils tar gzip || exit 1
     [[ -x $SYNOD_JDK/bin/jlink ]] || fail "'$SYNOD_JDK' has no bin/jlink; set SYNOD_JDK to a complete JDK"
 }
 

@@ -54,7 +54,7 @@ build_images() {
 # Compares the image of program $1 with the archive that the script has built in the container.
 equals_the_archive() {
     local settings='{User, Entrypoint, ExposedPorts, Env: (.Env | sort), Volumes: (.Volumes // {}),
-        version: .Labels["org.opencontainers.image.version"]}' config
+        labels: [.Labels["org.opencontainers.image." + ("title", "version", "revision", "vendor", "licenses")]]}' config
     config=$(podman run --rm "synod/archives:$version" tar -xOf "$1/image/target/images/$1-$version.tar" config.json)
     diff <(jq -S "(.config | $settings), (.rootfs.diff_ids | length)" <<<"$config") \
         <(podman image inspect "synod/$1:$version" | jq -S ".[0] | (.Config | $settings), (.RootFS.Layers | length)")
@@ -84,11 +84,11 @@ copies_synodctl() {
     { echo "FROM $1" && grep -E '^(COPY|ENV) ' "$source/docs/use/install-synodctl.md"; } |
         sed "s|--from=[^ ]*|--from=synod/sidecar:$version|" >"$work/application/Dockerfile"
     podman build --pull-never --tag synod-build/application "$work/application"
-    takes_a_lock synod-build/application
+    takes_a_lock --tmpfs /tmp synod-build/application
 }
 
 takes_a_lock() {
-    podman run --rm -i --network none --tmpfs /tmp --entrypoint synodctl "$1" dev --quiet -f - -- \
+    podman run --rm -i --network none --entrypoint synodctl "$@" dev --quiet -f - -- \
         synodctl lock run test --timeout 2m -- synodctl --version <"$source/deploy/examples/minimal.yaml" |
         grep -Fx "synodctl $version"
 }

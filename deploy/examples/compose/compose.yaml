@@ -9,6 +9,7 @@ name: synod
 x-replica: &replica
   # Use the image of your application here, and its command after "--".
   image: synod/sidecar:0.6.0-SNAPSHOT
+  pull_policy: never
   entrypoint: [synodctl]
   command: [job, run, count, --schedule, "@every 5s", --timeout, 2m, --, synodctl, demo, --rounds, "1"]
   # As in a pod, the application finds Synod at 127.0.0.1.
@@ -18,6 +19,7 @@ x-replica: &replica
 services:
   synod:
     image: synod/sidecar:0.6.0-SNAPSHOT
+    pull_policy: never # this name does not belong to Synod in any public registry
     entrypoint: [synodctl]
     command: [dev, --publish, --quiet]
     # For programs on the host. Keep 127.0.0.1, because everybody who reaches these ports has full access.

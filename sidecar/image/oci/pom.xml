@@ -97,6 +97,11 @@
                                 <file>/var/lib/synod</file>
                                 <mode>777</mode>
                             </permission>
+                            <permission>
+                                <!-- For the local mode. -->
+                                <file>/tmp</file>
+                                <mode>777</mode>
+                            </permission>
                         </permissions>
                     </extraDirectories>
                     <container>
@@ -120,7 +125,7 @@
                             <org.opencontainers.image.version>${project.version}</org.opencontainers.image.version>
                             <org.opencontainers.image.revision>${synod.commit}</org.opencontainers.image.revision>
                             <org.opencontainers.image.vendor>Synod</org.opencontainers.image.vendor>
-                            <org.opencontainers.image.licenses>Apache-2.0 AND GPL-2.0-only WITH Classpath-exception-2.0 AND LGPL-2.1-or-later AND GPL-3.0-or-later WITH GCC-exception-3.1 AND MPL-2.0</org.opencontainers.image.licenses>
+                            <org.opencontainers.image.licenses>Apache-2.0 AND GPL-2.0-only WITH Classpath-exception-2.0 AND LGPL-2.1-or-later AND GPL-3.0-or-later WITH GCC-exception-3.1 AND MPL-2.0 AND Zlib</org.opencontainers.image.licenses>
                         </labels>
                     </container>
                 </configuration>

@@ -4,7 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The files of the sidecar's container image, which has no shell and no temporary folder. */
+/** The files of the sidecar's container image, which has no shell. */
 final class SidecarImage {
     private static final Path RUNTIME = Path.of("/opt/synod/runtime");
     private static final Path START = Path.of("/opt/synod/lib/sidecar.start");
