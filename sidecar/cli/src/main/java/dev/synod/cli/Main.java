@@ -32,11 +32,14 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Starts {@code synodctl}, or {@code kubectl synod}. */
 public final class Main {
+    static {
+        Locale.setDefault(Locale.ROOT); // picocli sorts the options of its help by the default locale
+    }
+
     private Main() {}
 
     /** Runs one command and ends the process with its {@link ExitStatus}. */
     public static void main(String[] arguments) {
-        Locale.setDefault(Locale.ROOT);
         if (!isDebugging()) {
             // The logs of libraries are of no use in a shell.
             System.setProperty("slf4j.internal.verbosity", "ERROR");
