@@ -65,8 +65,8 @@ imitate_a_mac() {
         ln -s /usr/bin/original-awk awk
         printf "#!/bin/sh\nexec /usr/bin/sed --posix \"\$@\"\n" >sed
         # Java knows that this is Linux, so it also runs the tests that need these programs.
-        mkdir /linux; ln -s /usr/bin/{script,setsid} /linux
-        printf "#!/bin/sh\nPATH=/mac:/linux exec /usr/bin/mvn \"\$@\"\n" >mvn
+        mkdir /linux; ln -s /usr/bin/{env,setsid} /linux
+        printf "#!/bin/sh\nPATH=/linux:/mac exec /usr/bin/mvn \"\$@\"\n" >mvn
         chmod +x sed mvn'
 }
 
