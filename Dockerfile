@@ -54,21 +54,22 @@ LABEL org.opencontainers.image.version="0.6.0-SNAPSHOT" org.opencontainers.image
 ENV PATH=/usr/bin LANG=C.UTF-8 MALLOC_ARENA_MAX=2
 USER 65532:65532
 
+# Layer 1 has only notes of Jib.
 FROM settings AS operator
-COPY --from=archives /layers/operator/1 /
 COPY --from=archives /layers/operator/2 /
 COPY --from=archives /layers/operator/3 /
 COPY --from=archives /layers/operator/4 /
+COPY --from=archives /layers/operator/5 /
 LABEL org.opencontainers.image.title="Synod operator"
 EXPOSE 8080
 ENTRYPOINT ["/opt/synod/runtime/bin/java", "@/opt/synod/lib/operator.start"]
 
 FROM settings AS sidecar
-COPY --from=archives /layers/sidecar/1 /
 COPY --from=archives /layers/sidecar/2 /
 COPY --from=archives /layers/sidecar/3 /
 COPY --from=archives /layers/sidecar/4 /
 COPY --from=archives /layers/sidecar/5 /
+COPY --from=archives /layers/sidecar/6 /
 LABEL org.opencontainers.image.title="Synod sidecar"
 EXPOSE 7401 7402 7403
 VOLUME /var/lib/synod

@@ -92,7 +92,8 @@ locks_on_arm64() {
     as_user 'coproc sidecar/image/target/synod/bin/synodctl dev --for-test
         read -r -u "${COPROC[0]}" addresses
         SYNOD_ENDPOINT=$(cut -d\" -f4 <<<"$addresses") \
-            /opt/synod/bin/synodctl lock run nightly --timeout 5m -- printenv SYNOD_FENCING_TOKEN'
+            /opt/synod/bin/synodctl lock run nightly --timeout 5m -- printenv SYNOD_FENCING_TOKEN |
+            grep -x "[0-9][0-9]*"' # as the last command, it would replace the shell, and that would end the member
 }
 
 check_arm64() {

@@ -4,6 +4,7 @@
 
 version=$(sed -n 's/^appVersion: //p' "$tree/charts/synod/Chart.yaml")
 source="$work/my projects/synod"
+compose_program=$work/compose/bin/docker-compose
 
 unpack_source() { rm -rf "$source" && mkdir -p "$source" && tar -xf "$work/source.tar" -C "$source"; }
 
@@ -56,7 +57,7 @@ equals_the_archive() {
     local settings='{User, Entrypoint, ExposedPorts, Env: (.Env | sort), Volumes: (.Volumes // {}),
         labels: [.Labels["org.opencontainers.image." + ("title", "version", "revision", "vendor", "licenses")]]}' config
     config=$(podman run --rm "synod/archives:$version" tar -xOf "$1/image/target/images/$1-$version.tar" config.json)
-    diff <(jq -S "(.config | $settings), (.rootfs.diff_ids | length)" <<<"$config") \
+    diff <(jq -S "(.config | $settings), (.rootfs.diff_ids | length - 1)" <<<"$config") \
         <(podman image inspect "synod/$1:$version" | jq -S ".[0] | (.Config | $settings), (.RootFS.Layers | length)")
 }
 
@@ -109,7 +110,7 @@ writes_a_release() {
 on_own_host() {
     sed /^netns/d "$CONTAINERS_CONF" >"$work/bridge.conf"
     CONTAINERS_CONF=$work/bridge.conf timeout 10m unshare --net bash -ec \
-        "$(declare -p work source name; declare -f "$1"); ip link set lo up; $1"
+        "$(declare -p work source name compose_program; declare -f "$1"); ip link set lo up; $1"
 }
 
 serves_the_host() {
@@ -124,12 +125,16 @@ serves_the_host() {
 
 # When the replica that has run the job stops, the other one continues, and no number is stored twice.
 shares_a_job() {
-    compose() { podman-compose --project-name "$name" --file "$source/deploy/examples/compose/compose.yaml" "$@"; }
-    stored() { podman logs "${name}_replica-$1_1" | grep -o 'stored [0-9]*'; }
+    compose() { "$compose_program" --project-name "$name" --file "$source/deploy/examples/compose/compose.yaml" "$@"; }
+    stored() { podman logs "$name-replica-$1-1" | grep -o 'stored [0-9]*'; }
     local first=1 before
-    trap 'compose down --volumes' EXIT
+    export DOCKER_HOST=unix://$work/podman.sock
+    podman system service --time 600 "$DOCKER_HOST" &
+    service=$!
+    trap 'compose down --volumes || true; kill $service' EXIT
+    until [[ -S $work/podman.sock ]]; do kill -0 $service; sleep 0.1; done
     compose up --detach
-    until stored $first; do first=$((3 - first)) && podman top "${name}_replica-${first}_1" >/dev/null; sleep 1; done
+    until stored $first; do first=$((3 - first)) && podman top "$name-replica-$first-1" >/dev/null; sleep 1; done
     compose stop replica-$first
     before=$(stored $((3 - first))) || true
     while [[ $(stored $((3 - first))) == "$before" ]]; do sleep 1; done
@@ -137,6 +142,9 @@ shares_a_job() {
 }
 
 check_dockerfile() {
+    # The podman-compose of Debian 12 cannot share the network of a service.
+    micromamba create --quiet --yes --no-deps --prefix "$work/compose" --override-channels --channel conda-forge \
+        docker-compose==5.5.1
     slowly "the Dockerfile builds both images" build_images
     it "the sidecar has the settings and layers of its archive" equals_the_archive sidecar
     it "so has the operator" equals_the_archive operator
@@ -145,6 +153,7 @@ check_dockerfile() {
     cat "$work/sizes" || true
     it "members, agents and synodctl start with their AOT caches" uses_its_caches
     it "the image takes a lock, as in the workflows" takes_a_lock "synod/sidecar:$version"
+    it "the operator starts" podman run --rm --network none "synod/operator:$version" --version
     it "COPY --from gives synodctl to an image of Debian" copies_synodctl "$SYNOD_BASE_IMAGE"
     it "it needs no library of that image" copies_synodctl scratch
     it "the line with docker run serves HTTP and gRPC on the loopback of the host" on_own_host serves_the_host
