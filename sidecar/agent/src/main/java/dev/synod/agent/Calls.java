@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>A grant is reported only while the session is ACTIVE by the clock of this agent, because the answer
  *   may have taken longer than the TTL. If the session was attached again meanwhile, the grant may have been
  *   lost without a notice, so the call is repeated.
+ *   <li>When a session has moved, its claims at the previous member count as lost. A member that lags does
+ *   not learn of the move, and would never end them.
  * </ol>
  */
 final class Calls {
@@ -55,6 +57,15 @@ final class Calls {
         }
     }
 
+    /** A session is now attached over this link. */
+    void attached(Session session, long link) {
+        for (Call call : List.copyOf(open.values())) {
+            if (call.session == session && call.request != 0 && call.link != link && call.held.isEmpty()) {
+                call.lost();
+            }
+        }
+    }
+
     private final class Call {
         final long id;
         final Repetition repetition;
@@ -73,6 +84,7 @@ final class Calls {
 
         /** 0 between attempts. */
         long request;
+        long link;
         @Nullable Session session;
         long generation;
         /** A grant and the messages after it. The caller reads on only when the grant is passed on. */
@@ -124,6 +136,7 @@ final class Calls {
             }
             blocked.remove(id);
             timer.clear();
+            link = agent.link();
             session = here;
             generation = here == null ? 0 : here.generation();
             request = agent.request(this::hear);
@@ -192,14 +205,16 @@ final class Calls {
                 case REFUSED -> end(status, granted || mayLive && repetition != Repetition.REMEMBERED);
                 case SESSION_GONE, FAILED -> end(status, mayLive);
                 case NOT_SENT -> retryOr(Problem.MEMBER_LOST);
-                case LOST -> {
-                    mayLive = repetition != Repetition.READS;
-                    if (repetition == Repetition.HARMFUL) {
-                        fail(Problem.MEMBER_LOST);
-                    } else {
-                        retryOr(Problem.MEMBER_LOST);
-                    }
-                }
+                case LOST -> lost();
+            }
+        }
+
+        void lost() {
+            mayLive = repetition != Repetition.READS;
+            if (repetition == Repetition.HARMFUL) {
+                fail(Problem.MEMBER_LOST);
+            } else {
+                retryOr(Problem.MEMBER_LOST);
             }
         }
 

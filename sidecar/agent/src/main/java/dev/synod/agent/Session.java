@@ -386,6 +386,7 @@ final class Session {
             contestedUntilNanos = nowNanos() + ttlNanos;
         }
         tell(new SessionMessage.Attached(number, generation, ttlNanos, status, guaranteedNanos()));
+        agent.calls().attached(this, link);
     }
 
     /** There is a newer attachment: of the application, or from a stray request of this agent. */

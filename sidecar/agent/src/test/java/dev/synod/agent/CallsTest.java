@@ -126,4 +126,18 @@ final class CallsTest {
         agent.memberReports(SessionStatus.MOVED);
         assertThat(agent.all(FailCall.class)).containsExactly(new FailCall(CALL, Problem.NOT_ATTACHED, true));
     }
+
+    @Test
+    void aWaitingClaimFollowsItsSessionToAnotherMember() {
+        agent.open();
+        call(Repetition.REMEMBERED, SESSION);
+        agent.changeMember();
+        agent.answerRead(1);
+        assertThat(agent.all(Forward.class)).hasSize(1);
+
+        agent.confirm(2);
+        agent.pass(SECOND / 10);
+
+        assertThat(agent.all(Forward.class)).hasSize(2);
+    }
 }

@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>After any failed write it reads again, and recognizes its own run by the token.
  *   <li>When it is dropped, it stores the outcome, and then releases the lock. A run that it has stored but
  *   not started is given back. If the cluster is full, it keeps the lock and tries again.
+ *   <li>If it has the lock and cannot read the record for one TTL, it gives up. Its member may still renew
+ *   the session, but the run would miss a stop, and the lock would block all other clients.
  * </ol>
  */
 public final class JobClaim {
@@ -69,6 +71,8 @@ public final class JobClaim {
     private long readNanos;
     private long refreshedNanos;
     private boolean hasRead;
+    /** Since when the reads under the lock have failed; null while they succeed. */
+    private @Nullable Long unreadableNanos;
     /** Whether the current read is only a poll, for which other settings are no reason to write. */
     private boolean isPoll;
     /** The token of the lock; 0 without it. */
@@ -270,6 +274,7 @@ public final class JobClaim {
     private void found(JobOwner.Value value) {
         JobRecord record = value.revision() == 0 ? JobRecord.NONE : JobRecord.parse(value.text());
         hasRead = true;
+        unreadableNanos = null;
         if (phase == Phase.RUNNING) {
             polled(record == null ? null : record.runningWith(token));
             return;
@@ -347,6 +352,23 @@ public final class JobClaim {
         }
     }
 
+    private void readFailed(CallError error) {
+        if (token == 0 || !error.reason().equals("NO_LEADER")) {
+            failed(error);
+            return;
+        }
+        if (unreadableNanos == null) {
+            unreadableNanos = session.nowNanos();
+        }
+        if (session.nowNanos() - unreadableNanos < session.ttlNanos()) {
+            failed(error);
+        } else if (phase == Phase.RUNNING) {
+            owner.unconfirmed(error);
+        } else {
+            loseLock();
+        }
+    }
+
     private void failed(CallError error) {
         // Without its outcome, the run would count as lost, and might be repeated.
         boolean awaitsRepair = error.needsRepair() && hasStarted;
@@ -387,7 +409,8 @@ public final class JobClaim {
                     return;
                 }
                 requestId = id;
-                cancel = owner.read(value -> ifCurrent(() -> found(value)), this::fail);
+                cancel = owner.read(value -> ifCurrent(() -> found(value)),
+                        error -> ifCurrent(() -> readFailed(error)));
             }));
             cancel = () -> session.window().cancel(start);
             session.window().begin(RequestWindow.Kind.SHORT, start);
@@ -438,6 +461,7 @@ public final class JobClaim {
         public void granted(long granted) {
             in(Phase.QUEUED, () -> {
                 token = granted;
+                unreadableNanos = null;
                 enter(owner.isAwake() ? Phase.UPDATING : Phase.PAUSED);
             });
         }

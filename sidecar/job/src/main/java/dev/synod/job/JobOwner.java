@@ -43,7 +43,7 @@ public interface JobOwner {
     /** The outcome cannot be stored until the cluster is repaired. This is reported once. */
     void delayed(CallError error);
 
-    /** The lock of the run could not be checked. The run keeps it until it is dropped. */
+    /** The lock or the record of the run could not be checked. The run keeps the lock until it is dropped. */
     void unconfirmed(CallError error);
 
     /** The last event for the client. */

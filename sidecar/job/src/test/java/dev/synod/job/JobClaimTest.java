@@ -472,4 +472,33 @@ final class JobClaimTest {
         assertThat(job.record().deleted(job.now + 3_600)).isEqualTo(job.record());
         assertThat(job.record().deleted(job.now + 4_000)).isNull();
     }
+
+    @Test
+    void aRunThatCouldMissAStopForOneTtlIsToldToEnd() {
+        var behind = new Replicas();
+        var replica = behind.add("@every 10s").hold();
+        behind.pass(11);
+        behind.readError = Replicas.UNKNOWN_OUTCOME;
+        behind.pass(9);
+        assertThat(replica.doubts).isEmpty();
+
+        behind.pass(3);
+
+        assertThat(replica.doubts).isNotEmpty();
+        assertThat(behind.isLocked()).as("until its work has ended").isTrue();
+    }
+
+    @Test
+    void aFinishedRunFreesItsLockIfItCannotReadTheRecord() {
+        var behind = new Replicas();
+        var replica = behind.add("@every 10s").hold();
+        behind.pass(11);
+        behind.readError = Replicas.UNKNOWN_OUTCOME;
+
+        replica.drop(Run.Outcome.SUCCEEDED);
+        behind.pass(15);
+
+        assertThat(behind.isLocked()).isFalse();
+        assertThat(replica.endings).containsExactly(new JobOwner.Ending.Lost());
+    }
 }

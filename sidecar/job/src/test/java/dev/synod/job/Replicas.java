@@ -26,6 +26,8 @@ final class Replicas {
     @Nullable Fault nextWrite;
     /** Refuses all writes. */
     @Nullable CallError refusal;
+    /** Fails all reads. */
+    @Nullable CallError readError;
 
     private final List<Replica> all = new ArrayList<>();
     private final ArrayDeque<Runnable> steps = new ArrayDeque<>();
@@ -154,6 +156,7 @@ final class Replicas {
         final List<Ending> endings = new ArrayList<>();
         final List<Signal> signals = new ArrayList<>();
         final List<CallError> delays = new ArrayList<>();
+        final List<CallError> doubts = new ArrayList<>();
         long skewSeconds;
         boolean isFrozen;
         private final String identity;
@@ -221,7 +224,8 @@ final class Replicas {
         public Runnable read(Consumer<Value> answered, Consumer<CallError> failed) {
             steps.add(() -> {
                 Value read = value;
-                steps.add(() -> answered.accept(read));
+                CallError error = readError;
+                steps.add(error == null ? () -> answered.accept(read) : () -> failed.accept(error));
             });
             return () -> {};
         }
@@ -280,7 +284,7 @@ final class Replicas {
 
         @Override
         public void unconfirmed(CallError error) {
-            throw new AssertionError(error);
+            doubts.add(error);
         }
 
         @Override

@@ -177,13 +177,18 @@ final class Attachments implements Part {
     void attach(MemberEvent.Attach event, Bytes encoded, Proposal.Outcome answering) {
         Moment sentAt = now();
         long known = event.command() instanceof Command.AttachSession again ? again.session() : 0;
+        boolean lags = context.lags();
+        if (lags && known == 0) {
+            answering.onFailure().failed(Failure.UNAVAILABLE, false); // it could claim nothing here
+            return;
+        }
         attaching.merge(known, 1, Integer::sum);
-        proposals.submit(encoded, Proposal.Kind.REPEATABLE, event.timeoutNanos(),
+        proposals.submit(encoded, Proposal.Kind.REPEATABLE, event.timeoutNanos(), event.limitNanos(),
                 new Proposal.Outcome((index, revision, reply) -> {
                     attachEnded(known);
                     answering.onReply().replied(index, revision, reply);
                     if (reply instanceof Reply.Attached attached) {
-                        attached(index, revision, attached, sentAt);
+                        attached(index, revision, attached, sentAt, lags);
                     }
                 }, (reason, maybeApplied) -> {
                     attachEnded(known);
@@ -199,10 +204,15 @@ final class Attachments implements Part {
         return attaching.containsKey(session);
     }
 
-    /** A session was attached here, by a command that was sent at {@code sentAt}. */
-    private void attached(long index, long revision, Reply.Attached reply, Moment sentAt) {
+    /**
+     * A session was attached here, by a command that was sent at {@code sentAt}. If this member lagged then,
+     * the session may have a loss that only the leader knows, so only a renewal gives it a guarantee.
+     */
+    private void attached(long index, long revision, Reply.Attached reply, Moment sentAt, boolean lagged) {
         Attachment attachment = new Attachment(reply, index, revision, context.options);
-        attachment.guarantee.acknowledged(sentAt, now());
+        if (!lagged) {
+            attachment.guarantee.acknowledged(sentAt, now());
+        }
         Attachment before = attachments.get(reply.session());
         if (before != null && before.generation >= attachment.generation) {
             return;
@@ -417,9 +427,10 @@ final class Attachments implements Part {
             sent.pollFirstEntry();
         }
         if (context.replica.role() == Role.LEADER) {
-            leases.renew(sessions,
+            leases.renew(sessions, context.state().appliedIndex(),
                     withheld -> onRenewed(new PeerMessage.Renewed(context.nonce, id, withheld)));
         } else {
+            sendToLeader(new PeerMessage.Progress(context.nonce, context.state().appliedIndex()));
             sendToLeader(new PeerMessage.Renew(context.nonce, id, sessions));
         }
     }

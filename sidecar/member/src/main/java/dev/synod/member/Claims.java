@@ -74,6 +74,8 @@ final class Claims implements Part {
         final long id;
         final Key key;
         final long timeoutNanos;
+        /** Until when its caller waits for other clients, and therefore also for slow disks. */
+        long waitsUntilNanos = Long.MAX_VALUE;
         Stage stage = Stage.SUBMITTED;
         long seenAt;
         long token;
@@ -142,9 +144,9 @@ final class Claims implements Part {
         if (!enter(claim)) {
             return;
         }
-        if (command.queue()) {
-            long waited = Deadlines.after(context.nowNanos(), event.waitNanos());
-            claim.deadline = waited == Long.MAX_VALUE ? null : deadlines.add(waited, claim);
+        claim.waitsUntilNanos = Deadlines.after(context.nowNanos(), command.queue() ? event.waitNanos() : 0);
+        if (command.queue() && claim.waitsUntilNanos != Long.MAX_VALUE) {
+            claim.deadline = deadlines.add(claim.waitsUntilNanos, claim);
         }
         Runnable submission = () -> submit(claim, encoded);
         if (withdrawals.after(key.ofLock(), submission)) {
@@ -171,6 +173,10 @@ final class Claims implements Part {
             context.out().answer(claim.id, new Answer.Failed(reason, false));
             return false;
         }
+        if (context.lags()) { // a grant would not be reported, and would cost the session
+            context.out().answer(claim.id, new Answer.Failed(Failure.UNAVAILABLE, false));
+            return false;
+        }
         byId.put(claim.id, claim);
         byKey.computeIfAbsent(claim.key, key -> new Calls()).claims.add(claim);
         return true;
@@ -186,6 +192,7 @@ final class Claims implements Part {
         }
         submittedOrOver(claim);
         proposals.submit(command, Proposal.Kind.REPEATABLE, claim.timeoutNanos,
+                claim.waitsUntilNanos - context.nowNanos(),
                 new Proposal.Outcome((index, revision, reply) -> replied(claim, index, revision, reply),
                         (reason, maybeApplied) -> {
                             if (maybeApplied) {

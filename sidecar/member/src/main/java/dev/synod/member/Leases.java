@@ -29,6 +29,9 @@ import java.util.UUID;
  *   extends every deadline by the gap (etcd#12528). A process that is always short of CPU has such a gap
  *   before every step, and must still end the sessions of dead applications. So between two renewals, gaps
  *   extend a deadline by at most one time to live, or by the longest gap if that is longer.
+ *   <li>A session is renewed only if its member has applied the grants and losses that the session had at its
+ *   previous renewal. Otherwise a member that learns nothing would keep its clients uninformed, and their
+ *   locks held, without a limit. Sessions without a change are still renewed there.
  * </ol>
  */
 final class Leases implements Part {
@@ -37,6 +40,8 @@ final class Leases implements Part {
         final long ttlNanos;
         long deadlineNanos;
         boolean ending;
+        /** The entry that its member must have applied at the next renewal. */
+        long awaitedIndex;
         /** How far gaps have extended the deadline since the last renewal. */
         private long extendedNanos;
         private long longestGapNanos;
@@ -68,17 +73,22 @@ final class Leases implements Part {
     private final Proposals proposals;
     private final Reads reads;
     private final Levels levels;
+    private final ClaimChanges claimChanges;
+    /** The last report of each member to this leader. */
+    private final TreeMap<UUID, PeerMessage.Progress> progress = new TreeMap<>();
     private final TreeMap<Long, Lease> leases = new TreeMap<>();
     private Ballot ballot = Ballot.BOTTOM;
     private boolean proposed;
     private boolean established;
     private long checkAtNanos = Long.MAX_VALUE;
 
-    Leases(MemberContext context, Proposals proposals, Reads reads, Levels levels) {
+    Leases(MemberContext context, Proposals proposals, Reads reads, Levels levels,
+            ClaimChanges claimChanges) {
         this.context = context;
         this.proposals = proposals;
         this.reads = reads;
         this.levels = levels;
+        this.claimChanges = claimChanges;
     }
 
     boolean established() {
@@ -113,6 +123,7 @@ final class Leases implements Part {
             proposed = false;
             established = false;
             leases.clear();
+            progress.clear();
             checkAtNanos = Long.MAX_VALUE;
         }
         levels.found();
@@ -168,6 +179,7 @@ final class Leases implements Part {
     private void start(long session, long attachGeneration, int ttlMillis) {
         long ttlNanos = ttlMillis * MILLISECOND_NANOS;
         Lease lease = new Lease(attachGeneration, ttlNanos, context.nowNanos() + ttlNanos);
+        lease.awaitedIndex = claimChanges.lastIndex(session);
         leases.put(session, lease);
         checkAtNanos = Math.min(checkAtNanos, lease.deadlineNanos);
     }
@@ -180,12 +192,23 @@ final class Leases implements Part {
         void renewed(List<Long> withheld);
     }
 
+    void onProgress(UUID from, PeerMessage.Progress message) {
+        progress.keySet().removeIf(member -> context.replica.configuration().member(member) == null);
+        progress.put(from, message);
+    }
+
     void onRenew(UUID from, PeerMessage.Renew message) {
-        renew(message.sessions(), withheld -> context.send(from,
+        PeerMessage.Progress reported = progress.get(from);
+        // A member of a release before 0.6.0 reports nothing, and is treated as current.
+        long applied = reported != null && reported.nonce() == message.nonce()
+                ? reported.applied()
+                : Long.MAX_VALUE;
+        renew(message.sessions(), applied, withheld -> context.send(from,
                 new PeerMessage.Renewed(message.nonce(), message.id(), withheld)));
     }
 
-    void renew(List<SessionRef> sessions, Acknowledgement acknowledgement) {
+    /** @param applied the last entry that the member of these sessions has applied */
+    void renew(List<SessionRef> sessions, long applied, Acknowledgement acknowledgement) {
         if (!established) {
             return;
         }
@@ -193,21 +216,23 @@ final class Leases implements Part {
         long arrivedNanos = context.nowNanos();
         reads.confirmation(new Reads.Reader(() -> {
             if (mine.equals(ballot)) {
-                acknowledgement.renewed(confirmed(sessions, arrivedNanos));
+                acknowledgement.renewed(confirmed(sessions, applied, arrivedNanos));
             }
         }, reason -> {}));
     }
 
     /** Renews the sessions that may be renewed, and returns the others. */
-    private List<Long> confirmed(List<SessionRef> sessions, long arrivedNanos) {
+    private List<Long> confirmed(List<SessionRef> sessions, long applied, long arrivedNanos) {
         List<Long> withheld = new ArrayList<>();
         for (SessionRef ref : sessions) {
             Lease lease = leases.get(ref.session());
             boolean ending = lease != null && lease.ending;
-            if (lease == null || ending || lease.attachGeneration != ref.attachGeneration()) {
+            if (lease == null || ending || lease.attachGeneration != ref.attachGeneration()
+                    || applied < lease.awaitedIndex) {
                 withheld.add(ref.session());
             } else {
                 lease.renew(arrivedNanos + lease.ttlNanos);
+                lease.awaitedIndex = claimChanges.lastIndex(ref.session());
             }
         }
         return withheld;

@@ -87,12 +87,13 @@ public final class Member {
         levels = new Levels(context, changes, this::established);
         proposals = new Proposals(context, levels, digests, parts, firstNumber);
         forwardedCommands = new ForwardedCommands(context, proposals, digests);
-        leases = new Leases(context, proposals, reads, levels);
+        var claimChanges = new ClaimChanges(context);
+        leases = new Leases(context, proposals, reads, levels, claimChanges);
         attachments = new Attachments(context, proposals, leases, parts, firstNumber);
         claims = new Claims(context, proposals, attachments);
         watches = new Watches(context, reads);
         var host = new PartHost(context, proposals, reads, leases, attachments);
-        parts.addAll(List.of(proposals, reads, attachments, claims, leases, watches));
+        parts.addAll(List.of(proposals, reads, attachments, claims, claimChanges, leases, watches));
         factories.forEach(factory -> parts.add(factory.create(host)));
         parts.addAll(List.of(levels, new HistoryKeeper(context, proposals, leases, digests), changes));
     }
@@ -234,7 +235,6 @@ public final class Member {
             } else {
                 parts.forEach(part -> part.applied(applied));
                 proposals.applied(entry.index(), entry.proposedAt(), applied);
-                proposals.noteTerm();
             }
             changes.applied(entry.index(), entry.proposedAt());
             snapshots.applied(entry.weightBytes());
@@ -252,7 +252,6 @@ public final class Member {
         parts.forEach(part -> part.restored(before));
         proposals.skippedTo(snapshot.index());
         changes.skippedTo(snapshot.index());
-        proposals.noteTerm();
     }
 
     // ---- peers --------------------------------------------------------------------------------------------
@@ -269,6 +268,7 @@ public final class Member {
         switch (framed.message()) {
             case PeerMessage.Forward m -> forwardedCommands.onForward(framed.from(), m);
             case PeerMessage.Forwarded m -> proposals.onForwarded(m);
+            case PeerMessage.Progress m -> leases.onProgress(framed.from(), m);
             case PeerMessage.Renew m -> leases.onRenew(framed.from(), m);
             case PeerMessage.Renewed m -> attachments.onRenewed(m);
             case PeerMessage.Departed m -> leases.onDeparted(m.sessions());
@@ -367,11 +367,16 @@ public final class Member {
     }
 
     /**
-     * Whether it is ready to serve: it knows a leader, has applied all known decided entries, and its disk
-     * does not keep it from receiving more.
+     * Whether it is ready to serve: it knows a leader, has applied all known decided entries, and does not
+     * lag.
      */
     public boolean ready() {
         return context.ready();
+    }
+
+    /** Whether its state stays behind the decided entries, so that clients would learn of no change. */
+    public boolean lags() {
+        return context.lags();
     }
 
     /** Whether the voters' digests differ and no quorum agrees, so that writes are refused. */

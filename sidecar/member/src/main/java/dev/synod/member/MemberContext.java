@@ -27,6 +27,7 @@ final class MemberContext {
     private final Effects effects = new Effects();
     private StateMachine state;
     private @Nullable Snapshot restoring;
+    private long restoringNanos;
     private @Nullable String fault;
     private MemberEffects out = new MemberEffects();
     private long nowNanos;
@@ -63,6 +64,7 @@ final class MemberContext {
         }
         for (SnapshotAction action : effects.snapshotActions()) {
             if (action instanceof SnapshotAction.Restore restore) {
+                restoringNanos = restoring == null ? nowNanos : restoringNanos;
                 restoring = restore.snapshot();
                 state.trimMemory(); // the second state needs it
             }
@@ -117,8 +119,13 @@ final class MemberContext {
         return replica.configuration().member(self) != null;
     }
 
+    /** Whether the state does not follow the decided entries, so that clients would learn of no change. */
+    boolean lags() {
+        return replica.lags() || restoring != null && nowNanos - restoringNanos > options.silenceNanos();
+    }
+
     boolean ready() {
-        return fault == null && restoring == null && belongs() && replica.leader() != null && !replica.lags()
+        return fault == null && restoring == null && belongs() && replica.leader() != null && !lags()
                 && state.appliedIndex() > 0 && state.appliedIndex() >= replica.decided();
     }
 

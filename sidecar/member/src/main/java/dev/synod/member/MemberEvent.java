@@ -75,8 +75,14 @@ public sealed interface MemberEvent {
      * @param id the id of the request
      * @param command {@link Command.OpenSession} or {@link Command.AttachSession}
      * @param timeoutNanos how long its caller waits for the answer
+     * @param limitNanos how long it waits instead while a leader has the command
      */
-    record Attach(long id, Command command, long timeoutNanos) implements MemberEvent {}
+    record Attach(long id, Command command, long timeoutNanos, long limitNanos) implements MemberEvent {
+        /** For a caller that does not wait longer for slow disks. */
+        public Attach(long id, Command command, long timeoutNanos) {
+            this(id, command, timeoutNanos, timeoutNanos);
+        }
+    }
 
     /**
      * The application left without closing its session: the client closed the stream, which also happens at
@@ -96,7 +102,8 @@ public sealed interface MemberEvent {
      * @param id the id of the claim; {@link GiveBack} ends it
      * @param command the command; {@code queue} is set if the claim waits
      * @param waitNanos how long to stay in the queue; {@link Long#MAX_VALUE} for ever
-     * @param timeoutNanos how long its caller waits until the claim is granted, queued or refused
+     * @param timeoutNanos how long its caller waits until the claim is granted, queued or refused. While a
+     *     leader has the command, it waits for {@code waitNanos} if that is longer
      */
     record Acquire(long id, Command.AcquireLock command, long waitNanos, long timeoutNanos)
             implements MemberEvent {}
@@ -107,7 +114,7 @@ public sealed interface MemberEvent {
      *
      * @param id the id of the claim
      * @param command the candidate
-     * @param timeoutNanos how long its caller waits for the first notice
+     * @param timeoutNanos how long its caller waits for the first notice, unless a leader has the command
      */
     record Stand(long id, Command.Campaign command, long timeoutNanos) implements MemberEvent {}
 

@@ -46,6 +46,11 @@ public final class PartHost {
         return context.ready();
     }
 
+    /** See {@link Member#lags()}. */
+    public boolean lags() {
+        return context.lags();
+    }
+
     /** See {@link Member#established()}. */
     public boolean established() {
         return leases.leads();

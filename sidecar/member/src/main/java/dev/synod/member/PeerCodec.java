@@ -32,7 +32,7 @@ final class PeerCodec {
     /** Names of the types, by number; for metrics. */
     static final List<String> TYPES =
             List.of("FORWARD", "FORWARDED", "RENEW", "RENEWED", "DEPARTED", "STATE_DIGEST", "ABILITIES",
-                    "DISK_FULL");
+                    "DISK_FULL", "PROGRESS");
 
     private static final int FORMAT = 'M' | 1 << 8;
     private static final int TYPE_AT = 2;
@@ -115,6 +115,7 @@ final class PeerCodec {
             case PeerMessage.Digest m -> 5;
             case PeerMessage.Abilities m -> 6;
             case PeerMessage.DiskFull m -> 7;
+            case PeerMessage.Progress m -> 8;
         };
     }
 
@@ -155,6 +156,10 @@ final class PeerCodec {
                 out.writeNatural(m.stateBytes());
             }
             case PeerMessage.DiskFull m -> {}
+            case PeerMessage.Progress m -> {
+                out.writeLong(m.nonce());
+                out.writeNatural(m.applied());
+            }
         }
     }
 
@@ -168,6 +173,7 @@ final class PeerCodec {
             case 5 -> new PeerMessage.Digest(in.readNaturalInt(), in.readNatural(), in.readLong());
             case 6 -> new PeerMessage.Abilities(in.readNaturalInt(), in.readNaturalInt(), in.readNatural());
             case 7 -> new PeerMessage.DiskFull();
+            case 8 -> new PeerMessage.Progress(in.readLong(), in.readNatural());
             default -> throw new MalformedException("no such type: " + type);
         };
     }

@@ -87,6 +87,14 @@ sealed interface PeerMessage {
      */
     record Abilities(int levelMax, int level, long stateBytes) implements PeerMessage {}
 
+    /**
+     * Precedes each {@link Renew}. Releases before 0.6.0 neither send nor read it.
+     *
+     * @param nonce the nonce of the sender's process
+     * @param applied the last entry that the sender has applied
+     */
+    record Progress(long nonce, long applied) implements PeerMessage {}
+
     /** The sender's disk is full. The first release ignores this message. */
     record DiskFull() implements PeerMessage {}
 

@@ -63,6 +63,9 @@ public final class Proposal {
     /** Whether it waits in the urgent queue of {@link WaitingCommands}. */
     boolean goesFirst;
     Deadlines.@Nullable Key deadline;
+    /** How long it may be without a leader, and until when a leader may extend its deadline. */
+    long timeoutNanos;
+    long limitAtNanos;
     Ballot ballot = Ballot.BOTTOM;
     boolean forwarded;
     /** When, if it is {@link #forwarded}. */

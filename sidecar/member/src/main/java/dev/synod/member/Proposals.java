@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Commands on their way into the log and their replies on the way back.
  *
  * <p>A command waits until there is a leader and the window has space; then it is proposed here, or forwarded
- * to the leader that the applied log names. An entry never changes its index, so a proposal has failed when
+ * to the leader whose heartbeats arrive. An entry never changes its index, so a proposal has failed when
  * another entry was decided at its index, and any command may then be proposed again. A command that was
  * forwarded and not answered may still be decided, so it is repeated only if that does no harm.
  */
@@ -45,6 +45,10 @@ final class Proposals implements Part {
     private long lastForwardId;
     private Ballot forwardTerm = Ballot.BOTTOM;
     private long forwardFromNanos = Long.MIN_VALUE;
+    /** The ballot at which the last applied entry was proposed. */
+    private Ballot appliedBallot = Ballot.BOTTOM;
+    /** When this member last knew a leader. */
+    private long ledNanos;
     private boolean dirty;
 
     /** @param firstForwardId higher than all ids of earlier runs of this member */
@@ -62,6 +66,15 @@ final class Proposals implements Part {
     // ---- in -----------------------------------------------------------------------------------------------
 
     void submit(Bytes body, Kind kind, long timeoutNanos, Outcome outcome) {
+        submit(body, kind, timeoutNanos, timeoutNanos, outcome);
+    }
+
+    /**
+     * Submits a command that may wait for slow disks until {@code limitNanos} have passed. Once it was sent,
+     * only time without a leader counts for its timeout, because a failure would not stop it from taking
+     * effect, and the next attempt would be just as slow.
+     */
+    void submit(Bytes body, Kind kind, long timeoutNanos, long limitNanos, Outcome outcome) {
         if (context.fault() != null || kind.isBounded() && !context.belongs()) {
             outcome.onFailure().failed(Failure.UNAVAILABLE, false);
             return;
@@ -72,6 +85,8 @@ final class Proposals implements Part {
             outcome.onFailure().failed(Failure.BUSY, false);
             return;
         }
+        proposal.timeoutNanos = timeoutNanos;
+        proposal.limitAtNanos = Deadlines.after(context.nowNanos(), limitNanos);
         long deadline = Deadlines.after(context.nowNanos(), timeoutNanos);
         if (deadline != Long.MAX_VALUE) {
             proposal.deadline = deadlines.add(deadline, proposal);
@@ -114,14 +129,33 @@ final class Proposals implements Part {
     @Override
     public void tick() {
         fullDisks.tick();
+        if (context.replica.leader() != null) {
+            ledNanos = context.nowNanos();
+        }
         for (Proposal late = deadlines.takeDue(context.nowNanos()); late != null;
                 late = deadlines.takeDue(context.nowNanos())) {
             if (!late.done) {
-                late.deadline = null;
-                fail(late, Failure.NO_LEADER, late.mayLive || late.isOnItsWay());
+                extendOrFail(late);
             }
         }
+        if (!forwarded.isEmpty() && !context.replica.leaderBallot().equals(forwardTerm)) {
+            leaderLost();
+        }
+        if (context.replica.lags()) { // it will not learn what became of its proposals as a leader
+            unanswered(takeProposed(proposal -> true));
+        }
         unanswered(unanswered.takeLost());
+    }
+
+    private void extendOrFail(Proposal late) {
+        boolean wasSent = late.mayLive || late.isOnItsWay();
+        long untilNanos = Math.min(late.limitAtNanos, Deadlines.after(ledNanos, late.timeoutNanos));
+        if (wasSent && untilNanos > context.nowNanos()) {
+            late.deadline = deadlines.add(untilNanos, late);
+        } else {
+            late.deadline = null;
+            fail(late, Failure.NO_LEADER, wasSent);
+        }
     }
 
     /** Proposes or forwards as many waiting commands as possible. */
@@ -261,8 +295,8 @@ final class Proposals implements Part {
     }
 
     private void forward() {
-        Ballot term = context.state().term();
-        UUID leader = establishedLeader(term);
+        Ballot term = context.replica.leaderBallot();
+        UUID leader = leaderAt(term);
         int space = 4 * context.options.paxos().windowEntries() - forwarded.size();
         if (leader == null || context.nowNanos() < forwardFromNanos || space <= 0) {
             return;
@@ -283,8 +317,8 @@ final class Proposals implements Part {
         }
     }
 
-    /** The leader that the applied log names, if it is the one that the protocol follows too; else null. */
-    private @Nullable UUID establishedLeader(Ballot term) {
+    /** The owner of this ballot, if the protocol still follows it; else null. */
+    private @Nullable UUID leaderAt(Ballot term) {
         UUID leader = context.replica.leader();
         MemberRef named = context.replica.configuration().voterNumbered(term.member());
         if (leader == null || named == null || leader.equals(context.self)) {
@@ -298,6 +332,12 @@ final class Proposals implements Part {
     /** The entry at {@code index} is applied; {@code applied} is null when it was no command. */
     void applied(long index, Ballot proposedAt, @Nullable Applied applied) {
         admission.applied(index);
+        dirty |= !waiting.isEmpty();
+        if (!proposedAt.equals(appliedBallot)) {
+            // No entry of an earlier leader can follow, and an idle log would never reach their indexes.
+            appliedBallot = proposedAt;
+            takeProposed(proposal -> proposal.ballot.isBelow(proposedAt)).reversed().forEach(this::replaced);
+        }
         if (proposed.isEmpty() || proposed.firstKey() > index) {
             return;
         }
@@ -311,12 +351,34 @@ final class Proposals implements Part {
             }
             if (applied != null && proposal.ballot.equals(proposedAt)) {
                 reply(proposal, index, applied.revision(), applied.reply());
-            } else if (proposal.kind.endsWithLeadership()) {
-                fail(proposal, Failure.NO_LEADER, false);
             } else {
-                again(List.of(proposal));
+                replaced(proposal);
             }
         }
+    }
+
+    /** The entry of this proposal will never be decided. */
+    private void replaced(Proposal proposal) {
+        if (proposal.kind.endsWithLeadership()) {
+            fail(proposal, Failure.NO_LEADER, false);
+        } else {
+            again(List.of(proposal));
+        }
+    }
+
+    /** Removes these proposals from their indexes, and returns those without an outcome in their order. */
+    private List<Proposal> takeProposed(Predicate<Proposal> which) {
+        List<Proposal> taken = new ArrayList<>();
+        for (List<Proposal> atIndex : proposed.values()) {
+            for (Proposal proposal : atIndex) {
+                if (!proposal.done && which.test(proposal)) {
+                    taken.add(proposal);
+                }
+            }
+            atIndex.removeIf(which);
+        }
+        proposed.values().removeIf(List::isEmpty);
+        return taken;
     }
 
     /**
@@ -337,14 +399,6 @@ final class Proposals implements Part {
         List<Proposal> lost = new ArrayList<>(forwarded.values());
         forwarded.clear();
         unanswered(lost);
-    }
-
-    /** Checks whether another leader was established. */
-    void noteTerm() {
-        if (!forwarded.isEmpty() && !context.state().term().equals(forwardTerm)) {
-            leaderLost();
-        }
-        dirty |= !waiting.isEmpty();
     }
 
     /** The outcome of these commands will not be reported: those that may be repeated are proposed again. */

@@ -60,7 +60,7 @@ final class UnansweredForwards {
         if (!isDoubting()) {
             return List.of();
         }
-        boolean awaits = replica.decided() < awaitedIndex && replica.leader() != null;
+        boolean awaits = replica.leaderDecided() < awaitedIndex && replica.leader() != null;
         if (lostAtNanos == Long.MAX_VALUE && !awaits) {
             lostAtNanos = context.nowNanos() + replica.patienceNanos() / 2;
         }

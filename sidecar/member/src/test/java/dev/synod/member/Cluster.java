@@ -202,6 +202,11 @@ public final class Cluster {
 
         // ---- as its clients ------------------------------------------------------------------------------
 
+        /** It takes no more entries, but still answers its leader. */
+        public void fillDisk() {
+            step(new MemberEvent.DiskFull(true, 0));
+        }
+
         long submit(Command command) {
             step(new MemberEvent.Submit(++lastId, command, TIMEOUT));
             return lastId;

@@ -26,7 +26,8 @@ final class PeerCodecTest {
             new PeerMessage.Renewed(4, 10, List.of(3L)),
             new PeerMessage.Departed(List.of(new SessionRef(5, 6))),
             new PeerMessage.Digest(1, 1_024, -1),
-            new PeerMessage.Abilities(2, 1, 16 << 20), new PeerMessage.DiskFull());
+            new PeerMessage.Abilities(2, 1, 16 << 20), new PeerMessage.DiskFull(),
+            new PeerMessage.Progress(3, 11));
 
     private static byte[] frame(PeerMessage message) {
         return PeerCodec.encode(new PeerCodec.Framed(CLUSTER, FROM, TO, message));
@@ -64,7 +65,7 @@ final class PeerCodecTest {
             }
             frame[0] = 'M';
             frame[1] = 1;
-            frame[2] = (byte) random.below(7);
+            frame[2] = (byte) random.below(PeerCodec.TYPES.size());
             assertThat(PeerCodec.decode(PeerCodec.resealed(frame))).satisfies(framed -> {
                 if (framed != null) {
                     assertThat(PeerCodec.encode(framed)).hasSize(frame.length);

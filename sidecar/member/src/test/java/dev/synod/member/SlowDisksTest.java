@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.paxos.Ballot;
 import dev.synod.state.Command;
+import dev.synod.state.LockMode;
+import dev.synod.state.Reply;
 import dev.synod.state.Request;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Checks that slow disks cost the clients of a follower time, but no write and no session. */
@@ -76,5 +79,46 @@ final class SlowDisksTest {
         cluster.pass(10);
 
         assertThat(follower.member.guaranteedForNanos(session, cluster.now)).isGreaterThan(9_700 * MILLIS);
+    }
+
+    @Test
+    void aNewSessionAndItsLockWaitForDisksThatAreSlowerThanTheTimeout() {
+        cluster.syncNanos = 3 * Cluster.TIMEOUT;
+
+        long session = ((Reply.Attached) follower.replyOf(openWithoutLimit(follower))).session();
+        var acquire =
+                new Command.AcquireLock(new Request(session, 1, 0), "l", "o", LockMode.EXCLUSIVE, 1, true);
+
+        assertThat(follower.replyOf(follower.acquire(acquire, Long.MAX_VALUE)))
+                .isInstanceOf(Reply.Granted.class);
+    }
+
+    @Test
+    void aCommandWithoutALimitStillFailsWithoutALeader() {
+        cluster.cut(follower);
+
+        assertThat(follower.failureOf(openWithoutLimit(follower)).reason()).isEqualTo(Failure.NO_LEADER);
+    }
+
+    @Test
+    void aCommandOfAReplacedLeaderIsRepeatedAlthoughTheLogNeverReachesItsIndex() {
+        cluster.cut(leader);
+        for (int i = 0; i < 5; i++) {
+            leader.step(new MemberEvent.Submit(cluster.nextId(), once(), MILLIS));
+        }
+        long open = openWithoutLimit(leader);
+        cluster.leader();
+
+        cluster.heal(leader);
+
+        assertThat(leader.replyOf(open)).isInstanceOf(Reply.Attached.class);
+    }
+
+    private long openWithoutLimit(Cluster.Node node) {
+        long id = cluster.nextId();
+        node.step(
+                new MemberEvent.Attach(id, new Command.OpenSession(10_000, "app", List.of(), Cluster.SECRET),
+                        Cluster.TIMEOUT, Long.MAX_VALUE));
+        return id;
     }
 }

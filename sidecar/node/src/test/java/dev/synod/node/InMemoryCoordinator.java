@@ -355,11 +355,11 @@ public final class InMemoryCoordinator implements Coordinator {
     }
 
     @Override
-    public CompletableFuture<Answer> attach(Command command, Duration timeout,
+    public CompletableFuture<Answer> attach(Command command, Duration timeout, Duration limit,
             Consumer<SessionNotice> notices) {
         if (holdsAttachments) {
             var answer = new CompletableFuture<Answer>();
-            held.add(() -> attach(command, timeout, notices).thenAccept(answer::complete));
+            held.add(() -> attach(command, timeout, limit, notices).thenAccept(answer::complete));
             return answer;
         }
         Answer.Failed failed = failures.poll();

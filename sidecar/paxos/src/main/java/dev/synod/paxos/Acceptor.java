@@ -415,7 +415,6 @@ final class Acceptor {
             ask(from);
         }
         advanceDecided(heartbeat.ballot(), heartbeat.decided());
-        core.contact.heartbeat(heartbeat.decided());
     }
 
     /** Whether a message of the leader was lost that the leader would not repeat soon by itself. */

@@ -19,6 +19,11 @@ final class LeaderContact {
     private long leaderDecided;
     /** The end of the leader's log at that heartbeat. */
     private long leaderLast;
+    /** The ballot of the last heartbeat that came from a leader, and not from a candidate. */
+    private Ballot leaderBallot = Ballot.BOTTOM;
+    /** A decided index that this member has to reach, and when a heartbeat reported it. */
+    private long awaitedIndex;
+    private long awaitedSinceNanos;
     private boolean lags;
     /** When this member last saw a decision or a new ballot, or had nothing to wait for. */
     private long progressNanos;
@@ -35,6 +40,9 @@ final class LeaderContact {
         copy.lookNanos = lookNanos;
         copy.leaderDecided = leaderDecided;
         copy.leaderLast = leaderLast;
+        copy.leaderBallot = leaderBallot;
+        copy.awaitedIndex = awaitedIndex;
+        copy.awaitedSinceNanos = awaitedSinceNanos;
         copy.lags = lags;
         copy.progressNanos = progressNanos;
         return copy;
@@ -111,25 +119,41 @@ final class LeaderContact {
                 && !core.diskStuck() && leaderDecided <= core.decided;
     }
 
-    /** Compares with the previous heartbeat, because the entries of this one may still be on their way. */
-    void heartbeat(long decided) {
-        lags = core.decided < leaderDecided && (lags || core.diskStuck());
-        leaderDecided = decided;
+    /** Called after a heartbeat was handled. Its envelope shows the log of its sender. */
+    void heartbeat(Envelope envelope, Message.Heartbeat heartbeat) {
+        if (!envelope.from().equals(core.leader)) {
+            return;
+        }
+        leaderDecided = heartbeat.decided();
+        leaderLast = envelope.last();
+        if (envelope.accepted().equals(heartbeat.ballot())) {
+            leaderBallot = heartbeat.ballot();
+        }
+        // The entries of this heartbeat may still be on their way, so an earlier one counts.
+        boolean isLate = core.nowNanos - awaitedSinceNanos >= core.patienceNanos();
+        if (core.decided < awaitedIndex) {
+            lags |= isLate;
+        } else {
+            lags &= isLate && core.decided < leaderDecided;
+            awaitedIndex = leaderDecided;
+            awaitedSinceNanos = core.nowNanos;
+        }
     }
 
-    /** The envelope of a heartbeat shows the end of its sender's log. */
-    void leaderLogEnds(UUID from, long last) {
-        if (from.equals(core.leader)) {
-            leaderLast = last;
-        }
+    Ballot leaderBallot() {
+        return leaderBallot;
+    }
+
+    long leaderDecided() {
+        return leaderDecided;
     }
 
     long leaderLast() {
         return leaderLast;
     }
 
-    /** Whether the disk of this member keeps it from receiving entries that others have decided. */
+    /** Whether this member needs more than an election timeout to learn decided entries, for any reason. */
     boolean lags() {
-        return core.role != Role.LEADER && (lags || (core.promising() && core.diskStuck()));
+        return core.role != Role.LEADER && lags;
     }
 }

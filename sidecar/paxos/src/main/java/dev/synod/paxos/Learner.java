@@ -224,7 +224,6 @@ final class Learner {
         }
         core.seeBallot(from, heartbeat.ballot());
         core.hearLeader(from);
-        core.contact.heartbeat(heartbeat.decided());
         fetchFrom(from); // in an idle cluster too, so that the leader knows how far the observer is
     }
 

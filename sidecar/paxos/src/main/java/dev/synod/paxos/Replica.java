@@ -259,7 +259,7 @@ public final class Replica {
             case Message.Accepted accepted -> core.leadership.onAccepted(from, accepted);
             case Message.Heartbeat heartbeat -> {
                 core.acceptor.onHeartbeat(from, heartbeat);
-                core.contact.leaderLogEnds(from, envelope.last());
+                core.contact.heartbeat(envelope, heartbeat);
             }
             case Message.HeartbeatAck ack -> {
                 core.election.onHeartbeatAck(from, ack);
@@ -441,9 +441,19 @@ public final class Replica {
         return role() == Role.LEADER ? core.leadership.followers().inSync() : 0;
     }
 
-    /** Whether a slow or hung disk keeps this member from receiving entries that others have decided. */
+    /** Whether this member stays behind the entries that its leader has decided, whatever the cause. */
     public boolean lags() {
         return core.contact.lags();
+    }
+
+    /** The ballot at which this member leads, or else that of the last leader whose heartbeat it received. */
+    public Ballot leaderBallot() {
+        return core.role == Role.LEADER ? core.leadership.ballot() : core.contact.leaderBallot();
+    }
+
+    /** The highest index that is known to be decided, which may be beyond this log. */
+    public long leaderDecided() {
+        return Math.max(core.decided, core.contact.leaderDecided());
     }
 
     /** The last index of the leader's log at its last heartbeat, which may be beyond this log. */

@@ -44,8 +44,9 @@ final class Arguments {
 
             Options:
               --subject WHAT       register (only the consensus core), coordination (the whole member),
-                                   agents (agents in front of members) or slowness (slow disks and
-                                   starved members). By default, the seed decides
+                                   agents (agents in front of members), slowness (slow disks and
+                                   starved members) or minority (members that stay bad). By default,
+                                   the seed decides
               --from X             first seed of a batch (default: random, with --mutants 1)
               --knobs 'K=V ...'    use these parameters instead of those of the seed
               --faults FILE        with --seed: use the faults in FILE, one per line, instead of random ones
@@ -169,7 +170,7 @@ final class Arguments {
         SubjectKind kind = SubjectKind.named(text);
         if (kind == null) {
             throw new TypeConversionException(
-                    "it is '" + text + "'; use register, coordination, agents or slowness");
+                    "it is '" + text + "'; use register, coordination, agents, slowness or minority");
         }
         return kind;
     }

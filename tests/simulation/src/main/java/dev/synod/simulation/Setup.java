@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 record Setup(@Nullable SubjectKind subject, String knobs, @Nullable List<Fault> faults) {
     /**
      * The subject of a seed: by default the whole member for odd seeds, agents for every fourth even one,
-     * slowness for every eighth, and the core for the others.
+     * slowness and a bad minority for every eighth each, and the core for the others.
      */
     SubjectKind kind(long seed) {
         SubjectKind told = subject;
@@ -30,6 +30,9 @@ record Setup(@Nullable SubjectKind subject, String knobs, @Nullable List<Fault> 
         }
         if ((seed & 15) == 12) {
             return SubjectKind.SLOWNESS;
+        }
+        if ((seed & 15) == 4) {
+            return SubjectKind.MINORITY;
         }
         return (seed & 7) == 6 ? SubjectKind.AGENTS : SubjectKind.REGISTER;
     }

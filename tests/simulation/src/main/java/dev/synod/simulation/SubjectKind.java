@@ -21,7 +21,9 @@ enum SubjectKind {
     /** Applications and agents in front of whole members. */
     AGENTS,
     /** Whole members with the default timing, whose only problem is slowness. */
-    SLOWNESS;
+    SLOWNESS,
+    /** Applications, agents and members, of which a minority stays bad to the end. */
+    MINORITY;
 
     /** All subjects, for a batch without {@code --subject}. */
     static final List<SubjectKind> ALL = List.of(values());
@@ -41,8 +43,9 @@ enum SubjectKind {
         return switch (this) {
             case REGISTER -> new RegisterSubject();
             case COORDINATION -> new CoordinationSubject();
-            case AGENTS -> new AgentsSubject();
+            case AGENTS -> AgentsSubject.withAllFaults();
             case SLOWNESS -> new SlownessSubject();
+            case MINORITY -> AgentsSubject.withBadMinority();
         };
     }
 
@@ -50,7 +53,7 @@ enum SubjectKind {
     String clientText(byte[] request) {
         return switch (this) {
             case REGISTER -> RegisterCodec.decodeRequest(request).input().toString();
-            case COORDINATION, AGENTS, SLOWNESS -> CoordinationText.of(request);
+            case COORDINATION, AGENTS, SLOWNESS, MINORITY -> CoordinationText.of(request);
         };
     }
 }

@@ -46,6 +46,8 @@ import org.jspecify.annotations.Nullable;
  *   its output is held while the session is guaranteed for less than that. If the leader does not confirm the
  *   session within a sixth of the timeout more, the connection is closed, so that the client still has time
  *   to continue at another member. That time counts from the first step after a pause of this process.
+ *   <li>If this member lags for a third of the timeout, the connection is closed too, because its reads and
+ *   watches would show an old state.
  * </ol>
  */
 final class TreeClients implements TreeWatches.Listener {
@@ -65,6 +67,8 @@ final class TreeClients implements TreeWatches.Listener {
         Deadlines.@Nullable Key check;
         /** When it is closed if its output is still held; {@link Long#MAX_VALUE} while it is not held. */
         long heldUntilNanos = Long.MAX_VALUE;
+        /** Since when each check has found that this member lags; {@link Long#MAX_VALUE} if it does not. */
+        long laggingSinceNanos = Long.MAX_VALUE;
         /** See {@link TreeOutput.Muted}. */
         boolean isMuted;
         final TreeWrites<Asked> writes;
@@ -300,10 +304,14 @@ final class TreeClients implements TreeWatches.Listener {
 
     private void check(Connection connection) {
         updateHold(connection);
+        connection.laggingSinceNanos =
+                host.lags() ? Math.min(connection.laggingSinceNanos, host.nowNanos()) : Long.MAX_VALUE;
         if (connection.silentAtNanos() <= host.nowNanos()) {
             hangUp(connection, "the client was silent for as long as its session lives");
         } else if (connection.heldUntilNanos <= host.nowNanos()) {
             hangUp(connection, "the leader does not confirm the session");
+        } else if (host.nowNanos() - connection.laggingSinceNanos >= connection.ttlNanos / 3) {
+            hangUp(connection, "this member stays behind the others");
         } else {
             scheduleCheck(connection);
         }

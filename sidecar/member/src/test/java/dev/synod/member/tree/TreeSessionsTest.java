@@ -148,4 +148,18 @@ final class TreeSessionsTest {
         assertThat(client.output()).filteredOn(TreeOutput.Limited.class::isInstance).singleElement()
                 .asString().contains(" 4194304 bytes", "--state-size");
     }
+
+    @Test
+    void aMemberThatStaysBehindClosesTheConnectionWithinTheTimeout() {
+        node.fillDisk();
+        new TreeClient(cluster, cluster.leader()).ask(createNode("/unseen"));
+
+        for (int i = 0; i < 10; i++) {
+            cluster.pass(TTL_MILLIS / 10);
+            client.ask(PING);
+        }
+
+        assertThat(client.isHungUp()).isTrue();
+        assertThat(node.member.guaranteedForNanos(client.session, cluster.now)).isPositive();
+    }
 }

@@ -1,6 +1,14 @@
 package dev.synod.node.agent;
 
+import dev.synod.coordination.v1.SessionServiceGrpc;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
+import io.grpc.Context;
 import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse;
@@ -42,8 +50,11 @@ public final class Link {
 
     private final Upstream.Target address;
     private final ManagedChannel channel;
+    private final Channel forCalls;
     private final Supplier<ManagedChannel> channels;
     private final EventLoop eventLoop;
+    /** The context of all calls except the streams of sessions and tunnels. */
+    private final Context.CancellableContext calls = Context.ROOT.withCancellation();
     private @Nullable ManagedChannel tunnels;
     private @Nullable Future<?> timer;
     private BiConsumer<Link, LinkState> news = (link, standing) -> {};
@@ -61,6 +72,18 @@ public final class Link {
     Link(Upstream.Target address, Supplier<ManagedChannel> channels, EventLoop eventLoop) {
         this.address = address;
         this.channel = channels.get();
+        this.forCalls = ClientInterceptors.intercept(channel, new ClientInterceptor() {
+            @Override
+            public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options,
+                    Channel next) {
+                Context before = calls.attach();
+                try {
+                    return next.newCall(method, options);
+                } finally {
+                    calls.detach(before);
+                }
+            }
+        });
         this.channels = channels;
         this.eventLoop = eventLoop;
     }
@@ -74,7 +97,7 @@ public final class Link {
     void open(BiConsumer<Link, LinkState> listener) {
         news = listener;
         timer = eventLoop.schedule(() -> tell(LinkState.BROKEN), OPEN_MILLIS, TimeUnit.MILLISECONDS);
-        HealthGrpc.newStub(channel).watch(HealthCheckRequest.newBuilder().setService(READY).build(),
+        HealthGrpc.newStub(forCalls).watch(HealthCheckRequest.newBuilder().setService(READY).build(),
                 new StreamObserver<>() {
                     @Override
                     public void onNext(HealthCheckResponse response) {
@@ -145,7 +168,7 @@ public final class Link {
             return;
         }
         isAsked = true;
-        HealthGrpc.newStub(channel).check(HealthCheckRequest.newBuilder().setService(READY).build(),
+        HealthGrpc.newStub(forCalls).check(HealthCheckRequest.newBuilder().setService(READY).build(),
                 new StreamObserver<>() {
                     @Override
                     public void onNext(HealthCheckResponse response) {
@@ -194,8 +217,9 @@ public final class Link {
         return address;
     }
 
-    ManagedChannel channel() {
-        return channel;
+    Channel channelFor(MethodDescriptor<?, ?> method) {
+        String attach = SessionServiceGrpc.getAttachSessionMethod().getFullMethodName();
+        return method.getFullMethodName().equals(attach) ? channel : forCalls;
     }
 
     /** The connection for tunnels. It is closed when the link and the last tunnel have ended. */
@@ -206,12 +230,17 @@ public final class Link {
         return tunnels;
     }
 
-    /** Accepts no new calls; current calls get some time to end. */
+    /**
+     * Accepts no new calls. Current calls get some time to end, unless the member is silent. The stream of a
+     * session stays until the session has moved, which takes as long as the disks need.
+     */
     void retire() {
         if (!closed) {
             end();
             channel.shutdown();
-            eventLoop.schedule(channel::shutdownNow, LINGER_SECONDS, TimeUnit.SECONDS);
+            Status left = Status.UNAVAILABLE.withDescription("the agent has changed to another member");
+            eventLoop.schedule(() -> calls.cancel(left.asException()),
+                    unanswered > UNANSWERED_SILENT ? 0 : LINGER_SECONDS, TimeUnit.SECONDS);
         }
     }
 

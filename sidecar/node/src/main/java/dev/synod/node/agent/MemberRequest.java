@@ -47,7 +47,7 @@ final class MemberRequest<R> extends ClientCall.Listener<R> {
         this.link = link;
         this.answers = answers;
         this.unary = method.getType() == MethodType.UNARY;
-        this.call = link.channel().newCall(method,
+        this.call = link.channelFor(method).newCall(method,
                 CallOptions.DEFAULT.withDeadline(deadline).withStreamTracerFactory(new Tracers()));
     }
 

@@ -278,7 +278,11 @@ public final class Upstream {
         } else {
             if (standing != LinkState.NOT_READY) {
                 candidates.remove(link.address(), link);
-                link.close();
+                if (link == resting && standing == LinkState.SILENT) {
+                    link.retire();
+                } else {
+                    link.close();
+                }
             }
             if (link == trying) {
                 endTurn(link);
@@ -289,8 +293,8 @@ public final class Upstream {
     private void take(Link link) {
         cancelTimer();
         candidates.remove(link.address(), link);
-        if (link != silent) {
-            closeSilent();
+        if (silent != null && link != silent) {
+            silent.retire();
         }
         silent = null;
         for (Link other : candidates.values()) {
@@ -333,12 +337,6 @@ public final class Upstream {
         changed.run();
     }
 
-    private void closeSilent() {
-        if (silent != null) {
-            silent.close();
-        }
-    }
-
     private void after(long millis, Runnable step) {
         timer = eventLoop.schedule(step, millis, TimeUnit.MILLISECONDS);
     }
@@ -361,7 +359,9 @@ public final class Upstream {
         closed = true;
         cancelTimer();
         candidates.values().forEach(Link::close);
-        closeSilent();
+        if (silent != null) {
+            silent.close();
+        }
         Link last = current;
         if (last != null) {
             last.close();

@@ -69,9 +69,11 @@ public interface Coordinator {
     /**
      * Opens a session or attaches to one; see {@link dev.synod.member.MemberEvent.Attach}.
      *
+     * @param limit replaces the timeout while a leader has the command
      * @param notices receives the notices for this attachment until a final status
      */
-    CompletableFuture<Answer> attach(Command command, Duration timeout, Consumer<SessionNotice> notices);
+    CompletableFuture<Answer> attach(Command command, Duration timeout, Duration limit,
+            Consumer<SessionNotice> notices);
 
     /** Ends an attachment whose application has gone; see {@link dev.synod.member.MemberEvent.Detach}. */
     void detach(long session, long attachGeneration, Duration grace);

@@ -129,7 +129,7 @@ final class LoopCoordinator implements Coordinator {
     }
 
     @Override
-    public CompletableFuture<Answer> attach(Command command, Duration timeout,
+    public CompletableFuture<Answer> attach(Command command, Duration timeout, Duration limit,
             Consumer<SessionNotice> notices) {
         CompletableFuture<Answer> answer = new CompletableFuture<>();
         long id = ids.incrementAndGet();
@@ -140,7 +140,7 @@ final class LoopCoordinator implements Coordinator {
                 return;
             }
             requests.attach(id, answer, notices);
-            loop.add(new MemberEvent.Attach(id, command, nanos(timeout)));
+            loop.add(new MemberEvent.Attach(id, command, nanos(timeout), nanos(limit)));
         }, fail);
         return answer;
     }

@@ -143,8 +143,8 @@ public final class Errors {
                     "the request does not fit into one entry of the log; allowed: at most %s bytes"
                             .formatted(Limits.REQUEST_BYTES_MAX);
             case UNAVAILABLE -> """
-                    this sidecar is not available: it is starting, stopping or faulty; try again, or use \
-                    another sidecar""";
+                    this sidecar is not available: it is starting, stopping, faulty or behind the other \
+                    members; try again, or use another sidecar""";
             case WAIT_TIMED_OUT -> failed.maybeApplied()
                     ? """
                             the lock could not be acquired in time, and the client may still be in its \

@@ -192,4 +192,22 @@ class AgentMovesTest {
         assertThat(stateOf(session.received().next())).isEqualTo(SessionState.SESSION_STATE_MOVED);
         session.received().end();
     }
+
+    @Test
+    void aSilentMemberGetsTheHeartbeatsOfASessionUntilItsMoveIsAnswered() {
+        first.becomeReady();
+        AttachedSession session = session();
+        ScriptedMember.Attaching before = first.attaching();
+        before.attached(1, 600);
+        assertThat(session.received().next().hasAttached()).isTrue();
+        Received<AcquireLockResponse> asked = acquire();
+        first.acquiring();
+
+        var _ = first.starve();
+        second.becomeReady();
+        second.attaching();
+
+        assertThat(Shown.of(asked.error()).code()).as("other calls end").isEqualTo(Status.Code.UNAVAILABLE);
+        before.answerNext();
+    }
 }

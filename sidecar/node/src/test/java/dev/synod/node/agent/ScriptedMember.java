@@ -193,10 +193,14 @@ final class ScriptedMember implements AutoCloseable {
         }
 
         void attached(long generation) {
+            attached(generation, 10);
+        }
+
+        void attached(long generation, int ttlSeconds) {
             AttachSessionResponse.Builder response = AttachSessionResponse.newBuilder();
             response.getAttachedBuilder().setAttachGeneration(generation)
                     .setState(SessionState.SESSION_STATE_ACTIVE)
-                    .getTtlBuilder().setSeconds(10);
+                    .getTtlBuilder().setSeconds(ttlSeconds);
             response.getAttachedBuilder().getGuaranteedForBuilder().setSeconds(9);
             out.onNext(response.build());
         }

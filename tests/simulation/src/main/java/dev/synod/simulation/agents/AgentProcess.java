@@ -13,6 +13,7 @@ import dev.synod.state.Command;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -211,6 +212,9 @@ final class AgentProcess implements Sidecar {
 
     private void begin(long request, Frame frame) {
         requests.put(request, Objects.requireNonNull(used));
+        if (frame instanceof Frame.Attach) {
+            used.streams.add(request);
+        }
         send(used, frame);
     }
 
@@ -234,6 +238,8 @@ final class AgentProcess implements Sidecar {
     /** A connection to a member. The agent uses it from when the member is ready until it is not. */
     private final class Link {
         final Socket socket;
+        /** The requests that attach a session. */
+        final TreeSet<Long> streams = new TreeSet<>();
         int unanswered;
         boolean retired;
 
@@ -274,7 +280,7 @@ final class AgentProcess implements Sidecar {
             unanswered = 0;
             if (!retired && !ready) {
                 retire();
-                pod.after(used == this ? LINGER_NANOS : 0, this::close);
+                pod.after(used == this ? LINGER_NANOS : 0, this::endCalls);
             } else if (!retired && used != this) {
                 used = this;
                 happened(new AgentEvent.LinkChanged(++lastNumber));
@@ -291,6 +297,21 @@ final class AgentProcess implements Sidecar {
                 retired = true;
                 happened(new AgentEvent.LinkChanged(0));
                 connectSoon();
+            }
+        }
+
+        /** The streams of sessions keep the connection open until they end. */
+        void endCalls() {
+            for (long request : List.copyOf(requests.keySet())) {
+                if (requests.get(request) == this && !streams.contains(request)) {
+                    socket.send(new Frame.Cancel(request));
+                    ended(new Frame.End(request, Ending.LOST, false));
+                }
+            }
+            if (requests.containsValue(this)) {
+                pod.after(LINGER_NANOS, this::endCalls);
+            } else {
+                close();
             }
         }
 

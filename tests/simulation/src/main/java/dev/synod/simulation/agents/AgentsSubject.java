@@ -6,6 +6,7 @@ import dev.synod.simulation.check.FrameOracle;
 import dev.synod.simulation.coordination.CoordinationMember;
 import dev.synod.simulation.coordination.CoordinationSubject;
 import dev.synod.simulation.coordination.OfProtocol;
+import dev.synod.simulation.coordination.SlownessSubject;
 import dev.synod.simulation.port.Knob;
 import dev.synod.simulation.port.Knobs;
 import dev.synod.simulation.port.Machine;
@@ -30,11 +31,32 @@ public final class AgentsSubject implements Subject {
     private final Subject members = new CoordinationSubject();
     private final ConsensusOracle consensus = new ConsensusOracle();
     private final PromiseOracle promises = new PromiseOracle(consensus.chosen());
+    private final boolean hasBadMinority;
     private @Nullable Pods pods;
+
+    private AgentsSubject(boolean hasBadMinority) {
+        this.hasBadMinority = hasBadMinority;
+    }
+
+    /** Members, agents, applications and their connections have faults that come and go. */
+    public static Subject withAllFaults() {
+        return new AgentsSubject(false);
+    }
+
+    /** A minority of the members stays bad, nothing else fails, and the timing is the default. */
+    public static Subject withBadMinority() {
+        return new AgentsSubject(true);
+    }
 
     /** Clocks stay within the tolerance, and times are short, so that many sessions end in a run. */
     @Override
     public Knobs draw(long seed) {
+        if (hasBadMinority) {
+            Knobs calm = new SlownessSubject().draw(seed).with("""
+                    slowEpisodes=0 lastingFaults=1 safety=70s clients=1 offered=2 clientTimeout=5s podFaults=0
+                    jobs=0 waiting=4096 failpoints=0 windowEntries=32""");
+            return calm.with(Knob.MEMBERS, Math.clamp(calm.get(Knob.MEMBERS), 3, 5));
+        }
         Knobs knobs = Knobs.draw(seed)
                 .with("clients=1 offered=2 trees=0 valueBytes=0 oldStarts=0 wildClocks=0 clocks=0 safety=40s")
                 .with(Knob.STATE_BYTES, Limits.STATE_BYTES_MAX);
@@ -72,11 +94,19 @@ public final class AgentsSubject implements Subject {
 
     @Override
     public List<Oracle> oracles(Knobs knobs) {
-        return List.of(consensus, new OfProtocol(new FrameOracle(consensus)), promises);
+        var oracles =
+                new ArrayList<>(List.of(consensus, new OfProtocol(new FrameOracle(consensus)), promises));
+        if (hasBadMinority) {
+            oracles.add(new MinorityOracle(() -> Objects.requireNonNull(pods), promises));
+        }
+        return oracles;
     }
 
     @Override
     public List<String> effects() {
+        if (hasBadMinority) {
+            return MinorityOracle.EFFECTS;
+        }
         List<String> effects = new ArrayList<>(Pods.faults());
         effects.addAll(List.of(AgentProcess.READS_GENERATION, AgentProcess.ENDS_SESSION, AgentProcess.GRANTS,
                 AgentProcess.ADMITS_EFFECT, Application.MOVES, Application.ATTACHED_AGAIN,

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Application implements ClaimSession {
     static final String GIVES_UP = "application gives up its session";
+    static final String BREAKS = "application breaks the lock";
     static final String MOVES = "application moves";
     static final String ATTACHED_AGAIN = "application hears of another attachment";
 
@@ -44,6 +45,7 @@ final class Application implements ClaimSession {
     private final PromiseOracle oracle;
     private final long ttlNanos;
     private final boolean direct;
+    private final boolean isUndisturbed;
     private final List<Socket> previous = new ArrayList<>();
     /** When the request to attach (0) and the unanswered heartbeats of the current stream were sent. */
     private final TreeMap<Long, Long> sentNanos = new TreeMap<>();
@@ -67,6 +69,7 @@ final class Application implements ClaimSession {
         this.ttlNanos = pods.knobs().get(Knob.SESSION_TTL);
         this.window = new RequestWindow(pods.random().chance(0.2) ? SMALL_SPAN : RequestWindow.SPAN_MAX);
         this.direct = pods.random().chance(0.7);
+        this.isUndisturbed = pods.hasBadMinority() && pods.random().chance(0.35);
         pod.after(pods.random().below(ttlNanos / 10), this::beat);
         pod.after(0, this::work);
     }
@@ -87,6 +90,11 @@ final class Application implements ClaimSession {
 
     List<Worker> workers() {
         return workers;
+    }
+
+    /** Whether it has no workers, so that nothing about its session changes. */
+    boolean isUndisturbed() {
+        return isUndisturbed;
     }
 
     void deny() {
@@ -179,6 +187,7 @@ final class Application implements ClaimSession {
                 heartbeat();
             }
             case SessionMessage.HeartbeatReply m -> guaranteed(m.sequence(), m.guaranteedNanos());
+            case SessionMessage.ClaimLost(Frame.Loss loss) -> workers.forEach(worker -> worker.noticed(loss));
             case SessionMessage.StateChange m when m.isLast() ->
                     streamEnded(m.status() == SessionStatus.EXPIRED);
             default -> {}
@@ -241,6 +250,10 @@ final class Application implements ClaimSession {
             call(new Command.OpenSession((int) (ttlNanos / MILLISECOND_NANOS), pod.toString(), List.of(),
                     SECRET),
                     0, this::opened);
+        } else if (pods.hasBadMinority() && pods.random().chance(0.005)) {
+            pods.count(BREAKS);
+            call(new Command.BreakLock(Request.NONE, PromiseOracle.NAME, 0, "a test"), 0, ignored -> {});
+            workLater();
         } else {
             window.begin(RequestWindow.Kind.SHORT, this::write);
         }
@@ -255,7 +268,9 @@ final class Application implements ClaimSession {
             session = opened.session();
             attach();
             for (Domain domain : List.of(Domain.LOCK, Domain.LOCK, Domain.ELECTION)) {
-                workers.add(new Worker(pods, this, oracle, domain, "worker-" + workers.size()));
+                if (!pods.hasBadMinority() || !isUndisturbed && pods.random().chance(0.5)) {
+                    workers.add(new Worker(pods, this, oracle, domain, "worker-" + workers.size()));
+                }
             }
             job = pods.knobs().isOn(Knob.JOBS) ? new JobWorker(pods, this, oracle.job()) : null;
             return;

@@ -42,6 +42,9 @@ sealed interface Frame {
 
     record Message(long id, SessionMessage message) implements Frame {}
 
+    /** The content of {@link SessionMessage.ClaimLost}. */
+    record Loss(String owner, long token) implements Opaque {}
+
     record Generation(long id, long generation) implements Frame {}
 
     /** A response, or a message of a campaign, in which {@link Reply.Done} means deposed. */

@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /** A model of the native API of one member's process, as {@code dev.synod.node.front.grpc} serves it. */
 final class MemberFrontend implements Frontend, Sidecar, Host {
@@ -93,6 +94,8 @@ final class MemberFrontend implements Frontend, Sidecar, Host {
         if (stream != null && notice instanceof SessionNotice.Status status
                 && status.attachGeneration() == stream.generation) {
             stream.changed(status.status());
+        } else if (stream != null && notice instanceof SessionNotice.ClaimLost lost) {
+            stream.say(new SessionMessage.ClaimLost(new Frame.Loss(lost.owner(), lost.token())));
         }
     }
 
@@ -104,6 +107,12 @@ final class MemberFrontend implements Frontend, Sidecar, Host {
     @Override
     public String toString() {
         return "m" + index;
+    }
+
+    /** The member; null unless this process runs one. */
+    @Nullable
+    Member running() {
+        return index >= 0 && isAlive() ? process.member() : null;
     }
 
     private Member member() {
@@ -219,7 +228,8 @@ final class MemberFrontend implements Frontend, Sidecar, Host {
 
         void call(Frame.Call call) {
             ask(id -> switch (call.command()) {
-                case Command.OpenSession open -> new MemberEvent.Attach(id, open, timeoutNanos());
+                case Command.OpenSession open ->
+                        new MemberEvent.Attach(id, open, timeoutNanos(), Long.MAX_VALUE);
                 case Command.AcquireLock acquire -> {
                     claims.put(call.id(), new MemberEvent.GiveBack(id, acquire));
                     yield new MemberEvent.Acquire(id, acquire, call.waitNanos(), timeoutNanos());
@@ -277,7 +287,7 @@ final class MemberFrontend implements Frontend, Sidecar, Host {
         void attach() {
             client.streams.put(request.id(), this);
             var command = new Command.AttachSession(session, request.secret());
-            ask(id -> new MemberEvent.Attach(id, command, timeoutNanos()), answer -> {
+            ask(id -> new MemberEvent.Attach(id, command, timeoutNanos(), Long.MAX_VALUE), answer -> {
                 if (answer instanceof Answer.Replied(long _, Reply.Attached reply)) {
                     attached(reply);
                 } else {

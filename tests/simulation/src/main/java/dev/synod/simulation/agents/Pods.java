@@ -62,7 +62,7 @@ final class Pods {
         for (int i = 0; i < AGENTS; i++) {
             startAgent();
         }
-        for (int i = 0; i < APPLICATIONS; i++) {
+        for (int i = 0; i < (hasBadMinority() ? 2 : 1) * APPLICATIONS; i++) {
             startApplication();
         }
         planFault();
@@ -74,6 +74,18 @@ final class Pods {
 
     Knobs knobs() {
         return outside.facts().knobs();
+    }
+
+    boolean hasBadMinority() {
+        return knobs().isOn(Knob.LASTING_FAULTS);
+    }
+
+    List<MemberFrontend> members() {
+        return members;
+    }
+
+    List<Application> applications() {
+        return applications;
     }
 
     SeededRandom random() {
@@ -126,9 +138,9 @@ final class Pods {
                 : members.stream().filter(member -> member.isOn(machine)).findFirst().orElse(null);
     }
 
-    /** Mostly an agent. */
+    /** Mostly an agent, unless the run is about applications beside bad members. */
     Sidecar anySidecar() {
-        Sidecar member = random().chance(0.2) ? anyMember() : null;
+        Sidecar member = random().chance(hasBadMinority() ? 0.6 : 0.2) ? anyMember() : null;
         return member == null ? any(agents) : member;
     }
 

@@ -7,6 +7,7 @@ import dev.synod.simulation.port.Oracle;
 import dev.synod.simulation.port.ProgramView;
 import dev.synod.simulation.port.WorldFacts;
 import dev.synod.state.Applied;
+import dev.synod.state.Cause;
 import dev.synod.state.Claimant;
 import dev.synod.state.StateEvent;
 import dev.synod.state.StateMachine;
@@ -35,6 +36,8 @@ final class PromiseOracle implements Oracle {
     /** The applications that were given a guarantee, until their sessions end. */
     private final TreeMap<Long, Application> bySession = new TreeMap<>();
     private final TreeSet<Long> ended = new TreeSet<>();
+    /** The tokens of broken locks, whose holders the cluster does not wait for. */
+    private final TreeSet<Long> broken = new TreeSet<>();
     private final TreeSet<String> written = new TreeSet<>();
     private final TreeSet<String> denied = new TreeSet<>();
     /** The workers that were idle when a write was sent, by its tag. */
@@ -46,6 +49,11 @@ final class PromiseOracle implements Oracle {
 
     PromiseOracle(ChosenLog chosen) {
         this.chosen = chosen;
+    }
+
+    /** The state after the chosen log. */
+    StateMachine state() {
+        return Objects.requireNonNull(state);
     }
 
     JobOracle job() {
@@ -86,6 +94,8 @@ final class PromiseOracle implements Oracle {
             if (application != null) {
                 checkSession(application);
             }
+        } else if (event instanceof StateEvent.LockLeft left && left.cause() == Cause.BROKEN) {
+            broken.add(left.token());
         } else if (event instanceof StateEvent.ValuePut put && put.value().key().equals(JobOracle.KEY)) {
             job.stored(put.value());
         } else if (event instanceof StateEvent.ValuePut put && put.value().key().equals(NAME)) {
@@ -110,7 +120,10 @@ final class PromiseOracle implements Oracle {
         }
     }
 
-    private static void checkHolders(Worker holder, Worker rival) {
+    private void checkHolders(Worker holder, Worker rival) {
+        if (broken.contains(Math.min(holder.heldToken(), rival.heldToken()))) {
+            return;
+        }
         if (rival != holder && rival.domain() == holder.domain() && rival.heldToken() != 0) {
             throw new Violation("P2", holder + " relies on token " + holder.heldToken() + " while " + rival
                     + " relies on token " + rival.heldToken());
@@ -131,15 +144,16 @@ final class PromiseOracle implements Oracle {
 
     private void checkClaim(Idle idle) {
         Worker worker = idle.worker;
-        if (worker.requests() != idle.requests) {
-            return;
-        }
-        StateMachine replay = Objects.requireNonNull(state);
-        Claimant claimant = worker.claimant();
-        if (replay.claimsLock(NAME, claimant) || replay.positionOf(NAME, claimant) > 0
-                || replay.tokenOf(worker.domain(), NAME, claimant) != 0) {
+        if (worker.requests() == idle.requests && hasClaim(worker)) {
             throw new Violation("unwanted", worker + " has a claim that it neither knows nor wants");
         }
+    }
+
+    /** Whether the chosen log has a grant or a place in a queue for the worker. */
+    boolean hasClaim(Worker worker) {
+        Claimant claimant = worker.claimant();
+        return state().claimsLock(NAME, claimant) || state().positionOf(NAME, claimant) > 0
+                || state().tokenOf(worker.domain(), NAME, claimant) != 0;
     }
 
     /**

@@ -32,6 +32,7 @@ final class Worker implements ClaimOwner {
     private final Claimant claimant;
     private final Claim claim;
     private final GateModel gate;
+    private final long restMillisMax;
     private boolean isWaiting;
     private boolean isIdle = true;
     private long requests;
@@ -46,6 +47,8 @@ final class Worker implements ClaimOwner {
         this.claim =
                 domain == Domain.LOCK ? Claim.toLock(application, this) : Claim.toLead(application, this);
         this.gate = new GateModel(application);
+        // Some wait and hold for longer than a bad member may hide a change.
+        this.restMillisMax = pods.hasBadMinority() ? 600L << pods.random().below(8) : 600;
         workLater();
     }
 
@@ -85,12 +88,27 @@ final class Worker implements ClaimOwner {
         return gate;
     }
 
+    /** Whether it holds or waits. */
+    boolean wants() {
+        return token != 0 || isWaiting;
+    }
+
+    void noticed(Frame.Loss loss) {
+        if (loss.owner().equals(claimant.owner())) {
+            claim.lost(loss.token());
+            if (token != 0 && token <= loss.token()) {
+                withdraw();
+            }
+        }
+    }
+
     void reattached() {
         claim.reattached();
     }
 
     private void workLater() {
-        application.pod().after(pods.random().between(1, 600) * MILLISECOND_NANOS, this::work);
+        long millisMax = wants() ? restMillisMax : 600;
+        application.pod().after(pods.random().between(1, millisMax) * MILLISECOND_NANOS, this::work);
     }
 
     private void work() {
@@ -100,7 +118,7 @@ final class Worker implements ClaimOwner {
             }
             return;
         }
-        if (token != 0 || isWaiting) {
+        if (wants()) {
             if (pods.random().chance(isWaiting ? 0.2 : 0.5)) {
                 withdraw();
             }

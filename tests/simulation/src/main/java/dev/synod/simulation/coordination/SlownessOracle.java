@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks the rules for a cluster whose members hear each other, and whose only problem is slowness. <ul>
  * <li><em>holds</em>: while the leader runs, no session on a running member loses its guarantee.
+ * {@code MinorityOracle} checks members that lag behind a stuck disk.
  * <li><em>stays</em>: a leader leaves only if its own disk is stuck, and all other voters work.
  * <li><em>elects</em>: an election finishes within a number of syncs, however long they take.
  * </ul>
@@ -144,7 +145,7 @@ final class SlownessOracle implements Oracle {
     private void look(Session session) {
         long now = facts().nowNanos();
         Sign sign = signs.get(session.id());
-        if (sign == null || sign.generation != session.attachGeneration()) {
+        if (sign == null || sign.generation != session.attachGeneration() || lagsAlone(sign.machine)) {
             signs.put(session.id(), new Sign(session.attachGeneration(), now));
         } else if (sign.machine < 0) {
             boolean settled = now - sign.sinceNanos > SETTLED_NANOS;
@@ -162,6 +163,12 @@ final class SlownessOracle implements Oracle {
                 facts().count(KEPT);
             }
         }
+    }
+
+    private boolean lagsAlone(int machine) {
+        Fault stuck = current(FaultKind.DISK_STUCK);
+        Member member = stuck != null && stuck.target() == machine ? memberOn(machine) : null;
+        return member != null && member.lags();
     }
 
     private @Nullable SessionStatus status(Session session, int machine) {

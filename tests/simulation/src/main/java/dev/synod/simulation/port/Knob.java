@@ -136,6 +136,8 @@ public enum Knob {
 
     /** Whether episodes of slowness follow each other. Only their subject sets it. */
     SLOW_EPISODES("slowEpisodes", Unit.SWITCH, (r, k) -> 0),
+    /** Whether a minority fails for good, and the run has no second phase. Only their subject sets it. */
+    LASTING_FAULTS("lastingFaults", Unit.SWITCH, (r, k) -> 0),
 
     /**
      * Whether clock rates are wrong by up to a fifth, much more than members tolerate. Then the checks must

@@ -45,8 +45,9 @@ final class FaultGenerator {
         this.world = world;
         this.knobs = world.knobs();
         this.random = random;
-        this.episodes =
-                knobs.isOn(Knob.SLOW_EPISODES) ? new SlowEpisodes(world, random.child("episodes")) : null;
+        this.episodes = knobs.isOn(Knob.SLOW_EPISODES) || knobs.isOn(Knob.LASTING_FAULTS)
+                ? new SlowEpisodes(world, random.child("episodes"))
+                : null;
         for (Knob knob : Knob.values()) {
             FaultFamily family = knob.family();
             if (family != null && knob.unit() == Knob.Unit.RATE) {

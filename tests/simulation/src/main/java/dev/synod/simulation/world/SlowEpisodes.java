@@ -3,12 +3,13 @@ package dev.synod.simulation.world;
 import dev.synod.bytes.SeededRandom;
 import dev.synod.simulation.port.Fault;
 import dev.synod.simulation.port.FaultKind;
+import dev.synod.simulation.port.Knob;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
  * Draws episodes of slowness, one at a time. A quorum runs in each of them, and no process is paused for so
- * long that others may treat it as dead.
+ * long that others may treat it as dead. With {@link LastingFaults}, the first episode never ends.
  */
 final class SlowEpisodes {
     private static final long MILLISECOND_NANOS = 1_000_000;
@@ -38,6 +39,9 @@ final class SlowEpisodes {
     }
 
     private List<Fault> draw(long now, int leader) {
+        if (world.knobs().isOn(Knob.LASTING_FAULTS)) {
+            return LastingFaults.draw(world, random, now, leader);
+        }
         int others = world.machines() - 1;
         int follower = others == 0 ? leader : (leader + 1 + random.below(others)) % world.machines();
         long length = millis(2_000, 30_000);

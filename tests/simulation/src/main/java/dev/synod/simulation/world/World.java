@@ -241,6 +241,9 @@ final class World implements WorldFacts {
         } else {
             long fault = plan.nextNanos();
             if (Math.min(event, fault) >= safetyNanos()) {
+                if (knobs.isOn(Knob.LASTING_FAULTS)) {
+                    return true;
+                }
                 heal();
                 return false;
             }

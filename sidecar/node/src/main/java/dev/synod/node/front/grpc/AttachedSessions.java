@@ -5,6 +5,7 @@ import dev.synod.member.Answer;
 import dev.synod.member.Member;
 import dev.synod.member.SessionStatus;
 import dev.synod.node.core.Coordinator;
+import dev.synod.node.rpc.CallDeadline;
 import dev.synod.node.rpc.Errors;
 import dev.synod.node.rpc.Linger;
 import dev.synod.node.rpc.LocalSessions;
@@ -14,10 +15,12 @@ import dev.synod.state.Command;
 import dev.synod.state.Reply;
 import java.security.MessageDigest;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -103,18 +106,21 @@ final class AttachedSessions implements LocalSessions {
 
     private CompletableFuture<Attachment> begin(Command command, Attachment attachment) {
         attachment.connection.asksForSession(attachment);
-        return coordinator.attach(command, calls.firstTimeout(), attachment::hear).thenApply(answer -> {
-            attachment.connection.asked(attachment);
-            Answer.Replied replied = UnaryCalls.replied(answer);
-            Reply.Attached attached = UnaryCalls.as(Reply.Attached.class, replied);
-            attachment.session = attached.session();
-            attachment.key = attached.key();
-            attachment.generation = attached.attachGeneration();
-            attachment.ttlMillis = attached.ttlMillis();
-            attachment.grace = atMostTtl(attachment.grace, attachment);
-            enter(attachment);
-            return attachment;
-        });
+        Duration limit =
+                Objects.requireNonNullElse(CallDeadline.remaining(), ChronoUnit.FOREVER.getDuration());
+        return coordinator.attach(command, calls.firstTimeout(), limit, attachment::hear)
+                .thenApply(answer -> {
+                    attachment.connection.asked(attachment);
+                    Answer.Replied replied = UnaryCalls.replied(answer);
+                    Reply.Attached attached = UnaryCalls.as(Reply.Attached.class, replied);
+                    attachment.session = attached.session();
+                    attachment.key = attached.key();
+                    attachment.generation = attached.attachGeneration();
+                    attachment.ttlMillis = attached.ttlMillis();
+                    attachment.grace = atMostTtl(attachment.grace, attachment);
+                    enter(attachment);
+                    return attachment;
+                });
     }
 
     private static Duration atMostTtl(Duration grace, Attachment attachment) {

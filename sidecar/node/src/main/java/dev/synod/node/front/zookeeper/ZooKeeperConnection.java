@@ -4,6 +4,7 @@ import dev.synod.bytes.Bytes;
 import dev.synod.bytes.MalformedException;
 import dev.synod.member.Answer;
 import dev.synod.member.Consistency;
+import dev.synod.member.Member;
 import dev.synod.member.tree.TreeAnswer;
 import dev.synod.member.tree.TreeOutput;
 import dev.synod.member.tree.TreeRequest;
@@ -255,6 +256,11 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> imp
             refuse(first);
             return;
         }
+        Member member = zooKeeper.coordinator.member();
+        if (member != null && member.lags()) { // each attempt would restart the TTL of its session
+            close("this member stays behind the others");
+            return;
+        }
         int ttlMillis = zooKeeper.settings.ttlMillis(first.timeoutMillis());
         Duration patience = Duration.ofMillis(ttlMillis / 3);
         Bytes password = first.session() == 0 ? newPassword() : first.password();
@@ -263,7 +269,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> imp
                 ? new Command.OpenSession(ttlMillis, "zookeeper", check.caller().sessionLabels(List.of()),
                         hash)
                 : new Command.AttachSession(first.session(), hash);
-        Uncaught.then(zooKeeper.coordinator.attach(command, patience, notice -> {}), answer -> {
+        Uncaught.then(zooKeeper.coordinator.attach(command, patience, patience, notice -> {}), answer -> {
             switch (answer) {
                 // At this revision, all that the session wrote on earlier connections has taken effect.
                 case Answer.Replied(long revision, Reply.Attached attached) -> Uncaught.whenDone(
