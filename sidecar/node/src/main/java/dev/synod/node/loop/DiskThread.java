@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
  * next ones are collected and then written together. Other work on the volume waits until these batches are
  * written. Only the snapshots belong to a second thread, which ends before this one closes the volume.
  *
- * <p>10 ms after the last sync of a burst, it seals the log, and after a quiet second, it prepares the next
- * segment, in steps with the waiting batches in between. While the disk is full, it checks for free space at
+ * <p>After a pause in the writes, it seals the log, and after a quiet second, it prepares the next segment,
+ * in steps with the waiting batches in between. While the disk is full, it checks for free space at
  * intervals. The thread must not be interrupted, because an interrupt closes the current file, which counts
  * as a failure of the disk.
  */
@@ -48,7 +48,9 @@ final class DiskThread {
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskThread.class);
-    private static final long SEAL_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final int SEAL_AFTER_SYNCS = 4;
+    private static final long SEAL_AFTER_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long SEAL_AFTER_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
     private static final long REPLENISH_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     /** How long nothing must be written before the next segment is prepared, unless that is urgent. */
     private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -251,12 +253,20 @@ final class DiskThread {
         volume.sync();
         long now = System.nanoTime();
         meters.synced(now - from, records.size());
-        sealAtNanos = now + SEAL_AFTER_NANOS;
+        sealAtNanos = now + sealAfterNanos(now - from);
         if (listener != null) {
             listener.durable(last);
         }
         reportedBytes = NOT_REPORTED; // again, because the member subtracted entries that now count
         checkFull();
+    }
+
+    /**
+     * A seal costs a sync, behind which the next write would wait, and that write makes it unnecessary. The
+     * upper limit bounds the time in which damage to the last batch looks like a torn write.
+     */
+    static long sealAfterNanos(long syncNanos) {
+        return Math.clamp(SEAL_AFTER_SYNCS * syncNanos, SEAL_AFTER_NANOS_MIN, SEAL_AFTER_NANOS_MAX);
     }
 
     /**

@@ -239,4 +239,13 @@ final class DiskThreadTest {
             file.close();
         }
     }
+
+    @Test
+    void theSealWaitsLongerOnASlowDiskButNotWithoutALimit() {
+        assertThat(DiskThread.sealAfterNanos(0)).isEqualTo(Duration.ofMillis(200).toNanos());
+        assertThat(DiskThread.sealAfterNanos(Duration.ofMillis(250).toNanos()))
+                .isEqualTo(Duration.ofSeconds(1).toNanos());
+        assertThat(DiskThread.sealAfterNanos(Duration.ofMinutes(1).toNanos()))
+                .isEqualTo(Duration.ofSeconds(2).toNanos());
+    }
 }

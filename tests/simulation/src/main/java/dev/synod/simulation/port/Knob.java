@@ -56,7 +56,7 @@ public enum Knob {
     READS("reads", Unit.COUNT, (r, k) -> r.chance(0.3) ? 4_096 : Draw.logarithmic(r, 2, 256)),
     /** The size of a segment of the write-ahead log. */
     SEGMENT_BYTES("segmentBytes", Unit.COUNT, (r, k) -> Draw.logarithmic(r, 4 << 10, 64 << 10)),
-    /** The time after the last sync until the log is sealed; 10 ms in production. */
+    /** The time after the last sync until the log is sealed; 200 ms to 2 s in production. */
     SEAL_AFTER("sealAfter", Unit.DURATION, (r, k) -> Draw.milliseconds(r, 10, 500)),
     /** The number of entries between two snapshots. */
     SNAPSHOT_EVERY("snapshotEvery", Unit.COUNT, (r, k) -> Draw.logarithmic(r, 10, 400)),
