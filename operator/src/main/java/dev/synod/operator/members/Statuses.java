@@ -44,7 +44,8 @@ final class Statuses {
                 status.getActivated(), status.getReady(), status.getAppliedIndex(), log(status),
                 electorate(status), full, status.getVersion(), status.getFault(),
                 status.getSupportsInitialState() ? status.getLevelSupported() : 0,
-                new ObservedMember.Slowness(status.getSlowness(), status.getDiskHangs()));
+                new ObservedMember.Slowness(status.getSlowness(), status.getDiskHangs(),
+                        status.getDiskSlow()));
     }
 
     private static ObservedMember.Log log(MemberStatus status) {

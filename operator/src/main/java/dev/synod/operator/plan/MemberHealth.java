@@ -76,6 +76,13 @@ final class MemberHealth {
         return confirmed.members().stream().filter(this::isFull).toList();
     }
 
+    List<Configured> votersWithSlowDisks() {
+        return voters().stream().filter(voter -> {
+            ObservedMember member = member(voter.slot());
+            return member != null && member.slowness().diskSlow();
+        }).toList();
+    }
+
     boolean isFull(Configured configured) {
         ObservedMember member = member(configured.slot());
         return member != null && configured.id().equals(member.id()) && member.diskFull();

@@ -38,10 +38,11 @@ public record ObservedMember(
      * @param message the cause, a figure and the remedy; empty if it is not slow. The member keeps it steady,
      *     so that the status is seldom written
      * @param diskHangs whether its disk finishes nothing
+     * @param diskSlow whether its syncs take a second or more
      */
-    public record Slowness(String message, boolean diskHangs) {
+    public record Slowness(String message, boolean diskHangs, boolean diskSlow) {
         /** A member that is not slow. */
-        public static final Slowness NONE = new Slowness("", false);
+        public static final Slowness NONE = new Slowness("", false, false);
     }
 
     /** The state of a member's process. */

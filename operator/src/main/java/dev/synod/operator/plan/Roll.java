@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>An outdated pod that is not healthy is recreated first. Otherwise a template that does not start
  *   could stop the healthy pods one by one (strimzi#1001). The pod of a voter is only deleted if the others
  *   are a quorum without it.
- *   <li>While any member is not healthy, no healthy pod is deleted.
+ *   <li>While any member is not healthy, or the disk of a voter is slow, no healthy pod is deleted.
  *   <li>Outdated observers are next.
  *   <li>Then outdated voters that do not lead, the highest ordinal first.
  *   <li>An outdated leader transfers the leadership to another voter, if possible an updated one, and is a
@@ -59,6 +59,13 @@ final class Roll implements Rule {
         if (!awaited.isEmpty()) {
             return await(
                     "healthy pods are recreated only after these are healthy: " + String.join(", ", awaited));
+        }
+        List<Configured> slow = health.votersWithSlowDisks();
+        if (!slow.isEmpty() && health.voters().size() > 1) {
+            return await("""
+                    syncs take a second or more on %s, so a restart could cost locks: repair the storage, \
+                    or delete the outdated pods yourself, one at a time"""
+                    .formatted(MemberHealth.names(slow)));
         }
         for (Slot slot : outdated) {
             Configured member = at(health, slot);

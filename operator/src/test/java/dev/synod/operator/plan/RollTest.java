@@ -68,6 +68,12 @@ final class RollTest {
                 .slow(Slot.voter(2), true), Reason.RollingPods);
     }
 
+    @Test
+    void noHealthyPodRestartsWhileTheDiskOfAVoterIsSlow() {
+        var slowDisk = new ObservedMember.Slowness("slow", false, true);
+        assertWaits(Scene.of(3, 0).wantsHash("new").slow(Slot.voter(1), slowDisk), Reason.RollingPods);
+    }
+
     /** The new template may be the remedy, such as one without a CPU limit. */
     @Test
     void slowMembersRestartAsUsual() {

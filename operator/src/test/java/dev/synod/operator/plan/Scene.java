@@ -253,10 +253,14 @@ final class Scene {
 
     /** The member is slow, but still ready. */
     Scene slow(Slot slot, boolean diskHangs) {
+        return slow(slot, new Slowness("slow", diskHangs, false));
+    }
+
+    Scene slow(Slot slot, Slowness slowness) {
         ObservedMember old = Objects.requireNonNull(members.get(slot));
         return says(slot, new ObservedMember(old.phase(), old.id(), old.cluster(), old.activated(), true,
                 old.applied(), old.log(), old.electorate(), false, "", "", 4,
-                new Slowness("slow", diskHangs)));
+                slowness));
     }
 
     Scene log(Slot slot, ObservedMember.Log log, long applied) {

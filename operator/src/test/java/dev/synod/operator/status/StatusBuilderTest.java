@@ -145,7 +145,8 @@ final class StatusBuilderTest {
 
     @Test
     void aSlowMemberIsNamedAndTheClusterStaysReady() {
-        members.put(Slot.voter(2), member(new UUID(1, 2), false, new Slowness("the disk is slow", false)));
+        members.put(Slot.voter(2),
+                member(new UUID(1, 2), false, new Slowness("the disk is slow", false, true)));
         CoordinationClusterStatus status = status(SETTLED);
         assertCondition(status, "Ready", Truth.True, "AsDesired");
         assertThat(status.members()).extracting(CoordinationClusterStatus.Member::message)
@@ -154,7 +155,8 @@ final class StatusBuilderTest {
 
     @Test
     void aDiskThatHangsDegradesTheClusterAlsoWhileItsMemberIsReady() {
-        members.put(Slot.voter(2), member(new UUID(1, 2), false, new Slowness("the disk hangs", true)));
+        members.put(Slot.voter(2),
+                member(new UUID(1, 2), false, new Slowness("the disk hangs", true, false)));
         CoordinationClusterStatus status = status(SETTLED);
         assertCondition(status, "Degraded", Truth.True, "MemberDown");
         assertThat(condition(status, "Degraded").message()).isEqualTo("orders-2 is behind (the disk hangs)");

@@ -61,6 +61,7 @@ final class StatusMessages {
                 .setSnapshotFailure(Objects.requireNonNullElse(status.snapshotFailure(), ""))
                 .setSlowness(status.slowness().message())
                 .setDiskHangs(status.slowness().diskHangs())
+                .setDiskSlow(status.slowness().diskSlow())
                 .setReady(status.ready())
                 .setCertificate(security.certificate())
                 .setCertificateRequest(security.request())

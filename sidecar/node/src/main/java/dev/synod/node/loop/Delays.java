@@ -19,6 +19,8 @@ public final class Delays {
     /** A disk is slow if this number of syncs within a minute were slow. */
     private static final int SLOW_SYNCS = 3;
     private static final long SLOW_SYNC_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    /** An election and the move of a session then take most of the default TTL. */
+    private static final long RISKY_SYNC_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long SYNCS_COUNT_NANOS = TimeUnit.MINUTES.toNanos(1);
     /** A CPU limit stops a process for the rest of a period of 100 ms. */
     private static final long STARVED_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -32,9 +34,10 @@ public final class Delays {
      *
      * @param message the cause, a figure and the remedy; empty if the member is not slow
      * @param diskHangs whether its disk finishes nothing
+     * @param diskSlow whether its syncs take so long that a restart of a member could cost locks
      */
-    public record Finding(String message, boolean diskHangs) {
-        static final Finding NONE = new Finding("", false);
+    public record Finding(String message, boolean diskHangs, boolean diskSlow) {
+        static final Finding NONE = new Finding("", false, false);
     }
 
     private record Sync(long endedNanos, long nanos) {}
@@ -109,19 +112,21 @@ public final class Delays {
         if (hung > 0) {
             return new Finding("""
                     the disk hangs: a sync has not finished for more than %d s. Check the volume and its \
-                    node, or replace the member""".formatted(TimeUnit.NANOSECONDS.toSeconds(hung)), true);
+                    node, or replace the member""".formatted(TimeUnit.NANOSECONDS.toSeconds(hung)), true,
+                    false);
         }
         if (shownLateNanos > 0) {
             return new Finding("""
                     the member lacks processor time: its work starts about %d ms late. Remove its CPU limit, \
                     or raise its CPU request""".formatted(TimeUnit.NANOSECONDS.toMillis(shownLateNanos)),
-                    false);
+                    false, false);
         }
         if (slowSyncs.size() == SLOW_SYNCS
                 && nowNanos - slowSyncs.getFirst().endedNanos() < SYNCS_COUNT_NANOS) {
             return new Finding(String.format(Locale.ROOT, """
                     the disk is slow: syncs take about %.1f s. Give the member a faster volume, or one that \
-                    it does not share""", shownSyncNanos / 1e9), false);
+                    it does not share""", shownSyncNanos / 1e9), false,
+                    slowSyncs.stream().allMatch(sync -> sync.nanos() >= RISKY_SYNC_NANOS));
         }
         return Finding.NONE;
     }

@@ -75,4 +75,17 @@ final class DelaysTest {
         delays.diskBegins(0);
         assertThat(messageAt(40)).contains(" 40 s").isEqualTo(messageAt(79)).isNotEqualTo(messageAt(80));
     }
+
+    @Test
+    void onlyRepeatedSyncsOfASecondHoldRestartsBack() {
+        delays.synced(SECOND, SECOND / 2);
+        delays.synced(2 * SECOND, SECOND);
+        delays.synced(3 * SECOND, SECOND);
+        assertThat(delays.finding(3 * SECOND).diskSlow()).isFalse();
+
+        delays.synced(4 * SECOND, SECOND);
+
+        assertThat(delays.finding(4 * SECOND).diskSlow()).isTrue();
+        assertThat(delays.finding(70 * SECOND).diskSlow()).isFalse();
+    }
 }
