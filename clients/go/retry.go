@@ -12,6 +12,8 @@ const (
 	retryDelayMax = time.Second
 	// patience is how long the client waits for an answer that the sidecar gives within 5 s.
 	patience = 10 * time.Second
+	// openPatience is how long a sidecar that answers may take to open a session, which waits for the disks.
+	openPatience = 30 * time.Second
 	// answerDelayMax is how long the client waits for the sidecar to report the end of a wait.
 	answerDelayMax = 1500 * time.Millisecond
 	// unlimited is the longest wait, about 146 years, to which a delay can still be added.

@@ -26,7 +26,7 @@ func (s *session) run(token string) {
 		defer conn.Close()
 		late := time.AfterFunc(patience, func() { cancel(c.silent()) })
 		stop := context.AfterFunc(c.life, func() { cancel(ErrClosed) })
-		err = s.handshake(ctx, conn)
+		err = s.handshake(ctx, conn, late)
 		late.Stop()
 		stop()
 	}
@@ -64,7 +64,7 @@ func (s *session) run(token string) {
 	}
 }
 
-func (s *session) handshake(ctx context.Context, conn *grpc.ClientConn) (err error) {
+func (s *session) handshake(ctx context.Context, conn *grpc.ClientConn, late *time.Timer) (err error) {
 	c := s.client
 	if s.stream, err = pb.NewHoldServiceClient(conn).Hold(ctx); err != nil {
 		return err
@@ -79,6 +79,7 @@ func (s *session) handshake(ctx context.Context, conn *grpc.ClientConn) (err err
 	_ = s.stream.Send(&pb.HoldRequest{Message: &pb.HoldRequest_Open_{Open: open}}) // Recv has the error
 	if headers, _ := s.stream.Header(); headers != nil {
 		c.reached.Store(true) // they also come without a quorum
+		late.Reset(openPatience)
 	}
 	response, err := s.stream.Recv()
 	opened := response.GetOpened()

@@ -20,6 +20,8 @@ import { Alarm, atMost, event } from "./waiting.js";
 /** More claims are sent only after a pong, so that no ping waits behind thousands of them. */
 const BURST = 128;
 const CLOSE_MS = 2000;
+/** A new session waits for the disks of the members. */
+const OPEN_MS = 30_000;
 
 /**
  * One session on one stream Hold. When the stream fails, the session is given up: its holds are lost, and it is closed
@@ -39,6 +41,7 @@ export class Session {
   #credit = BURST;
   /** Counted in pings, so that a blocked event loop is not mistaken for a silent sidecar. */
   #silentMs = 0;
+  #silentMsMax = SILENCE_MS;
   #hasJobs = false;
   #hasJobControl = false;
   #closing = false;
@@ -145,6 +148,7 @@ export class Session {
   async #open(open) {
     const socket = this.#socket;
     await this.#sidecar.request(socket, "/v1/hold", { headers: { connection: "Upgrade", upgrade: "synod-hold" } });
+    this.#silentMsMax = OPEN_MS;
     const parse = lineParser();
     socket.setEncoding("utf8").on("data", (text) => {
       try {
@@ -165,7 +169,7 @@ export class Session {
   #tick(pingMs) {
     this.leftMs();
     this.#silentMs += pingMs;
-    if (this.#silentMs > SILENCE_MS && ![...this.claims.values()].some((claim) => claim.leftMs())) {
+    if (this.#silentMs > this.#silentMsMax && ![...this.claims.values()].some((claim) => claim.leftMs())) {
       return this.#giveUp("timed out");
     }
     this.#ping();
@@ -184,6 +188,7 @@ export class Session {
     const known = this.claims.get(Number((granted ?? ended ?? stop)?.id));
     if (opened) {
       this.opened = true;
+      this.#silentMsMax = SILENCE_MS;
       this.number = opened.sessionNumber;
       this.#hasJobs = opened.jobs ?? false;
       this.#hasJobControl = opened.jobControl ?? false;

@@ -31,6 +31,8 @@ _CLAIMS_MAX = 4096
 _ANSWER_SECONDS = 1.5
 # Longer than the sidecar looks for a quorum before it reports that there is none.
 _SILENCE_SECONDS = 8
+# A new session waits for the disks of the members.
+_OPEN_SECONDS = 30
 _OWN_REASONS = ("BLOCK_FAILED", "CLIENT_CLOSED", "CANDIDATE_CLOSED")
 
 Waits = Iterator[tuple[Changes, Callable[[], float]]]
@@ -297,7 +299,8 @@ class Session:
                 for message in messages:
                     self._receive(stream, message)
                 if now() >= next_ping:
-                    silent = stream.unanswered_pings * self.ping_seconds >= _SILENCE_SECONDS
+                    limit = _SILENCE_SECONDS if stream.opened else _OPEN_SECONDS
+                    silent = stream.unanswered_pings * self.ping_seconds >= limit
                     if silent and not any(claim.check() for claim in stream.claims.values()):
                         raise self.sidecar.unavailable("the connection is silent")
                     next_ping = now() + self.ping_seconds

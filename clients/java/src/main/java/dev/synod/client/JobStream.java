@@ -35,6 +35,8 @@ final class JobStream extends ClientCall.Listener<HoldResponse> {
 
     /** Longer than the sidecar looks for a quorum before it reports that there is none. */
     private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(8);
+    /** A new session waits for the disks of the members. */
+    private static final long OPEN_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     final long ttlNanos;
     final CompletableFuture<Void> answered = new CompletableFuture<>();
@@ -257,7 +259,8 @@ final class JobStream extends ClientCall.Listener<HoldResponse> {
         }
         check();
         silentNanos += clock.heartbeatNanos();
-        if (silentNanos > SILENCE_NANOS && holds.values().stream().allMatch(hold -> hold.leftNanos() == 0)) {
+        long limitNanos = opened == null && answered.isDone() ? OPEN_NANOS : SILENCE_NANOS;
+        if (silentNanos > limitNanos && holds.values().stream().allMatch(hold -> hold.leftNanos() == 0)) {
             end(Failures.of(Status.DEADLINE_EXCEEDED.asRuntimeException(), "Hold", false));
             return;
         }
