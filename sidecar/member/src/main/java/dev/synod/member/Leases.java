@@ -19,8 +19,9 @@ import java.util.UUID;
  * The leader's timers for all sessions.
  *
  * <ol>
- *   <li>A new leader first has {@link Command.LeaderEstablished} decided, which makes every expiry of earlier
- *   leaders void; with it the full time to live of every session starts again.
+ *   <li>A new leader starts the full time to live of every session again once it has applied its first entry.
+ *   An expiry of an earlier leader is applied by then, or never. Its own expiries follow
+ *   {@link Command.LeaderEstablished}, for which renewals do not wait.
  *   <li>A renewal counts from its arrival, and is acknowledged only after a quorum confirmed that this leader
  *   still led after it: so no later leader can have started its timers before.
  *   <li>A session whose time ran out is ended by a command. From the proposal until its outcome is known, no
@@ -80,6 +81,8 @@ final class Leases implements Part {
     private Ballot ballot = Ballot.BOTTOM;
     private boolean proposed;
     private boolean established;
+    /** Whether the timers of this ballot run. */
+    private boolean timing;
     private long checkAtNanos = Long.MAX_VALUE;
 
     Leases(MemberContext context, Proposals proposals, Reads reads, Levels levels,
@@ -103,7 +106,7 @@ final class Leases implements Part {
     /** Takes note of time in which this process did not run. */
     void noteGap(long sinceLastStepNanos) {
         boolean gap = sinceLastStepNanos > 2 * context.options.paxos().heartbeatNanos();
-        if (established && gap) {
+        if (timing && gap) {
             leases.values().forEach(lease -> lease.extend(sinceLastStepNanos));
         }
     }
@@ -122,6 +125,7 @@ final class Leases implements Part {
             ballot = now;
             proposed = false;
             established = false;
+            timing = false;
             leases.clear();
             progress.clear();
             checkAtNanos = Long.MAX_VALUE;
@@ -144,9 +148,9 @@ final class Leases implements Part {
         if (ballot.isBottom()) {
             return;
         }
-        if (!established) {
-            if (context.state().term().equals(ballot)) {
-                established = true;
+        established |= context.state().term().equals(ballot);
+        if (!timing) {
+            if (established) {
                 begin();
             }
             return;
@@ -164,12 +168,13 @@ final class Leases implements Part {
     /** The state was replaced by a snapshot's: a leader that skipped entries does not know its sessions. */
     @Override
     public void restored(StateMachine before) {
-        if (established) {
+        if (timing) {
             begin();
         }
     }
 
     private void begin() {
+        timing = true;
         leases.clear();
         for (Session session : context.state().sessions()) {
             start(session.id(), session.attachGeneration(), session.ttlMillis());
@@ -209,13 +214,16 @@ final class Leases implements Part {
 
     /** @param applied the last entry that the member of these sessions has applied */
     void renew(List<SessionRef> sessions, long applied, Acknowledgement acknowledgement) {
-        if (!established) {
+        if (ballot.isBottom()) {
             return;
         }
         Ballot mine = ballot;
         long arrivedNanos = context.nowNanos();
         reads.confirmation(new Reads.Reader(() -> {
             if (mine.equals(ballot)) {
+                if (!timing) {
+                    begin(); // a confirmation waits until LeaderStart is applied (I14)
+                }
                 acknowledgement.renewed(confirmed(sessions, applied, arrivedNanos));
             }
         }, reason -> {}));
@@ -244,7 +252,7 @@ final class Leases implements Part {
     void onDeparted(List<SessionRef> sessions) {
         for (SessionRef ref : sessions) {
             Lease lease = leases.get(ref.session());
-            if (established && lease != null && !lease.ending
+            if (timing && lease != null && !lease.ending
                     && lease.attachGeneration == ref.attachGeneration()) {
                 end(ref.session(), lease);
             }
@@ -254,7 +262,7 @@ final class Leases implements Part {
     /** Proposes the end of sessions that were not renewed in time. */
     @Override
     public void tick() {
-        if (!established || context.nowNanos() < checkAtNanos) {
+        if (!timing || context.nowNanos() < checkAtNanos) {
             return;
         }
         checkAtNanos = Long.MAX_VALUE;

@@ -114,6 +114,21 @@ final class SlowDisksTest {
         assertThat(leader.replyOf(open)).isInstanceOf(Reply.Attached.class);
     }
 
+    /** A promise is one batch here, and two syncs on a real volume. */
+    @Test
+    void aNewLeaderRenewsAfterOnePromiseAndOneEntry() {
+        long session = follower.open(60_000);
+        cluster.pass(10);
+        cluster.syncNanos = 5_000 * MILLIS;
+        long diedNanos = cluster.now;
+
+        cluster.cut(leader);
+        cluster.await(() -> follower.statuses(session).contains(SessionStatus.SUSPENDED));
+        cluster.await(() -> follower.statuses(session).getLast() == SessionStatus.ACTIVE);
+
+        assertThat((cluster.now - diedNanos) / cluster.syncNanos).isEqualTo(2);
+    }
+
     private long openWithoutLimit(Cluster.Node node) {
         long id = cluster.nextId();
         node.step(

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>A voter does not answer a Prepare while it takes a snapshot that the candidate needs. While its promise
- * waits for the disk, it answers a repeated Prepare with a HeartbeatAck, which is not a vote.
+ * waits for the disk, it answers a repeated Prepare with a HeartbeatAck, which is not a vote. It then also
+ * acknowledges the heartbeats of the previous leader, and ignores its entries without a Nack.
  */
 final class Acceptor {
     private final Core core;
@@ -110,11 +111,10 @@ final class Acceptor {
 
     private void promise(Ballot ballot) {
         core.stepDown();
-        core.promised = ballot;
         clear();
         core.forgetLeader();
         core.election.postpone();
-        core.election.writePromise(ballot);
+        core.election.promise(ballot);
     }
 
     private void answer(UUID to, Message.Prepare prepare) {
@@ -167,8 +167,10 @@ final class Acceptor {
             return false;
         }
         if (ballot.isBelow(core.promised)) {
-            core.contact.leaderTimeout().heardReplaced(from, core.nowNanos);
-            core.send(from, new Message.Nack(ballot, core.promised));
+            if (!core.election.stillConfirms(from, ballot)) {
+                core.contact.leaderTimeout().heardReplaced(from, core.nowNanos);
+                core.send(from, new Message.Nack(ballot, core.promised));
+            }
             return false;
         }
         if (core.promised.equals(core.startPromised)) {
@@ -402,6 +404,12 @@ final class Acceptor {
     void onHeartbeat(UUID from, Message.Heartbeat heartbeat) {
         if (!core.mayVote()) {
             core.learner.onHeartbeat(from, heartbeat);
+            return;
+        }
+        if (isOwner(from, heartbeat.ballot()) && core.election.stillConfirms(from, heartbeat.ballot())) {
+            core.contact.hear(from);
+            core.leader = from;
+            core.send(from, new Message.HeartbeatAck(heartbeat.ballot(), heartbeat.readSequence()));
             return;
         }
         if (!promisedExactly(from, heartbeat.ballot())

@@ -92,6 +92,9 @@ final class LeaderContact {
     }
 
     void tick() {
+        if (core.promising()) {
+            core.forgetLeaderIfSilent(); // the timer of the election, which does so otherwise, stands still
+        }
         if (core.nowNanos >= lookNanos) {
             lookLater();
         }

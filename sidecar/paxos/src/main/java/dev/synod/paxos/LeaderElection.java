@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>When the voter has heard no leader for a random time that depends on {@link AdaptiveTimeout}, or the
  *   leader closed its connection, it asks the other voters whether they would promise ({@link Role#PROBING}).
  *   No ballot is used for that, so an isolated member does not disturb the others.
- *   <li>When q1 voters have granted the probe, it takes a ballot above every round seen, makes it durable,
- *   and sends Prepare for the whole open log ({@link Role#PREPARING}).
+ *   <li>When q1 voters have granted the probe, it takes a ballot above every round seen, and sends Prepare
+ *   for the whole open log ({@link Role#PREPARING}) while it writes its own promise.
  *   <li>When q1 voters have promised and its own promise is durable, it adopts the one log with the greatest
  *   (accepted ballot, last index), never a merge of several. If that log begins above the last entry of this
  *   member, the member fetches its snapshot first.
@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>An election finishes at any speed of the disks. While the promise of a voter waits for its disk, its
- * timer stands still, it grants no probe, and it tells the candidate to wait for it.
+ * timer stands still, it grants no probe, and it tells the candidate to wait for it. Nobody has counted that
+ * promise yet, so the voter still confirms the previous leader.
  */
 final class LeaderElection {
     /** First entry of the requested suffix when no entries are wanted. */
@@ -33,6 +34,11 @@ final class LeaderElection {
     private long deadlineNanos;
     /** Since when the timer has stood still for a promise; {@link Long#MAX_VALUE} if it was set since. */
     private long stoppedNanos = Long.MAX_VALUE;
+    /** Until then, the election for which this voter has promised may still wait for other disks. */
+    private long grantsFromNanos = Long.MIN_VALUE;
+    /** Until this batch is durable, no candidate has counted a promise above {@link #countedPromise}. */
+    private long uncountedSequence;
+    private Ballot countedPromise = Ballot.BOTTOM;
     /** Whether only its stuck disk has kept this voter from probing. */
     private boolean awaitsDisk;
     private long probeId;
@@ -40,6 +46,8 @@ final class LeaderElection {
     private boolean waitedForSnapshot;
     /** Whether this member, whose disk is full, has let others try first. */
     private boolean gaveWay;
+    /** Whether it has given up a probe for that of another voter since it last heard a leader. */
+    private boolean yielded;
     private boolean behind;
     private Ballot ballot = Ballot.BOTTOM;
     private @Nullable Ballot transferredBy;
@@ -57,10 +65,14 @@ final class LeaderElection {
         copy.granted = new ArrayList<>(granted);
         copy.waitedForSnapshot = waitedForSnapshot;
         copy.gaveWay = gaveWay;
+        copy.yielded = yielded;
         copy.behind = behind;
         copy.ballot = ballot;
         copy.transferredBy = transferredBy;
         copy.stoppedNanos = stoppedNanos;
+        copy.uncountedSequence = uncountedSequence;
+        copy.countedPromise = countedPromise;
+        copy.grantsFromNanos = grantsFromNanos;
         copy.awaitsDisk = awaitsDisk;
         copy.resendNanos = resendNanos;
         copy.pieces = pieces.copy();
@@ -90,6 +102,7 @@ final class LeaderElection {
 
     /** The leader was heard: the voter probes when it has been silent for longer than is usual here. */
     void follow() {
+        yielded = false;
         gaveWay = false;
         setTimer(core.contact.silenceNanos() + jitter(core.contact.leaderTimeout().spreadNanos()));
     }
@@ -104,6 +117,7 @@ final class LeaderElection {
         deadlineNanos = core.nowNanos + afterNanos;
         stoppedNanos = Long.MAX_VALUE;
         awaitsDisk = false;
+        grantsFromNanos = Long.MIN_VALUE;
     }
 
     private void probeSoon() {
@@ -111,17 +125,44 @@ final class LeaderElection {
                 jitter(AdaptiveTimeout.spreadNanosMin(core.options))));
     }
 
-    /** Writes a promise, and stops the timer until it is durable. */
-    void writePromise(Ballot promised) {
-        core.write(new WalRecord.Promised(promised));
+    /** Promises a higher ballot, and stops the timer until that is durable. */
+    void promise(Ballot higher) {
+        core.write(new WalRecord.Promised(higher));
+        if (core.durableSequence >= uncountedSequence) {
+            uncountedSequence = core.appendedSequence;
+            countedPromise = core.promised;
+        }
+        core.promised = higher;
         core.promiseSequence = core.appendedSequence;
         stoppedNanos = core.nowNanos;
     }
 
+    /**
+     * Whether this voter still confirms the leader of a ballot below its promise. Every leader that relies on
+     * the promise begins after it is durable, and so after the confirmation (I14).
+     */
+    boolean stillConfirms(UUID leader, Ballot lower) {
+        return core.durableSequence < uncountedSequence && !lower.isBelow(countedPromise)
+                && lower.isBelow(core.promised) && (core.leader == null || core.leader.equals(leader));
+    }
+
+    private boolean followsPreviousLeader() {
+        MemberRef candidate = core.configuration.voterNumbered(core.promised.member());
+        return core.durableSequence < uncountedSequence && core.leader != null && candidate != null
+                && !candidate.uuid().equals(core.leader);
+    }
+
     /** Called before the batches up to {@code sequence} count as durable. */
     void diskMoved(long sequence) {
+        if (sequence >= uncountedSequence && followsPreviousLeader()) {
+            core.forgetLeader();
+        }
         if (core.promising() && sequence >= core.promiseSequence && stoppedNanos != Long.MAX_VALUE) {
-            setTimer(deadlineNanos - stoppedNanos);
+            // The others write their promises at the same time, and their disks may be slower.
+            long othersNanos = Math.min((core.nowNanos - stoppedNanos) / 2, 2 * timeout());
+            setTimer(deadlineNanos - stoppedNanos + othersNanos);
+            grantsFromNanos = core.nowNanos + othersNanos;
+            core.contact.stepped(true); // the wait for its own disk does not count against the candidate
             resendNanos = core.nowNanos + core.options.heartbeatNanos();
         } else if (awaitsDisk) {
             probeSoon();
@@ -137,7 +178,9 @@ final class LeaderElection {
 
     /** A connection closed. If it was the leader's, the voter probes soon instead of after a timeout. */
     void linkClosed(UUID peer) {
-        if (core.role != Role.LEADER && (peer.equals(core.leader) || awaitsCandidate(peer))) {
+        if (peer.equals(core.leader) && followsPreviousLeader()) {
+            core.forgetLeader(); // the election of its successor is under way
+        } else if (core.role != Role.LEADER && (peer.equals(core.leader) || awaitsCandidate(peer))) {
             core.forgetLeader();
             probeSoon();
         }
@@ -266,10 +309,18 @@ final class LeaderElection {
             core.forgetLeader(); // it has stepped down, so this voter may promise any candidate
         }
         // A second candidate would undo the syncs of the first one, and need this disk just as much.
-        boolean grant = !core.sticksToLeader() && !core.promising();
+        boolean grant = !core.sticksToLeader() && !core.promising() && core.nowNanos >= grantsFromNanos;
         core.send(from, new Message.ProbeReply(probe.id(), grant, core.transfer.baseFor(core.decided)));
         if (!grant && core.role == Role.LEADER) {
             core.leadership.greet(from);
+        }
+        MemberRef rival = core.configuration.member(from);
+        if (grant && core.role == Role.PROBING && !yielded && rival != null
+                && rival.number() > core.ownNumber()) {
+            // Both would campaign, and this voter would write two promises. Only once: the rival may be deaf.
+            yielded = true;
+            core.role = Role.FOLLOWER;
+            setTimer(2 * core.options.heartbeatNanos());
         }
     }
 
@@ -330,9 +381,8 @@ final class LeaderElection {
         core.role = Role.PREPARING;
         core.forgetLeader();
         core.acceptor.clear();
-        core.promised = Ballot.max(core.promised, ballot);
         setTimer(core.patienceNanos() + jitter(timeout()));
-        writePromise(ballot);
+        promise(ballot);
         resendNanos = core.nowNanos + core.options.heartbeatNanos();
         for (MemberRef voter : core.electorate()) {
             sendPrepare(voter.uuid(), 0);
@@ -343,10 +393,12 @@ final class LeaderElection {
     private void sendPrepare(UUID to, long suffixFrom) {
         Message.Prepare prepare = new Message.Prepare(
                 ballot, core.accepted, core.log.last(), core.decided, suffixFrom, transferredBy);
-        if (ownPromiseDurable()) {
-            core.send(to, prepare); // so that a leader whose disk hangs can still bring a voter back
+        if (core.enteringEpoch()) {
+            core.sendDurable(to, prepare); // I12
         } else {
-            core.sendDurable(to, prepare); // I4: own ballot before Prepare
+            // I3: a restart may use this ballot again, but it has no entries until the own promise is
+            // durable.
+            core.send(to, prepare);
         }
     }
 
@@ -576,6 +628,9 @@ final class LeaderElection {
         long ownPromise = core.role == Role.PREPARING ? core.unfinished(core.promiseSequence) : 0;
         long h = Fingerprint.add(Fingerprint.add(hash, ballot), ownPromise);
         h = Fingerprint.add(Fingerprint.add(h, transferredBy), probeId);
+        if (core.durableSequence < uncountedSequence) {
+            h = Fingerprint.add(Fingerprint.add(h, countedPromise), core.unfinished(uncountedSequence));
+        }
         h = Fingerprint.add(h, (waitedForSnapshot ? 1 : 0) + (behind ? 2 : 0) + (gaveWay ? 4 : 0));
         for (UUID voter : granted) {
             h = Fingerprint.add(h, voter);

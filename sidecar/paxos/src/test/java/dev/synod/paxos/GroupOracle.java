@@ -95,7 +95,8 @@ final class GroupOracle {
     void leaves(ScriptedMember member, Envelope envelope) {
         DurableState disk = member.volume().state();
         switch (envelope.message()) {
-            case Message.Prepare prepare -> durable(member, disk.promised(), prepare.ballot(), envelope);
+            case Message.Sync sync -> durable(member, disk.promised(), sync.ballot(), envelope);
+            case Message.Accept accept -> durable(member, disk.promised(), accept.ballot(), envelope);
             case Message.Promise promise -> {
                 durable(member, disk.promised(), promise.ballot(), envelope);
                 durable(member, disk.accepted(), promise.accepted(), envelope);

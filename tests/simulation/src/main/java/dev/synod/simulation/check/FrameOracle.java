@@ -9,6 +9,8 @@ import dev.synod.simulation.port.Oracle;
 import dev.synod.simulation.port.ProgramView;
 import dev.synod.simulation.port.WorldFacts;
 import dev.synod.storage.VolumeState;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -19,8 +21,14 @@ import org.jspecify.annotations.Nullable;
  * members that send frames (I17).
  */
 public final class FrameOracle implements Oracle {
+    private static final int HEARTBEAT = IncarnationOracle.typeNamed("Heartbeat");
+
     private final ConsensusOracle consensus;
+    /** The newest round of each ballot that reached a machine before it had a higher durable promise. */
+    private final Map<Listener, Long> confirmable = new HashMap<>();
     private @Nullable WorldFacts facts;
+
+    private record Listener(int machine, Ballot ballot) {}
 
     /** Creates an oracle that shares the counted votes with {@code consensus}. */
     public FrameOracle(ConsensusOracle consensus) {
@@ -71,13 +79,19 @@ public final class FrameOracle implements Oracle {
         }
     }
 
+    @Override
+    public void onFrameDelivered(int from, int to, byte[] frame, boolean damaged) {
+        ProgramView view = facts == null ? null : facts.running(to);
+        Envelope envelope = Codec.typeOf(frame) == HEARTBEAT ? Codec.decode(frame) : null;
+        if (view != null && envelope != null && envelope.message() instanceof Message.Heartbeat m
+                && !m.ballot().isBelow(view.durablePromised())) {
+            confirmable.merge(new Listener(to, m.ballot()), m.readSequence(), Math::max);
+        }
+    }
+
     private void prepare(MemberTrack track, ProgramView view, Message.Prepare m) {
         mayVote(track, view, "send Prepare");
         actsInDurableEpoch(track, view, m.ballot());
-        promisedDurably(track, view, m.ballot(), "Prepare");
-        BallotRecord record = consensus.ledger().record(m.ballot(), view.base());
-        consensus.own(track, record);
-        promises(track, record);
     }
 
     private void promise(MemberTrack track, ProgramView view, Message.Promise m) {
@@ -132,14 +146,16 @@ public final class FrameOracle implements Oracle {
     }
 
     /**
-     * For a leader, this frame means that the sender has promised no higher ballot. It counts it for reads
-     * and for its own leadership (I14).
+     * For a leader, this frame means that the sender had no higher durable promise when the heartbeat
+     * arrived. It counts it for reads and for its own leadership (I14).
      */
     private void heartbeatAck(MemberTrack track, ProgramView view, Envelope envelope,
             Message.HeartbeatAck m) {
         mayVote(track, view, "acknowledge a heartbeat");
         actsInDurableEpoch(track, view, m.ballot());
-        if (!m.ballot().equals(envelope.promised())) {
+        if (!m.ballot().equals(envelope.promised())
+                && m.readSequence()
+                        > confirmable.getOrDefault(new Listener(track.machine, m.ballot()), -1L)) {
             throw new Violation("I14",
                     track.who + " acknowledged the heartbeat of " + m.ballot() + " but has promised "
                             + envelope.promised());
@@ -164,6 +180,7 @@ public final class FrameOracle implements Oracle {
     private void leads(MemberTrack track, ProgramView view, Ballot ballot) {
         mayVote(track, view, "lead");
         actsInDurableEpoch(track, view, ballot);
+        promisedDurably(track, view, ballot, "a message of the leader");
         consensus.own(track, consensus.ledger().record(ballot, view.base()));
     }
 

@@ -57,6 +57,8 @@ final class SlownessOracle implements Oracle {
     private long electedByNanos = Long.MAX_VALUE;
     private long lookAtNanos;
     private @Nullable Fault diskFault;
+    /** Whether the leader has paused in this stall, so that an election may follow the stall. */
+    private boolean hasPaused;
     private boolean healed;
 
     @Override
@@ -72,7 +74,9 @@ final class SlownessOracle implements Oracle {
     public void onFault(Fault fault) {
         if (fault.kind().family() == FaultFamily.SLOW_DISK) {
             diskFault = fault;
+            hasPaused = false;
         }
+        hasPaused |= fault.kind() == FaultKind.PAUSE;
     }
 
     /** The current fault of the disks, if it has this kind. */
@@ -133,9 +137,11 @@ final class SlownessOracle implements Oracle {
         for (int other = 0; other < facts().machines(); other++) {
             othersAreBetter &= facts().running(other) != null;
         }
+        boolean isExcused = hasPaused && current(FaultKind.ALL_DISKS_STUCK) == null
+                || facts().nowNanos() - ledSinceNanos <= SECOND_NANOS; // a second candidate comes that soon
         if (othersAreBetter) {
             facts().count(HANDED_OVER);
-        } else if (facts().nowNanos() - ledSinceNanos > SECOND_NANOS) { // a second candidate comes sooner
+        } else if (!isExcused) {
             throw new Violation("stays", "the leader on machine " + machine
                     + " steps down, although no other voter would do better");
         }

@@ -7,8 +7,8 @@ import java.util.Arrays;
  * Which frames can never matter again, so that states that differ only in them are one.
  *
  * <ol>
- *   <li>An answer to the owner of a ballot that no longer prepares or leads it: a ballot is prepared once, by
- *   one process.
+ *   <li>An answer to the owner of a ballot that no longer prepares or leads it: an answer is for one process,
+ *   and a later one that prepares the ballot again gets its own.
  *   <li>A Promise to a leader that has begun as many Syncs to its sender as the walk allows: the Promise is
  *   stale, or would begin one more.
  *   <li>What the owner of a ballot sent to a voter whose volume has promised a higher one, once the owner no

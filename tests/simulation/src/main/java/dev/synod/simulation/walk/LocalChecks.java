@@ -65,7 +65,10 @@ final class LocalChecks {
         for (Frame frame : frames) {
             boolean holds = switch (frame.envelope.message()) {
                 case Message.Fetch m -> true;
-                case Message.Prepare m -> !disk.promised.isBelow(m.ballot());
+                case Message.Sync m ->
+                        disk.epoch() >= frame.envelope.epoch() && !disk.promised.isBelow(m.ballot());
+                case Message.HeartbeatAck m ->
+                        disk.epoch() >= frame.envelope.epoch() && !m.ballot().isBelow(disk.promised);
                 case Message.Promise m ->
                         !disk.promised.isBelow(m.ballot()) && disk.holdsAtLeast(m.accepted(), m.last());
                 case Message.Accepted m -> disk.accepted.equals(m.ballot()) && disk.log.index >= m.upTo();

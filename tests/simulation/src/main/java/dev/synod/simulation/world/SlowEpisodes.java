@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Draws episodes of slowness, one at a time. A quorum runs in each of them, and no process is paused for so
- * long that others may treat it as dead. With {@link LastingFaults}, the first episode never ends.
+ * Draws episodes of slowness, one at a time. A quorum runs in each of them, and others may treat a paused
+ * process as dead only while all disks stall. With {@link LastingFaults}, the first episode never ends.
  */
 final class SlowEpisodes {
     private static final long MILLISECOND_NANOS = 1_000_000;
@@ -47,7 +47,7 @@ final class SlowEpisodes {
         long length = millis(2_000, 30_000);
         long sync = millis(300, 5_000);
         List<Fault> faults = new ArrayList<>();
-        switch (random.below(others == 0 ? 4 : 6)) {
+        switch (random.below(others == 0 ? 4 : 7)) {
             case 0 -> faults.add(fault(now, FaultKind.ALL_DISKS_SLOW, -1, length, sync));
             case 1 -> faults.add(fault(now, FaultKind.ALL_DISKS_STUCK, -1, length, 0));
             case 2 -> faults.add(fault(now, FaultKind.DISK_STUCK, random.chance(0.7) ? leader : follower,
@@ -58,6 +58,10 @@ final class SlowEpisodes {
             case 4 -> {
                 return List.of(fault(now, FaultKind.ALL_DISKS_SLOW, -1, 20 * sync, sync),
                         fault(now + millis(0, 3_000), FaultKind.KILL, leader, length, 0));
+            }
+            case 5 -> {
+                return List.of(fault(now, FaultKind.ALL_DISKS_STUCK, -1, length + REST_NANOS, 0),
+                        fault(now + 1, FaultKind.PAUSE, leader, millis(700, 2_500), 0));
             }
             default -> {
                 // With three voters, the leader now needs every disk that is left.

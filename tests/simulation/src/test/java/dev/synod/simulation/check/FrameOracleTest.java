@@ -42,22 +42,23 @@ class FrameOracleTest {
     }
 
     @Test
-    void prepareMayLeaveOnlyWhenItsBallotIsDurable() {
+    void prepareMayLeaveBeforeItsBallotIsDurableButAMessageOfTheLeaderMayNot() {
         first.promise(B1);
         world.step(0);
-        Message.Prepare prepare = new Message.Prepare(B1, Ballot.BOTTOM, 0, 0, 0, null);
-        assertBroken("I4", () -> world.send(0, 1, prepare));
+        world.send(0, 1, new Message.Prepare(B1, Ballot.BOTTOM, 0, 0, 0, null));
+        Message.Heartbeat heartbeat = new Message.Heartbeat(B1, 0, 0, 0, 0);
+        assertBroken("I4", () -> world.send(0, 1, heartbeat));
         first.sync();
-        assertThatCode(() -> world.send(0, 1, prepare)).doesNotThrowAnyException();
+        assertThatCode(() -> world.send(0, 1, heartbeat)).doesNotThrowAnyException();
     }
 
     @Test
-    void prepareWithTheBallotOfAnEarlierRunIsFound() {
+    void leadingAtTheBallotOfAnEarlierRunIsFound() {
         first.promise(B1).sync();
-        Message.Prepare prepare = new Message.Prepare(B1, Ballot.BOTTOM, 0, 0, 0, null);
-        world.send(0, 1, prepare);
+        Message.Heartbeat heartbeat = new Message.Heartbeat(B1, 0, 0, 0, 0);
+        world.send(0, 1, heartbeat);
         world.restart(0, first.restarted());
-        assertBroken("I3", () -> world.send(0, 1, prepare));
+        assertBroken("I3", () -> world.send(0, 1, heartbeat));
     }
 
     @Test
