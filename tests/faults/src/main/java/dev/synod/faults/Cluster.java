@@ -31,10 +31,12 @@ final class Cluster implements AutoCloseable {
     final List<SidecarProcess> agents = new ArrayList<>();
     final List<LinkProxy> proxies = new ArrayList<>();
     private final List<SlowDisk> disks = new ArrayList<>();
+    private final Path folder;
 
     /** Starts no process yet. All files go to {@code folder}. */
     Cluster(Distribution distribution, Path slowDisk, Path folder)
             throws IOException, InterruptedException, GeneralSecurityException {
+        this.folder = folder;
         Certificate certificate = Certificate.make(folder);
         for (int i = 0; i < MEMBERS + AGENTS; i++) {
             boolean isMember = i < MEMBERS;
@@ -42,14 +44,25 @@ final class Cluster implements AutoCloseable {
             if (isMember) {
                 disks.add(new SlowDisk(slowDisk, own));
             }
-            SidecarProcess sidecar = new SidecarProcess(
-                    isMember ? distribution.startedBy(disks.getLast().prefix(), own) : distribution, own,
-                    certificate,
+            SidecarProcess sidecar = new SidecarProcess(installed(i, distribution, own), own, certificate,
                     isMember ? FREQUENT_SNAPSHOTS : SidecarProcess.agentFlags(members));
             sidecar.serveZooKeeper();
             sidecar.dialPeersAt("127.0.1." + (i + 1));
             (isMember ? members : agents).add(sidecar);
         }
+    }
+
+    private Distribution installed(int index, Distribution distribution, Path own) throws IOException {
+        return distribution.startedBy(index < MEMBERS ? disks.get(index).prefix() : List.of(), own);
+    }
+
+    /** Makes the sidecar run this distribution from its next start on. */
+    void install(SidecarProcess sidecar, Distribution distribution) throws IOException {
+        installed(sidecars().indexOf(sidecar), distribution, folder.resolve(sidecar.toString()));
+    }
+
+    List<SidecarProcess> membersExcept(SidecarProcess member) {
+        return members.stream().filter(other -> !other.equals(member)).toList();
     }
 
     List<SidecarProcess> sidecars() {

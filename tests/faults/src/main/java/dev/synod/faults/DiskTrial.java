@@ -1,34 +1,33 @@
 package dev.synod.faults;
 
 import dev.synod.client.Coordination;
-import dev.synod.client.CoordinationException;
-import dev.synod.client.LockHandle;
 import dev.synod.client.Value;
-import dev.synod.launcher.Await;
+import dev.synod.launcher.Distribution;
 import dev.synod.launcher.SidecarProcess;
 import dev.synod.launcher.SlowDisk;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 /**
- * Makes disks slow for longer than a session lives, without any other fault, while a client at each sidecar
- * holds a lock. The leader and a quorum run and hear each other, so no lock may be lost. Not thread-safe.
+ * Makes disks slow for longer than a session lives, while a client at each sidecar holds a lock. Some kinds
+ * also pause or kill the leader. No lock may be lost at a member that runs. Not thread-safe.
  */
 final class DiskTrial {
-    static final String KEEPS_LOCKS = "slow disks alone cost no lock";
+    static final String KEEPS_LOCKS = "slow disks cost no lock";
     static final String WAITS_FOR_SYNCS = "no write succeeds while all disks stall";
 
     private static final Duration LENGTH = Duration.ofSeconds(13);
-    private static final String NAMESPACE = "disks";
+    private static final Duration PAUSE = Duration.ofMillis(700);
 
     /** The kinds, in the order in which they take turns. */
     private enum Kind {
-        ALL_STALL, LEADER_STALLS, ALL_TAKE_2_SECONDS, FOLLOWER_STALLS, ALL_TAKE_5_SECONDS
+        ALL_STALL_AND_LEADER_PAUSES,
+        ALL_TAKE_1500_MILLIS_AND_LEADER_DIES,
+        ALL_TAKE_2_SECONDS,
+        FOLLOWER_STALLS_AND_OTHERS_TAKE_4_SECONDS,
+        ALL_TAKE_5_SECONDS
     }
 
     private final Cluster cluster;
@@ -45,64 +44,51 @@ final class DiskTrial {
     /** Runs the next kind. No other fault may be active. */
     void run(String round) throws IOException, InterruptedException {
         Kind kind = Kind.values()[turn++ % Kind.values().length];
-        List<Coordination> clients = new ArrayList<>();
-        List<LockHandle> locks = new ArrayList<>();
-        List<String> losses = new CopyOnWriteArrayList<>();
-        try {
-            for (SidecarProcess sidecar : cluster.sidecars()) {
-                clients.add(Coordination.builder().endpoint(sidecar.endpoint()).namespace(NAMESPACE)
-                        .connectTimeout(Await.TIMEOUT).connect());
-                locks.add(clients.getLast().lock(round + "/" + sidecar).acquire(Await.TIMEOUT)
-                        .onLost(loss -> losses.add("the holder at %s: %s".formatted(sidecar, loss))));
-            }
-            inject(kind, round, clients.getFirst());
-            // The end of a session that was decided during the fault takes effect only now.
-            for (Coordination client : clients) {
-                cluster.await("a write after " + kind, () -> !losses.isEmpty() || writes(client));
-            }
-            if (losses.isEmpty() && locks.stream().allMatch(LockHandle::isHeld)) {
-                results.held(KEEPS_LOCKS);
-            } else {
-                results.failed(KEEPS_LOCKS, "%s, %s: %s".formatted(round, kind, losses));
-            }
-        } finally {
-            clients.forEach(Coordination::close);
-        }
-    }
-
-    private void inject(Kind kind, String round, Coordination writer)
-            throws IOException, InterruptedException {
         SidecarProcess leader = cluster.leader().orElse(cluster.members.getFirst());
-        List<SidecarProcess> members = switch (kind) {
-            case LEADER_STALLS -> List.of(leader);
-            case FOLLOWER_STALLS ->
-                    cluster.members.stream().filter(it -> !it.equals(leader)).limit(1).toList();
-            case ALL_STALL, ALL_TAKE_2_SECONDS, ALL_TAKE_5_SECONDS -> cluster.members;
-        };
-        log.accept("begin %s at %s, as the only fault".formatted(kind, members));
-        cluster.delaySyncs(members, switch (kind) {
-            case ALL_TAKE_2_SECONDS -> Duration.ofSeconds(2);
-            case ALL_TAKE_5_SECONDS -> Duration.ofSeconds(5);
-            case ALL_STALL, LEADER_STALLS, FOLLOWER_STALLS -> SlowDisk.STALLED;
-        });
-        CompletableFuture<?> write = writer.values().putAsync("key", Value.of(round));
-        Thread.sleep(LENGTH);
-        // This also shows that the disks really stall.
-        if (kind == Kind.ALL_STALL && write.isDone() && !write.isCompletedExceptionally()) {
-            results.failed(WAITS_FOR_SYNCS, round + ": a write was acknowledged");
-        } else if (kind == Kind.ALL_STALL) {
-            results.held(WAITS_FOR_SYNCS);
+        boolean kills = kind == Kind.ALL_TAKE_1500_MILLIS_AND_LEADER_DIES;
+        try (var holders = new Holders(round)) {
+            // An agent may use the leader, and its move would need more syncs than the TTL allows.
+            for (SidecarProcess sidecar : kills ? cluster.membersExcept(leader) : cluster.sidecars()) {
+                holders.holdAt(sidecar);
+            }
+            Coordination writer = holders.connect(cluster.membersExcept(leader).getLast());
+            log.accept("begin %s; the leader is %s".formatted(kind, leader));
+            inject(kind, leader);
+            CompletableFuture<?> write = writer.values().putAsync("key", Value.of(round));
+            Thread.sleep(LENGTH);
+            if (kind == Kind.ALL_STALL_AND_LEADER_PAUSES) { // this also shows that the disks really stall
+                results.check(WAITS_FOR_SYNCS, !write.isDone() || write.isCompletedExceptionally(),
+                        round + ": a write was acknowledged");
+            }
+            log.accept("end " + kind);
+            cluster.delaySyncs(cluster.members, Duration.ZERO);
+            if (kills) {
+                leader.start(new Distribution.Start.Shipped());
+                cluster.awaitStarted();
+            }
+            holders.awaitWrites(cluster);
+            holders.checkKept(results, KEEPS_LOCKS, round + ", " + kind);
         }
-        log.accept("end " + kind);
-        cluster.delaySyncs(members, Duration.ZERO);
     }
 
-    private static boolean writes(Coordination client) {
-        try {
-            client.values().put("key", Value.of("after"));
-            return true;
-        } catch (CoordinationException e) {
-            return false; // the member is still catching up
+    private void inject(Kind kind, SidecarProcess leader) throws IOException, InterruptedException {
+        switch (kind) {
+            case ALL_STALL_AND_LEADER_PAUSES -> {
+                cluster.delaySyncs(cluster.members, SlowDisk.STALLED);
+                Injector.signal(leader, "STOP");
+                Thread.sleep(PAUSE);
+                Injector.signal(leader, "CONT");
+            }
+            case ALL_TAKE_1500_MILLIS_AND_LEADER_DIES -> {
+                cluster.delaySyncs(cluster.members, Duration.ofMillis(1_500));
+                leader.kill();
+            }
+            case ALL_TAKE_2_SECONDS -> cluster.delaySyncs(cluster.members, Duration.ofSeconds(2));
+            case FOLLOWER_STALLS_AND_OTHERS_TAKE_4_SECONDS -> {
+                cluster.delaySyncs(cluster.members, Duration.ofSeconds(4));
+                cluster.delaySyncs(cluster.membersExcept(leader).subList(0, 1), SlowDisk.STALLED);
+            }
+            case ALL_TAKE_5_SECONDS -> cluster.delaySyncs(cluster.members, Duration.ofSeconds(5));
         }
     }
 }

@@ -27,13 +27,14 @@ import org.slf4j.event.Level;
  */
 public final class Faults {
     private static final long ROUND_SECONDS = 60;
-    private static final String RUNS = "no process ends, and service returns";
+    static final String RUNS = "no process ends, and service returns";
 
     private final Cluster cluster;
     private final Path folder;
     private final Results results;
     private final Injector injector;
     private final DiskTrial diskTrial;
+    private final BadMemberTrial badMemberTrial;
     private final Applications applications;
     private final long beganNanos = System.nanoTime();
 
@@ -45,6 +46,7 @@ public final class Faults {
         Consumer<String> timed = what -> log.println(Instant.now() + " " + what);
         injector = new Injector(cluster, seed, timed);
         diskTrial = new DiskTrial(cluster, results, timed);
+        badMemberTrial = new BadMemberTrial(cluster, results, timed);
         applications = new Applications(cluster);
     }
 
@@ -96,8 +98,11 @@ public final class Faults {
             applications.awaitService();
             since = Moment.now();
             if (triesDisks) {
-                progress(name + ": slow disks alone");
+                progress(name + ": slow disks");
                 diskTrial.run(name);
+            } else {
+                progress(name + ": one disk hangs");
+                badMemberTrial.run(name);
             }
             do {
                 injector.injectPair();

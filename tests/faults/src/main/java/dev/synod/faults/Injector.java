@@ -181,7 +181,7 @@ final class Injector {
         steps.add(new Step(until, "continue " + sidecar, () -> signal(sidecar, "CONT")));
     }
 
-    private static void signal(SidecarProcess sidecar, String signal)
+    static void signal(SidecarProcess sidecar, String signal)
             throws IOException, InterruptedException {
         sidecar.checkAlive(); // only a fault may end a process
         Programs.run("", "sh", "-c", "kill -s %s %s".formatted(signal, sidecar.handle().pid()));

@@ -33,6 +33,14 @@ final class Results {
                 "FAILED " + claim + ": " + reason.substring(0, Math.min(reason.length(), REASON_CHARS_MAX)));
     }
 
+    void check(String claim, boolean holds, String reasonIfNot) {
+        if (holds) {
+            held(claim);
+        } else {
+            failed(claim, reasonIfNot);
+        }
+    }
+
     synchronized void add(Findings round) {
         operations += round.operations();
         acknowledged += round.acknowledged();
