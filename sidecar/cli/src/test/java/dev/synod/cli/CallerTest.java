@@ -45,8 +45,8 @@ final class CallerTest {
 
     @Test
     void anArgumentWithInvalidEncodingIsRejected() throws Exception {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java") + " -cp "
-                + System.getProperty("java.class.path") + " " + Main.class.getName();
+        String java = "'%s/bin/java' -cp '%s' %s".formatted(System.getProperty("java.home"),
+                System.getProperty("java.class.path"), Main.class.getName());
         String script = java + " kv put key \"$(printf 'x\\377')\" --endpoint 127.0.0.1:1 || echo $?";
         assertThat(after(script, Map.of())).contains("not valid UTF-8 text", "standard input")
                 .endsWith("64");
