@@ -171,7 +171,7 @@ runs_the_readme() {
         mkdir -p "$work/images/$program"
         podman save "synod/$program:$version" | tar -x -C "$work/images/$program"
         sed -i 's|"localhost/|"|' "$work/images/$program/manifest.json"
-        tar -cf "$work/images/$program-$version.tar" -C "$work/images/$program" .
+        (cd "$work/images/$program" && tar -cf "../$program-$version.tar" -- *.json *.tar) # Jib refuses an entry "./"
     done
     env -u KUBECONFIG "$tree/tests/pods/run" --scenario Readme --full --images "$work/images"
 }
