@@ -61,8 +61,8 @@ final class LocalRightsTest {
                     "true");
             assertDenied(locked, "the client container:web may not hold default/jobs/a");
 
-            String synodctl = Path.of(System.getProperty("java.home"), "bin", "java") + " -cp "
-                    + System.getProperty("java.class.path") + " " + Main.class.getName();
+            String synodctl = "'%s/bin/java' -cp '%s' %s".formatted(System.getProperty("java.home"),
+                    System.getProperty("java.class.path"), Main.class.getName());
             Run agent = Run.of("dev", "--members", member.address(), "--", "sh", "-c",
                     synodctl + " kv get config/color --timeout 20s > " + folder.resolve("read") + " && "
                             + synodctl + " kv put config/color red --timeout 20s");
