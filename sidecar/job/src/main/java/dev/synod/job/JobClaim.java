@@ -357,7 +357,8 @@ public final class JobClaim {
             failed(error);
             return;
         }
-        if (unreadableNanos == null) {
+        // Without a quorum, no other client could use the lock, and the outcome may still be stored later.
+        if (unreadableNanos == null || !owner.isGuaranteed()) {
             unreadableNanos = session.nowNanos();
         }
         if (session.nowNanos() - unreadableNanos < session.ttlNanos()) {

@@ -34,6 +34,9 @@ public interface JobOwner {
     /** Returns whether the client was heard so recently that it would probably start a run. */
     boolean isAwake();
 
+    /** Returns whether the session has a guarantee, which shows that a quorum works. */
+    boolean isGuaranteed();
+
     /** The client may start this run. This happens at most once. */
     void started(Run run);
 

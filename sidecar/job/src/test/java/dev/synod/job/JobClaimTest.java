@@ -489,6 +489,22 @@ final class JobClaimTest {
     }
 
     @Test
+    void anOutcomeIsStoredWhenTheQuorumReturns() {
+        var replica = job.add("@every 10s").hold();
+        job.pass(11);
+        job.readError = Replicas.UNKNOWN_OUTCOME;
+        job.hasQuorum = false;
+        replica.drop(Run.Outcome.SUCCEEDED);
+        job.pass(30);
+
+        job.readError = null;
+        job.hasQuorum = true;
+        job.pass(5);
+
+        assertThat(replica.endings).containsExactly(new JobOwner.Ending.Dropped());
+    }
+
+    @Test
     void aFinishedRunFreesItsLockIfItCannotReadTheRecord() {
         var behind = new Replicas();
         var replica = behind.add("@every 10s").hold();

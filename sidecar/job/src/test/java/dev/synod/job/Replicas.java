@@ -28,6 +28,7 @@ final class Replicas {
     @Nullable CallError refusal;
     /** Fails all reads. */
     @Nullable CallError readError;
+    boolean hasQuorum = true;
 
     private final List<Replica> all = new ArrayList<>();
     private final ArrayDeque<Runnable> steps = new ArrayDeque<>();
@@ -257,6 +258,11 @@ final class Replicas {
         @Override
         public long nowMillis() {
             return clock.millis((now + skewSeconds) * 1_000, nowNanos());
+        }
+
+        @Override
+        public boolean isGuaranteed() {
+            return hasQuorum;
         }
 
         @Override

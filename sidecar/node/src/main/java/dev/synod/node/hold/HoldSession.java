@@ -108,6 +108,10 @@ final class HoldSession implements LocalStream.Receiver<AttachSessionResponse>, 
         return ttlNanos;
     }
 
+    boolean isGuaranteed() {
+        return isGuaranteed;
+    }
+
     /** The client counts its guarantee itself, and holds a grant back without one. */
     @Override
     public boolean acceptsGrants() {

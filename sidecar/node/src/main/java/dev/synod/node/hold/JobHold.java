@@ -140,6 +140,11 @@ final class JobHold extends Hold implements JobOwner {
     }
 
     @Override
+    public boolean isGuaranteed() {
+        return stream.session().isGuaranteed();
+    }
+
+    @Override
     public boolean isAwake() {
         return stream.isAwake();
     }

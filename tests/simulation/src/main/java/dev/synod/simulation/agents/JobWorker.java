@@ -248,6 +248,11 @@ final class JobWorker implements JobOwner {
     }
 
     @Override
+    public boolean isGuaranteed() {
+        return application.reliesForNanos() > 0;
+    }
+
+    @Override
     public boolean isAwake() {
         return pods.random().chance(0.9);
     }
