@@ -108,6 +108,7 @@ final class LeaderContact {
 
     /** Called at the end of each step, with whether it has decided entries or promised a ballot. */
     void stepped(boolean advanced) {
+        lags &= core.role != Role.LEADER; // a leader gets no heartbeat that would clear it
         if (advanced || (core.log.last() == core.decided && core.accepted.equals(core.promised))) {
             progressNanos = core.nowNanos;
         }
