@@ -15,7 +15,6 @@ import dev.synod.state.Command;
 import dev.synod.state.Reply;
 import java.security.MessageDigest;
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -33,6 +32,8 @@ import java.util.concurrent.TimeUnit;
  * because each guarantee starts with a heartbeat.
  */
 final class AttachedSessions implements LocalSessions {
+    /** Its client may have left by then, and a late attach would take the session from its new member. */
+    private static final Duration ATTACH_LIMIT = Duration.ofMinutes(1);
     /** A timer that is later than this shows that the process was paused. */
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
@@ -106,8 +107,7 @@ final class AttachedSessions implements LocalSessions {
 
     private CompletableFuture<Attachment> begin(Command command, Attachment attachment) {
         attachment.connection.asksForSession(attachment);
-        Duration limit =
-                Objects.requireNonNullElse(CallDeadline.remaining(), ChronoUnit.FOREVER.getDuration());
+        Duration limit = Objects.requireNonNullElse(CallDeadline.remaining(), ATTACH_LIMIT);
         return coordinator.attach(command, calls.firstTimeout(), limit, attachment::hear)
                 .thenApply(answer -> {
                     attachment.connection.asked(attachment);
