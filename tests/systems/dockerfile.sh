@@ -61,11 +61,11 @@ equals_the_archive() {
         <(podman image inspect "synod/$1:$version" | jq -S ".[0] | (.Config | $settings), (.RootFS.Layers | length)")
 }
 
-# is_small PROGRAM MEBIBYTES: the image is at most a tenth larger than this size, which is that of release 0.5.0.
+# is_small PROGRAM MEBIBYTES: the image is at most a tenth larger than this size, which a build with Temurin had.
 is_small() {
     local bytes
     bytes=$(podman image inspect --format '{{.Size}}' "synod/$1:$version")
-    echo "        synod/$1 has $((bytes >> 20)) MiB, and had $2 MiB in 0.5.0" >>"$work/sizes"
+    echo "        synod/$1 has $((bytes >> 20)) MiB, and had $2 MiB with Temurin" >>"$work/sizes"
     ((bytes <= ($2 << 20) * 11 / 10))
 }
 
@@ -148,8 +148,8 @@ check_dockerfile() {
     slowly "the Dockerfile builds both images" build_images
     it "the sidecar has the settings and layers of its archive" equals_the_archive sidecar
     it "so has the operator" equals_the_archive operator
-    it "the sidecar is at most a tenth larger than in 0.5.0" is_small sidecar 229
-    it "so is the operator" is_small operator 100
+    it "the sidecar is at most a tenth larger than with Temurin" is_small sidecar 229
+    it "so is the operator" is_small operator 93
     cat "$work/sizes" || true
     it "members, agents and synodctl start with their AOT caches" uses_its_caches
     it "the image takes a lock, as in the workflows" takes_a_lock "synod/sidecar:$version"
