@@ -474,7 +474,12 @@ class AgentTest {
                 .setTtl(Duration.newBuilder().setSeconds(1))));
         session.received().next();
 
-        Shown shown = Shown.of(session.received().error());
+        // With this TTL, a pause of 0.3 s first causes a notice that the session is suspended.
+        Object end = session.received().any();
+        while (end instanceof AttachSessionResponse) {
+            end = session.received().any();
+        }
+        Shown shown = Shown.of((Throwable) end);
 
         assertThat(shown.reason()).isEqualTo("SESSION_NOT_ATTACHED");
         await().until(() -> !lives(session.id()));
