@@ -33,7 +33,7 @@ RUN export DEBIAN_FRONTEND=noninteractive && apt-get update \
 WORKDIR /synod
 COPY . .
 ARG SYNOD_COMMIT=unknown
-ARG VERSION
+ARG VERSION=""
 # Python and Node would ignore the certificate authorities of the base image.
 ENV PIP_CERT=/etc/ssl/certs/ca-certificates.crt NODE_EXTRA_CA_CERTS=/etc/ssl/certs/ca-certificates.crt
 RUN --mount=type=cache,id=synod-downloads,target=/downloads,sharing=locked \
