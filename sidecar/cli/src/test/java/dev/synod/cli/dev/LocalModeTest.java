@@ -138,9 +138,8 @@ final class LocalModeTest {
         Path report = folder.resolve("report");
         Path up = folder.resolve("up");
         // The shell ends at once, and leaves a program that still has something to write.
-        String application =
-                java + " -cp " + path + " '" + HandingOver.class.getName() + "' " + up + " " + report
-                        + "; exit 0";
+        String application = "'%s' -cp '%s' '%s' '%s' '%s'; exit 0"
+                .formatted(java, path, HandingOver.class.getName(), up, report);
         Path said = folder.resolve("said");
         Process dev = new ProcessBuilder(java, "-cp", path, Main.class.getName(), "dev", "-f",
                 file.toString(), "--keep-data", data.toString(), "--", "sh", "-c", application)
