@@ -12,6 +12,7 @@ FROM ${BASE} AS tools
 RUN export DEBIAN_FRONTEND=noninteractive && apt-get update && apt-get upgrade --yes \
     && mkdir -p /usr/share/man/man1 \
     && apt-get install --yes --no-install-recommends ca-certificates openjdk-25-jdk-headless maven procps tini tzdata \
+        gcc libc6-dev \
     && apt-get clean && rm -rf /var/lib/apt/lists/*
 ENV LANG=C.UTF-8
 
@@ -73,4 +74,4 @@ COPY --from=archives /layers/sidecar/6 /
 LABEL org.opencontainers.image.title="Synod sidecar"
 EXPOSE 7401 7402 7403
 VOLUME /var/lib/synod
-ENTRYPOINT ["/opt/synod/runtime/bin/java", "@/opt/synod/lib/sidecar.start"]
+ENTRYPOINT ["/usr/bin/synod"]

@@ -51,3 +51,6 @@ needs_maven() {
 
 # Whether the scripts can build images here, without a container. They take the C library from packages of Debian.
 builds_images() { [[ $(uname -s) == Linux ]] && dpkg-query -W libc6 ca-certificates >/dev/null 2>&1; }
+
+# Whether the two small programs in C of the sidecar's image can be built here.
+compiles_c() { gcc -E -include stdio.h -x c /dev/null >/dev/null 2>&1; }

@@ -36,6 +36,8 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
+            - name: SYNOD_STARTED_FILE
+              value: /dev/shm/synod-$(SYNOD_MEMBER_NAME)
           ports:
             - name: synod-probes
               containerPort: 7403

@@ -617,7 +617,7 @@ type HoldRequest_Drop struct {
 	// Only for a job: SUCCEEDED, FAILED, LOST, or NOT_STARTED, which is also right if granted has not arrived. Wait for
 	// ended before closing the stream, or the run may be recorded as lost.
 	Outcome JobOutcome `protobuf:"varint,2,opt,name=outcome,proto3,enum=synod.coordination.v1.JobOutcome" json:"outcome,omitempty"`
-	// Why the run did not succeed. The first 200 bytes of the first line are kept. Needs job_control.
+	// Why the run did not start or succeed. The first 200 bytes of the first line are kept. Needs job_control.
 	Error string `protobuf:"bytes,3,opt,name=error,proto3" json:"error,omitempty"`
 	// With LOST: the work was interrupted because its process was asked to stop. Needs job_control.
 	Graceful      bool `protobuf:"varint,4,opt,name=graceful,proto3" json:"graceful,omitempty"`
@@ -870,7 +870,8 @@ type HoldResponse_Granted struct {
 	Planned *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=planned,proto3" json:"planned,omitempty"`
 	// Only for a job: 1 for the first run of the planned time, and more if a run is repeated.
 	Attempt int32 `protobuf:"varint,4,opt,name=attempt,proto3" json:"attempt,omitempty"`
-	// Only for a job: whether somebody has triggered the run. Then planned is the time of the trigger.
+	// Only for a job: whether somebody has triggered the run. Then planned is the time of the trigger, unless the hold
+	// has a wait and a planned time was due too.
 	Triggered     bool `protobuf:"varint,5,opt,name=triggered,proto3" json:"triggered,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

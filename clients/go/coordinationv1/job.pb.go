@@ -115,7 +115,7 @@ const (
 	// The last run that ended was lost.
 	JobState_JOB_STATE_LOST JobState = 4
 	// The next time passed more than two minutes ago: no client waits for the job, or a run does not end. A trigger
-	// counts like a planned time while no run is active.
+	// counts like a planned time while no run is active. A job is also overdue while a run is over its time limit.
 	JobState_JOB_STATE_OVERDUE JobState = 5
 	// A client with a wrong clock has used a planned time that is more than five minutes in the future. No earlier
 	// time runs until the job is deleted.
@@ -199,7 +199,10 @@ type JobSpec struct {
 	// How often a failed run is repeated, with a growing delay; at most 20. Needs job_control, and a hold without wait.
 	Retries int32 `protobuf:"varint,7,opt,name=retries,proto3" json:"retries,omitempty"`
 	// How long a client lets its run continue when it is asked to stop. Only the client uses this; it need not send it.
-	FinishWithin  *durationpb.Duration `protobuf:"bytes,8,opt,name=finish_within,json=finishWithin,proto3" json:"finish_within,omitempty"`
+	FinishWithin *durationpb.Duration `protobuf:"bytes,8,opt,name=finish_within,json=finishWithin,proto3" json:"finish_within,omitempty"`
+	// The client cannot end the work of a run, so it gets a stop only for JOB_ACTION_FORCE_STOP. A run that succeeds
+	// after its time limit or a stop has succeeded. It is not stored, and sidecars before release 0.6.0 ignore it.
+	WithoutSignal bool `protobuf:"varint,9,opt,name=without_signal,json=withoutSignal,proto3" json:"without_signal,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -290,6 +293,13 @@ func (x *JobSpec) GetFinishWithin() *durationpb.Duration {
 	return nil
 }
 
+func (x *JobSpec) GetWithoutSignal() bool {
+	if x != nil {
+		return x.WithoutSignal
+	}
+	return false
+}
+
 // A job and its last runs.
 type Job struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -308,7 +318,9 @@ type Job struct {
 	// A trigger that has not started; unset if there is none.
 	Trigger *JobTrigger `protobuf:"bytes,7,opt,name=trigger,proto3" json:"trigger,omitempty"`
 	// When the newest run is repeated, unless another one starts first; unset if it is not repeated.
-	Repeat        *timestamppb.Timestamp `protobuf:"bytes,8,opt,name=repeat,proto3" json:"repeat,omitempty"`
+	Repeat *timestamppb.Timestamp `protobuf:"bytes,8,opt,name=repeat,proto3" json:"repeat,omitempty"`
+	// For people: why a run that is due has not started, or that the current one is over its time limit. May be empty.
+	Problem       string `protobuf:"bytes,9,opt,name=problem,proto3" json:"problem,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -397,6 +409,13 @@ func (x *Job) GetRepeat() *timestamppb.Timestamp {
 		return x.Repeat
 	}
 	return nil
+}
+
+func (x *Job) GetProblem() string {
+	if x != nil {
+		return x.Problem
+	}
+	return ""
 }
 
 // A request for one more run.
@@ -594,7 +613,7 @@ var File_synod_coordination_v1_job_proto protoreflect.FileDescriptor
 
 const file_synod_coordination_v1_job_proto_rawDesc = "" +
 	"\n" +
-	"\x1fsynod/coordination/v1/job.proto\x12\x15synod.coordination.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\xb3\x02\n" +
+	"\x1fsynod/coordination/v1/job.proto\x12\x15synod.coordination.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\xda\x02\n" +
 	"\aJobSpec\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x1a\n" +
 	"\bschedule\x18\x02 \x01(\tR\bschedule\x12\x12\n" +
@@ -604,7 +623,8 @@ const file_synod_coordination_v1_job_proto_rawDesc = "" +
 	"\n" +
 	"time_limit\x18\x06 \x01(\v2\x19.google.protobuf.DurationR\ttimeLimit\x12\x18\n" +
 	"\aretries\x18\a \x01(\x05R\aretries\x12>\n" +
-	"\rfinish_within\x18\b \x01(\v2\x19.google.protobuf.DurationR\ffinishWithin\"\x95\x03\n" +
+	"\rfinish_within\x18\b \x01(\v2\x19.google.protobuf.DurationR\ffinishWithin\x12%\n" +
+	"\x0ewithout_signal\x18\t \x01(\bR\rwithoutSignal\"\xaf\x03\n" +
 	"\x03Job\x122\n" +
 	"\x04spec\x18\x01 \x01(\v2\x1e.synod.coordination.v1.JobSpecR\x04spec\x125\n" +
 	"\x05state\x18\x02 \x01(\x0e2\x1f.synod.coordination.v1.JobStateR\x05state\x12.\n" +
@@ -613,7 +633,8 @@ const file_synod_coordination_v1_job_proto_rawDesc = "" +
 	"\x06paused\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\x06paused\x12\x1b\n" +
 	"\tpaused_by\x18\x06 \x01(\tR\bpausedBy\x12;\n" +
 	"\atrigger\x18\a \x01(\v2!.synod.coordination.v1.JobTriggerR\atrigger\x122\n" +
-	"\x06repeat\x18\b \x01(\v2\x1a.google.protobuf.TimestampR\x06repeat\"\\\n" +
+	"\x06repeat\x18\b \x01(\v2\x1a.google.protobuf.TimestampR\x06repeat\x12\x18\n" +
+	"\aproblem\x18\t \x01(\tR\aproblem\"\\\n" +
 	"\n" +
 	"JobTrigger\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x03R\x02id\x12.\n" +

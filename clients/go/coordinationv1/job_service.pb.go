@@ -35,6 +35,8 @@ const (
 	JobAction_JOB_ACTION_RESUME JobAction = 3
 	// Signals the current run, which is not repeated. Without one, it cancels a trigger or a repetition that waits.
 	JobAction_JOB_ACTION_STOP JobAction = 4
+	// The same, also for a job with without_signal, whose work may then continue without the lock. Needs release 0.6.0.
+	JobAction_JOB_ACTION_FORCE_STOP JobAction = 5
 )
 
 // Enum value maps for JobAction.
@@ -45,6 +47,7 @@ var (
 		2: "JOB_ACTION_PAUSE",
 		3: "JOB_ACTION_RESUME",
 		4: "JOB_ACTION_STOP",
+		5: "JOB_ACTION_FORCE_STOP",
 	}
 	JobAction_value = map[string]int32{
 		"JOB_ACTION_UNSPECIFIED": 0,
@@ -52,6 +55,7 @@ var (
 		"JOB_ACTION_PAUSE":       2,
 		"JOB_ACTION_RESUME":      3,
 		"JOB_ACTION_STOP":        4,
+		"JOB_ACTION_FORCE_STOP":  5,
 	}
 )
 
@@ -496,13 +500,14 @@ const file_synod_coordination_v1_job_service_proto_rawDesc = "" +
 	"\achanged\x18\x01 \x01(\bR\achanged\x12\x1d\n" +
 	"\n" +
 	"trigger_id\x18\x02 \x01(\x03R\ttriggerId\x12\x1a\n" +
-	"\brevision\x18\x03 \x01(\x03R\brevision*\x81\x01\n" +
+	"\brevision\x18\x03 \x01(\x03R\brevision*\x9c\x01\n" +
 	"\tJobAction\x12\x1a\n" +
 	"\x16JOB_ACTION_UNSPECIFIED\x10\x00\x12\x16\n" +
 	"\x12JOB_ACTION_TRIGGER\x10\x01\x12\x14\n" +
 	"\x10JOB_ACTION_PAUSE\x10\x02\x12\x15\n" +
 	"\x11JOB_ACTION_RESUME\x10\x03\x12\x13\n" +
-	"\x0fJOB_ACTION_STOP\x10\x042\xac\x02\n" +
+	"\x0fJOB_ACTION_STOP\x10\x04\x12\x19\n" +
+	"\x15JOB_ACTION_FORCE_STOP\x10\x052\xac\x02\n" +
 	"\n" +
 	"JobService\x12[\n" +
 	"\bListJobs\x12&.synod.coordination.v1.ListJobsRequest\x1a'.synod.coordination.v1.ListJobsResponse\x12^\n" +

@@ -79,6 +79,11 @@ SynodAgentNotConnected:
   silent:
     - ['synod_agent_connected{AGENT} 1']
     - ['synod_agent_connected{AGENT} 0', 'coordinationcluster_condition{OPERATOR, type="Hibernated", reason="Hibernated"} 1']
+SynodPodUnserved:
+  fires:
+    - ['synod_pods_unserved{pod_namespace="shop", reason="AgentMissing"} 2']
+  silent:
+    - ['synod_agent_connected{AGENT} 1']
 SynodCertificateExpiring:
   fires:
     # 13 of 90 days are left, and then 3 of 24 hours.

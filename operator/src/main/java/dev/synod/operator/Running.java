@@ -7,8 +7,10 @@ import dev.synod.operator.health.ProbeServer;
 import dev.synod.operator.inject.Webhook;
 import dev.synod.operator.leader.LeaderLabels;
 import dev.synod.operator.members.MemberAdmin;
+import dev.synod.operator.reconcile.AgentSurvey;
 import dev.synod.operator.reconcile.Bindings;
 import dev.synod.operator.reconcile.CoordinationClusterReconciler;
+import dev.synod.operator.reconcile.Events;
 import dev.synod.operator.reconcile.TolerantReading;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.ConfigBuilder;
@@ -71,6 +73,7 @@ final class Running {
     private final CoordinationClusterReconciler reconciler;
     private final Bindings bindings;
     private final LeaderLabels labels;
+    private final AgentSurvey survey;
     private final Phase phase;
     private final @Nullable Webhook webhook;
 
@@ -86,7 +89,8 @@ final class Running {
     private Running(KubernetesClient client, MemberAdmin members, Operator operator, ProbeServer probes,
             PrometheusMeterRegistry registry, @Nullable OperatorLease lease,
             CoordinationClusterReconciler reconciler, Bindings bindings, LeaderLabels labels, Phase phase,
-            @Nullable Webhook webhook) {
+            AgentSurvey survey, @Nullable Webhook webhook) {
+        this.survey = survey;
         this.client = client;
         this.members = members;
         this.operator = operator;
@@ -160,8 +164,11 @@ final class Running {
                 reconciler::secretsChecked, InstantSource.system());
         bindings.start(leads);
         LeaderLabels labels = LeaderLabels.start(client, config.watched(), config.pod(), leads);
+        var survey = new AgentSurvey(client, config.watched(),
+                new Events(client, InstantSource.system(), config.pod()), registry);
+        survey.start(leads);
         return new Running(client, members, operator, probes, registry, lease, reconciler, bindings, labels,
-                phase, webhook);
+                phase, survey, webhook);
     }
 
     private static PrometheusMeterRegistry registry() {
@@ -252,6 +259,7 @@ final class Running {
         LOG.info("the operator is stopping");
         phase.stopping = true;
         bindings.close();
+        survey.close();
         operator.stop();
         labels.close();
         if (lease != null) {

@@ -68,12 +68,9 @@ public final class ObjectKeeper {
             client.resource(wanted).create();
         } else {
             Ownership.check(desired, stored);
-            // Without an owner, it must outlive the cluster, also after a change of spec.sidecar.namespace.
-            var owners = wanted.getMetadata().getOwnerReferences().isEmpty()
-                    ? wanted.getMetadata().getOwnerReferences()
-                    : stored.getMetadata().getOwnerReferences();
             ConfigMap changed = new ConfigMapBuilder(stored).withData(wanted.getData()).editMetadata()
-                    .withOwnerReferences(owners).endMetadata().build();
+                    .addToAnnotations(wanted.getMetadata().getAnnotations())
+                    .withOwnerReferences(List.of()).endMetadata().build();
             if (!changed.equals(stored)) {
                 client.resource(changed).update();
             }

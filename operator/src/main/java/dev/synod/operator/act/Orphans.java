@@ -3,7 +3,6 @@ package dev.synod.operator.act;
 import dev.synod.crd.CoordinationCluster;
 import dev.synod.crd.Labels;
 import dev.synod.crd.Tls;
-import dev.synod.operator.model.AgentNamespace;
 import dev.synod.operator.model.DesiredObjects;
 import dev.synod.operator.model.Names;
 import io.fabric8.kubernetes.api.model.ConfigMap;
@@ -48,7 +47,7 @@ final class Orphans {
         Names names = desired.names();
         for (Resource<? extends HasMetadata> place : places(desired)) {
             HasMetadata stored = place.get();
-            if (stored != null && isOrphan(stored) && !mustOutlive(desired, stored)
+            if (stored != null && isOrphan(stored)
                     && names.cluster().equals(stored.getMetadata().getLabels().get(Labels.CLUSTER))
                     && !adopt(stored, CoordinationCluster.class, desired.owner())) {
                 return;
@@ -69,15 +68,9 @@ final class Orphans {
         secrets.forEach(name -> places.add(client.secrets().inNamespace(namespace).withName(name)));
         places.add(client.resource(desired.peers()));
         places.add(client.resource(desired.networkPolicy()));
-        Stream.of(names.access(), names.synodNamespace(), names.bootstrap())
+        Stream.of(names.access(), names.bootstrap())
                 .forEach(name -> places.add(client.configMaps().inNamespace(namespace).withName(name)));
         return places;
-    }
-
-    private static boolean mustOutlive(DesiredObjects desired, HasMetadata stored) {
-        return stored instanceof ConfigMap settings
-                && settings.getMetadata().getName().equals(desired.names().synodNamespace())
-                && AgentNamespace.warning(desired.spec().sidecar(), AgentNamespace.of(settings)).isPresent();
     }
 
     /** An object that a user provides is never adopted, because it would be deleted with its owner. */

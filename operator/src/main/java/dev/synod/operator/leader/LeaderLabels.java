@@ -8,6 +8,7 @@ import dev.synod.operator.leader.LeaderRule.Change;
 import dev.synod.operator.leader.LeaderRule.Problem;
 import dev.synod.operator.reconcile.Events;
 import dev.synod.operator.reconcile.ExpectedFailures;
+import dev.synod.operator.reconcile.PodWatch;
 import dev.synod.spec.inject.LeaderInjection;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -56,7 +57,7 @@ public final class LeaderLabels implements AutoCloseable {
     private static final int WAITING_EVENTS_MAX = 1_000;
     private static final String ACTION = "LabelLeader";
 
-    private final List<CandidatePods> watches;
+    private final List<PodWatch<CandidatePod>> watches;
     private final BooleanSupplier leads;
     private final Duration warnAfter;
     private final Patches patches;
@@ -125,7 +126,7 @@ public final class LeaderLabels implements AutoCloseable {
 
     private LeaderLabels(KubernetesClient client, Set<String> watched, String instance, BooleanSupplier leads,
             Duration warnAfter) {
-        this.watches = CandidatePods.watch(client, watched);
+        this.watches = PodWatch.start(client, watched, LeaderInjection.CANDIDATE, CandidatePod::of);
         this.leads = leads;
         this.warnAfter = warnAfter;
         this.patches = new Patches(client);
@@ -166,7 +167,7 @@ public final class LeaderLabels implements AutoCloseable {
     private void tick(long nowNanos) {
         Map<String, Asked> current = new HashMap<>();
         Map<Group, List<Asked>> groups = new HashMap<>();
-        for (CandidatePods watch : watches) {
+        for (PodWatch<CandidatePod> watch : watches) {
             for (CandidatePod pod : watch.all()) {
                 Asked known = asked.get(pod.uid());
                 Asked each = known == null ? new Asked(pod, nowNanos) : known;
@@ -315,7 +316,7 @@ public final class LeaderLabels implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        watches.forEach(CandidatePods::close);
+        watches.forEach(PodWatch::close);
         reports.getQueue().clear();
         reports.shutdown();
     }

@@ -45,7 +45,7 @@ final class AgentNamespaceTest {
     @Test
     void agentsOfANewClusterGetItsNamespaceAndKeepItWhenTheSpecChanges() {
         assertThat(keep(SHOP, NOTHING, null)).isEqualTo("shop");
-        assertThat(stored().getMetadata().getOwnerReferences()).hasSize(1);
+        assertThat(stored().getMetadata().getOwnerReferences()).as("deleted with the cluster").isEmpty();
         assertThat(AgentNamespace.warning(SHOP.spec().sidecar(), "shop")).isEmpty();
         assertThat(keep(Clusters.desired("sidecar: {namespace: other}"), CREATED, "shop")).isEqualTo("shop");
         assertThat(stored().getData()).containsOnlyKeys("SYNOD_NAMESPACE").containsValue("shop");
@@ -84,5 +84,11 @@ final class AgentNamespaceTest {
     @Test
     void aRestoredClusterWithoutTheConfigMapUsesItsOwnNamespace() {
         assertThat(keep(SHOP, VOLUMES, null)).isEqualTo("shop");
+    }
+
+    @Test
+    void aRecreatedClusterReplacesTheNamespaceOfTheEarlierSpec() {
+        keep(SHOP, NOTHING, null);
+        assertThat(keep(Clusters.desired("sidecar: {namespace: other}"), NOTHING, null)).isEqualTo("other");
     }
 }

@@ -15,7 +15,9 @@ public enum Control {
     PAUSE,
     RESUME,
     /** Stops the current run. Without one, it cancels a trigger or a repetition that waits. */
-    STOP;
+    STOP,
+    /** The same, also if the client of the run cannot end its work. */
+    FORCE_STOP;
 
     private static final int BY_BYTES_MAX = 100;
 
@@ -51,23 +53,24 @@ public enum Control {
                     ? record
                     : record.with(new Requests(0, "", record.next() <= nowSeconds ? nowSeconds : 0,
                             asked.trigger()), record.runs());
-            case STOP -> stop(record, nowSeconds, "stopped by " + by);
+            case STOP -> stop(record, nowSeconds, Run.Stop.ASKED, "stopped by " + by);
+            case FORCE_STOP -> stop(record, nowSeconds, Run.Stop.FORCED, "given up by " + by);
         };
     }
 
-    private static JobRecord stop(JobRecord record, long nowSeconds, String why) {
+    private static JobRecord stop(JobRecord record, long nowSeconds, Run.Stop stop, String why) {
         List<Run> runs = new ArrayList<>(record.runs());
         Requests asked = record.requests();
         Trigger trigger = asked.trigger();
         if (record.isRunning()) {
-            if (!runs.getFirst().details().isStopped()) {
-                runs.set(0, runs.getFirst().stopped(why));
+            if (runs.getFirst().details().stop().compareTo(stop) < 0) {
+                runs.set(0, runs.getFirst().stopped(stop, why));
             }
         } else if (trigger != null) {
             runs.addFirst(Run.unstarted(Outcome.STOPPED, trigger, why));
             asked = asked.with(null);
         } else if (record.repeatMillis(nowSeconds) != 0) {
-            runs.set(0, runs.getFirst().stopped(runs.getFirst().details().error()));
+            runs.set(0, runs.getFirst().stopped(stop, runs.getFirst().details().error()));
         }
         return record.with(asked, runs);
     }

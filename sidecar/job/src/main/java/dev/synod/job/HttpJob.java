@@ -11,23 +11,32 @@ import java.util.regex.Pattern;
  * A job whose work is a request of an agent to its own pod. The admission of pods and the agent read the same
  * text, such as {@code report schedule="0 3 * * *" port=8080 path=/jobs/report}.
  *
- * @param line that text
+ * @param line that text without comments, and with the number of its port
  * @param check a path that must answer before a run is taken; empty if a connection is enough
+ * @param needsLeader whether only the pod that leads its election takes runs
  */
 public record HttpJob(String line, String name, JobSettings settings, int port, String path, String check,
-        long finishWithinMillis) {
+        long finishWithinMillis, String method, List<HttpHeader> headers, boolean needsLeader) {
     private static final int JOBS_MAX = 16;
     private static final int TEXT_LENGTH_MAX = 16 << 10;
     private static final long FINISH_MILLIS_MAX = 24 * 3_600_000;
     private static final List<String> KEYS = List.of("schedule", "port", "path", "zone", "catch-up",
-            "attempts", "retries", "time-limit", "finish-within", "check");
+            "attempts", "retries", "time-limit", "finish-within", "check", "signal", "method", "header",
+            "replica");
     private static final Pattern FIELD =
             Pattern.compile("\\s+([^\\s=]+)=(?:\"([^\"]*)\"|'([^']*)'|([^\\s\"']*))");
+    /** A value in quotes, or else a comment or a semicolon. */
+    private static final Pattern SEPARATOR = Pattern.compile("(=\"[^\"\n]*\"|='[^'\n]*')|(?<![^\\s;])#.*|;");
 
-    /** Reads jobs with line breaks or semicolons between them. */
-    public static List<HttpJob> parseAll(String text) throws InvalidJobException {
-        List<String> lines =
-                text.replace(';', '\n').lines().map(String::strip).filter(it -> !it.isEmpty()).toList();
+    /**
+     * Reads jobs with line breaks or semicolons between them.
+     *
+     * @param ports the numbers of the pod's ports, by their names
+     */
+    public static List<HttpJob> parseAll(String text, Map<String, String> ports) throws InvalidJobException {
+        List<String> lines = SEPARATOR.matcher(text).replaceAll(found -> found.group(1) == null ? "\n" : "$1")
+                .replaceAll("(?<=\\s)\\\\\\h*\\R", "").lines().map(String::strip).filter(it -> !it.isEmpty())
+                .toList();
         if (lines.isEmpty() || lines.size() > JOBS_MAX || text.length() > TEXT_LENGTH_MAX) {
             throw new InvalidJobException(
                     "there are %s jobs in %s characters; allowed: 1 to %s jobs in at most %s characters"
@@ -45,7 +54,7 @@ public record HttpJob(String line, String name, JobSettings settings, int port, 
                 throw new InvalidJobException("the job %s appears twice; rename one".formatted(name));
             }
             try {
-                jobs.add(parse(line, name));
+                jobs.add(parse(line, name, ports));
             } catch (InvalidJobException e) {
                 throw new InvalidJobException("in the job %s, %s".formatted(name, e.getMessage()), e);
             }
@@ -53,8 +62,20 @@ public record HttpJob(String line, String name, JobSettings settings, int port, 
         return List.copyOf(jobs);
     }
 
-    private static HttpJob parse(String line, String name) throws InvalidJobException {
-        Map<String, String> fields = fields(line, name.length());
+    private static HttpJob parse(String line, String name, Map<String, String> ports)
+            throws InvalidJobException {
+        Map<String, String> fields = new TreeMap<>();
+        List<HttpHeader> headers = new ArrayList<>();
+        var plain = new StringBuilder(name);
+        for (Field field : fields(line, name.length())) {
+            String number = field.key.equals("port") ? ports.get(field.value) : null;
+            plain.append(' ').append(number == null ? field.text : "port=" + number);
+            if (field.key.equals("header")) {
+                headers.add(HttpHeader.parse(field.value));
+            } else if (fields.put(field.key, number == null ? field.value : number) != null) {
+                throw new InvalidJobException("%s appears twice; remove one".formatted(field.key));
+            }
+        }
         for (String key : KEYS.subList(0, 3)) {
             if (!fields.containsKey(key)) {
                 throw new InvalidJobException("%s is missing; each job needs schedule, port and path"
@@ -70,17 +91,27 @@ public record HttpJob(String line, String name, JobSettings settings, int port, 
                 .with(fields.containsKey("time-limit")
                         ? millis(fields, "time-limit")
                         : JobSettings.NO_TIME_LIMIT,
-                        number(fields, "retries", 0, JobSettings.RETRIES_MAX));
+                        number(fields, "retries", 0, JobSettings.RETRIES_MAX))
+                .withSignal(choice(fields, "signal", "close", "none").equals("close"));
         long finishMillis = millis(fields, "finish-within");
         if (finishMillis > FINISH_MILLIS_MAX) {
             throw invalid(fields, "finish-within", "at most 24h");
         }
-        return new HttpJob(line.replaceAll("\\s+", " "), name, settings, number(fields, "port", 1, 65_535),
-                path(fields, "path"), path(fields, "check"), finishMillis);
+        return new HttpJob(plain.toString(), name, settings, number(fields, "port", 1, 65_535),
+                path(fields, "path"), path(fields, "check"), finishMillis,
+                choice(fields, "method", "POST", "GET", "PUT", "PATCH", "DELETE"), List.copyOf(headers),
+                choice(fields, "replica", "any", "leader").equals("leader"));
     }
 
-    private static Map<String, String> fields(String line, int from) throws InvalidJobException {
-        Map<String, String> fields = new TreeMap<>();
+    /** The keys of Secrets in its headers, each as {@code NAME/KEY}. */
+    public List<String> secrets() {
+        return headers.stream().flatMap(header -> header.secrets().stream()).toList();
+    }
+
+    private record Field(String key, String value, String text) {}
+
+    private static List<Field> fields(String line, int from) throws InvalidJobException {
+        List<Field> fields = new ArrayList<>();
         Matcher field = FIELD.matcher(line);
         for (int at = from; at < line.length(); at = field.end()) {
             if (!field.region(at, line.length()).lookingAt()) {
@@ -94,11 +125,19 @@ public record HttpJob(String line, String name, JobSettings settings, int port, 
                         String.join(", ", KEYS)));
             }
             int value = field.group(2) != null ? 2 : field.group(3) != null ? 3 : 4;
-            if (fields.put(key, field.group(value)) != null) {
-                throw new InvalidJobException("%s appears twice; remove one".formatted(key));
-            }
+            fields.add(new Field(key, field.group(value), field.group().strip()));
         }
         return fields;
+    }
+
+    /** Returns the first word if the field is missing. */
+    private static String choice(Map<String, String> fields, String key, String... allowed)
+            throws InvalidJobException {
+        String word = fields.getOrDefault(key, allowed[0]);
+        if (!List.of(allowed).contains(word)) {
+            throw invalid(fields, key, String.join(", ", allowed));
+        }
+        return word;
     }
 
     /** Returns the lowest number if the field is missing. */
@@ -107,7 +146,8 @@ public record HttpJob(String line, String name, JobSettings settings, int port, 
         String text = fields.getOrDefault(key, Integer.toString(min));
         int number = text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : -1;
         if (number < min || number > max) {
-            throw invalid(fields, key, min + " to " + max);
+            throw invalid(fields, key, 
+                    min + " to " + max + (key.equals("port") ? ", or the name of a port of the pod" : ""));
         }
         return number;
     }

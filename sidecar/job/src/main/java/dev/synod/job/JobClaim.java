@@ -329,9 +329,9 @@ public final class JobClaim {
 
     private void limitTime() {
         long millis = settings.stored.timeLimitMillis();
-        if (millis != 0) {
+        if (millis != 0 && settings.hasSignal()) {
             cancelTimeLimit = session.schedule(millis * MILLISECOND_NANOS,
-                    () -> handle(() -> signal(Signal.TIME_LIMIT, settings.timeLimitError())));
+                    () -> handle(() -> signal(Signal.TIME_LIMIT, settings.stored.timeLimitError())));
         }
     }
 
@@ -340,7 +340,8 @@ public final class JobClaim {
         isPoll = false;
         readNanos = session.nowNanos();
         enter(Phase.RUNNING); // frees the request id
-        if (run != null && run.details().isStopped()) {
+        if (run != null && run.details().isStopped()
+                && (settings.hasSignal() || run.details().stop() == Run.Stop.FORCED)) {
             signal(Signal.STOPPED, run.details().error());
         }
     }

@@ -2,6 +2,7 @@ package dev.synod.job;
 
 import dev.synod.job.Run.Details;
 import dev.synod.job.Run.Outcome;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,9 +21,10 @@ import org.jspecify.annotations.Nullable;
  *     deleted job, the time until which the record stays at least
  * @param runs the newest first; only that one can be running
  * @param isOfOldSidecar whether a sidecar of release 0.4.0 has written it
+ * @param refusal which client gave a run back last, when and why; may be empty
  */
 public record JobRecord(JobSettings.Stored settings, String writer, long mark, long next, List<Run> runs,
-        Requests requests, boolean isOfOldSidecar) {
+        Requests requests, boolean isOfOldSidecar, String refusal) {
     /**
      * The key of a record is this prefix and the name of its job. The underscore keeps an access rule for a
      * prefix such as {@code s} from covering the records of all teams.
@@ -39,6 +41,10 @@ public record JobRecord(JobSettings.Stored settings, String writer, long mark, l
     static final long OVERDUE_SECONDS = 2 * REFRESH_SECONDS;
     /** Clocks that differ by less are not reported. */
     static final long AHEAD_SECONDS = 300;
+    /** A client that works starts a run within this time. */
+    private static final long START_SECONDS = 3;
+    /** The largest record must stay readable for earlier releases. */
+    private static final int REFUSAL_BYTES_MAX = 300;
 
     /** Keeps the newest runs. */
     public JobRecord {
@@ -89,7 +95,7 @@ public record JobRecord(JobSettings.Stored settings, String writer, long mark, l
 
     private static JobRecord withoutJob(long catchUpSeconds, long mark, long until) {
         return new JobRecord(new JobSettings.Stored("", "", catchUpSeconds, 0, 0, 0), "", mark, until,
-                List.of(), Requests.NONE, false);
+                List.of(), Requests.NONE, false, "");
     }
 
     /** Reads a stored record; null if the text is none. */
@@ -108,7 +114,7 @@ public record JobRecord(JobSettings.Stored settings, String writer, long mark, l
     }
 
     JobRecord with(Requests asked, List<Run> all) {
-        return new JobRecord(settings, writer, mark, next, all, asked, isOfOldSidecar);
+        return new JobRecord(settings, writer, mark, next, all, asked, isOfOldSidecar, refusal);
     }
 
     /** The run that has not ended, if it has this token. */
@@ -149,7 +155,7 @@ public record JobRecord(JobSettings.Stored settings, String writer, long mark, l
         return wanted.equals(this)
                 ? this
                 : new JobRecord(wanted.settings, client.identity, wanted.mark, wanted.next, wanted.runs,
-                        wanted.requests, false);
+                        wanted.requests, false, refusal);
     }
 
     /** When the newest run is repeated, by the stored settings. It is 0 if that will not happen. */
@@ -173,11 +179,15 @@ public record JobRecord(JobSettings.Stored settings, String writer, long mark, l
             return withNewest(run.ended(Outcome.STOPPED, durationMillis, before));
         }
         if (report.outcome() == Outcome.NOT_STARTED) {
-            return givenBack(run);
+            return givenBack(run, report.error().isEmpty()
+                    ? refusal
+                    : RecordText.firstLine("%.63s refused a run at %s: %s".formatted(client.identity,
+                            Instant.ofEpochSecond(client.nowMillis / 1_000), report.error()),
+                            REFUSAL_BYTES_MAX));
         }
         Outcome outcome = signal == null ? report.outcome() : Outcome.FAILED;
         String error = signal != null
-                ? client.settings.timeLimitError()
+                ? client.settings.stored.timeLimitError()
                 : report.isGraceful() ? "its process was asked to stop" : report.error();
         int losses = before.losses() + (outcome == Outcome.LOST && !report.isGraceful() ? 1 : 0);
         int failures = before.failures() + (outcome == Outcome.FAILED ? 1 : 0);
@@ -187,22 +197,22 @@ public record JobRecord(JobSettings.Stored settings, String writer, long mark, l
         long retryMillis =
                 isRetried ? client.nowMillis + client.settings.retryDelayMillis(failures, mark) : 0;
         return withNewest(run.ended(outcome, durationMillis, new Details(before.trigger(), losses, failures,
-                retryMillis, false, outcome == Outcome.SUCCEEDED ? "" : error)));
+                retryMillis, Run.Stop.NONE, outcome == Outcome.SUCCEEDED ? "" : error)));
     }
 
-    private JobRecord givenBack(Run run) {
-        List<Run> earlier = runs.subList(1, runs.size());
-        Trigger trigger = run.details().trigger();
-        if (run.attempt() > 1) {
-            return with(requests, earlier);
+    private JobRecord givenBack(Run run, String why) {
+        List<Run> rest = new ArrayList<>(runs.subList(1, runs.size()));
+        Trigger trigger = run.attempt() == 1 ? run.details().trigger() : null;
+        Requests asked = requests;
+        if (trigger != null && asked.trigger() == null) {
+            asked = asked.with(trigger);
+        } else if (trigger != null) {
+            rest.addFirst(Run.unstarted(Outcome.MISSED, trigger, "a later trigger has replaced it"));
         }
-        if (trigger == null) {
-            return new JobRecord(settings, writer, run.planned() - 1, run.planned(), earlier, requests,
-                    false);
-        }
-        return requests.trigger() == null
-                ? with(requests.with(trigger), earlier)
-                : withNewest(Run.unstarted(Outcome.MISSED, trigger, "a later trigger has replaced it"));
+        boolean hasRaisedMark = run.attempt() == 1 && (trigger == null || run.lastMissed() != 0);
+        return hasRaisedMark
+                ? new JobRecord(settings, writer, run.planned() - 1, run.planned(), rest, asked, false, why)
+                : new JobRecord(settings, writer, mark, next, rest, asked, isOfOldSidecar, why);
     }
 
     /**
@@ -223,6 +233,30 @@ public record JobRecord(JobSettings.Stored settings, String writer, long mark, l
         return mark > nowSeconds + AHEAD_SECONDS;
     }
 
+    private boolean isOverLimit(long nowSeconds) {
+        return isRunning() && settings.timeLimitMillis() != 0
+                && nowSeconds * 1_000 > runs.getFirst().startedMillis() + settings.timeLimitMillis();
+    }
+
+    private long dueSeconds() {
+        Trigger trigger = requests.trigger();
+        long due = trigger == null || isRunning() ? next : Math.min(next, trigger.seconds());
+        return Math.max(due, requests.resumed());
+    }
+
+    /** Why a run that is due has not started, or that the current one takes too long; otherwise empty. */
+    public String problem(long nowSeconds) {
+        if (isRunning()) {
+            return isOverLimit(nowSeconds) ? settings.timeLimitError() + ", and has not ended" : "";
+        }
+        long repeatMillis = repeatMillis(nowSeconds);
+        long due = repeatMillis == 0 ? dueSeconds() : Math.min(dueSeconds(), repeatMillis / 1_000);
+        if (requests.isPaused() || nowSeconds <= due + START_SECONDS) {
+            return "";
+        }
+        return "no replica has taken the run that is due" + (refusal.isEmpty() ? "" : "; " + refusal);
+    }
+
     /** The state of a job that exists. */
     public State state(long nowSeconds) {
         if (requests.isPaused()) {
@@ -231,9 +265,7 @@ public record JobRecord(JobSettings.Stored settings, String writer, long mark, l
         if (isAhead(nowSeconds)) {
             return State.AHEAD;
         }
-        Trigger trigger = requests.trigger();
-        long due = trigger == null || isRunning() ? next : Math.min(next, trigger.seconds());
-        if (nowSeconds > Math.max(due, requests.resumed()) + OVERDUE_SECONDS) {
+        if (nowSeconds > dueSeconds() + OVERDUE_SECONDS || isOverLimit(nowSeconds)) {
             return State.OVERDUE;
         }
         Outcome last = runs.stream().filter(run -> run.attempt() > 0).map(Run::outcome)

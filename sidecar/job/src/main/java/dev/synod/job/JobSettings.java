@@ -27,6 +27,7 @@ public final class JobSettings {
 
     final Stored stored;
     final Schedule schedule;
+    private final boolean hasSignal;
 
     /**
      * The settings in the record of a job, with the defaults filled in.
@@ -36,6 +37,10 @@ public final class JobSettings {
      */
     public record Stored(String schedule, String zone, long catchUpSeconds, int attempts,
             long timeLimitMillis, int retries) {
+        String timeLimitError() {
+            return "the run has exceeded its time limit of %s s".formatted(timeLimitMillis / 1_000);
+        }
+
         boolean hasScheduleOf(Stored other) {
             return schedule.equals(other.schedule) && zone.equals(other.zone);
         }
@@ -51,7 +56,8 @@ public final class JobSettings {
         }
     }
 
-    private JobSettings(Stored stored, Schedule schedule) {
+    private JobSettings(Stored stored, Schedule schedule, boolean hasSignal) {
+        this.hasSignal = hasSignal;
         this.stored = stored;
         this.schedule = schedule;
     }
@@ -93,7 +99,7 @@ public final class JobSettings {
             throw new InvalidJobException(
                     "the number of attempts is %s; allowed: 1 to %s".formatted(attempts, ATTEMPTS_MAX));
         }
-        return new JobSettings(new Stored(text, zoneName, catchUp, Math.max(1, attempts), 0, 0), parsed);
+        return new JobSettings(new Stored(text, zoneName, catchUp, Math.max(1, attempts), 0, 0), parsed, true);
     }
 
     /** Returns these settings with a time limit for each run, and a number of retries after failures. */
@@ -110,7 +116,17 @@ public final class JobSettings {
         return new JobSettings(
                 new Stored(stored.schedule, stored.zone, stored.catchUpSeconds, stored.attempts,
                         Math.max(0, timeLimitMillis), retries),
-                schedule);
+                schedule, hasSignal);
+    }
+
+    /** Returns these settings for a client that can end the work of a run, or for one that cannot. */
+    public JobSettings withSignal(boolean canEndWork) {
+        return new JobSettings(stored, schedule, canEndWork);
+    }
+
+    /** Whether a run is signalled at its time limit, and after a stop that is not forced. */
+    public boolean hasSignal() {
+        return hasSignal;
     }
 
     /** The settings with their defaults. */
@@ -127,10 +143,6 @@ public final class JobSettings {
                 ? ""
                 : "the time zone %s has no effect on an interval; remove it, or use five fields"
                         .formatted(stored.zone);
-    }
-
-    String timeLimitError() {
-        return "the run has exceeded its time limit of %s s".formatted(stored.timeLimitMillis / 1_000);
     }
 
     /**

@@ -13,6 +13,7 @@ import java.util.List;
  * <ol>
  *   <li>While the job is paused, nothing starts. After that, the times of the pause are skipped.
  *   <li>If a planned time and a trigger are both due, the earlier one starts. So neither waits for ever.
+ *   A client with its own scheduler takes only one run, which then counts for both.
  *   <li>Otherwise the newest run is repeated if that is due, or else a trigger starts.
  * </ol>
  */
@@ -47,8 +48,9 @@ final class Plan {
         }
         return keptNext == 0
                 ? new JobRecord(client.settings().stored, writer, mark, schedule.next(mark), runs, requests,
-                        false)
-                : new JobRecord(before.settings(), writer, mark, keptNext, runs, requests, false);
+                        false, before.refusal())
+                : new JobRecord(before.settings(), writer, mark, keptNext, runs, requests, false,
+                        before.refusal());
     }
 
     private void skipPause() {
@@ -78,7 +80,10 @@ final class Plan {
         }
         mark = Math.max(mark, latest);
         long repeatMillis = runs.isEmpty() ? 0 : repeatMillis(runs.getFirst(), own, now);
-        if (isDue) {
+        if (isDue && trigger != null && client.hasOwnScheduler()) {
+            start(new Trigger(trigger.id(), latest, trigger.by()));
+            runs.addFirst(runs.removeFirst().alsoPlanned());
+        } else if (isDue) {
             start(latest, 1, Details.of(null, 0, 0));
         } else if (repeatMillis != 0 && repeatMillis <= client.nowMillis()) {
             Run last = runs.getFirst();

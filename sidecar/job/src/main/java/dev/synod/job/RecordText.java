@@ -19,11 +19,13 @@ import org.jspecify.annotations.Nullable;
 final class RecordText {
     private static final String FORMAT = "synod-job 1";
     private static final String FORMAT_WITH_REQUESTS = "synod-job 2";
-    /** The numbers of fields in a line: those of release 0.4.0, and all. */
+    /** The numbers of fields in a line: those of releases 0.4.0 and 0.5.0. One more is optional. */
     private static final int OLD_JOB_FIELDS = 7;
     private static final int JOB_FIELDS = 15;
     private static final int OLD_RUN_FIELDS = 8;
     private static final int RUN_FIELDS = 16;
+    private static final String REFUSAL = "refusal=";
+    private static final String FORCED = "forced";
     private static final Trigger NO_TRIGGER = new Trigger(0, 0, "");
     private static final int LENGTH_MAX = 8_192;
     /** About the year 8300. A timestamp of the API ends with the year 9999. */
@@ -44,6 +46,9 @@ final class RecordText {
                 settings.catchUpSeconds(), settings.attempts(), record.writer(), record.mark(), record.next(),
                 settings.timeLimitMillis(), settings.retries(), asked.paused(), asked.pausedBy(),
                 asked.resumed(), waiting.id(), waiting.seconds(), waiting.by());
+        if (!record.refusal().isEmpty() && !record.isOfOldSidecar()) {
+            text.append('\t').append(REFUSAL).append(record.refusal());
+        }
         for (Run run : record.runs()) {
             Details more = run.details();
             Trigger trigger = Objects.requireNonNullElse(more.trigger(), NO_TRIGGER);
@@ -51,6 +56,9 @@ final class RecordText {
                     run.lastMissed(), run.attempt(), run.token(), run.startedMillis(), run.durationMillis(),
                     run.identity(), run.outcome(), trigger.id(), trigger.by(), more.losses(), more.failures(),
                     more.retryMillis(), more.isStopped() ? 1 : 0, more.error());
+            if (more.stop() == Run.Stop.FORCED) {
+                text.append('\t').append(FORCED);
+            }
         }
         return text.toString();
     }
@@ -105,8 +113,9 @@ final class RecordText {
                     ? Requests.NONE
                     : new Requests(number(job[9], SECONDS_MAX), job[10], number(job[11], SECONDS_MAX),
                             trigger(job[12], job[13], job[14]));
+            boolean wasRefused = job.length > JOB_FIELDS && job[JOB_FIELDS].startsWith(REFUSAL);
             return new JobRecord(settings, job[4], number(job[5], SECONDS_MAX), number(job[6], SECONDS_MAX),
-                    runs, asked, isOld);
+                    runs, asked, isOld, wasRefused ? job[JOB_FIELDS].substring(REFUSAL.length()) : "");
         } catch (IllegalArgumentException e) {
             return null; // a client has written another value
         }
@@ -119,11 +128,18 @@ final class RecordText {
         Details details = isOld // release 0.4.0 repeats only lost runs
                 ? Details.of(null, outcome == Outcome.LOST ? attempt : Math.max(0, attempt - 1), 0)
                 : new Details(trigger(run[9], run[1], run[10]), count(run[11]), count(run[12]),
-                        number(run[13], MILLIS_MAX), number(run[14], 1) == 1, run[15]);
+                        number(run[13], MILLIS_MAX), stop(run), run[15]);
         return new Run(outcome, number(run[1], SECONDS_MAX), number(run[2], SECONDS_MAX), attempt,
                 number(run[4], Long.MAX_VALUE), number(run[5], MILLIS_MAX), number(run[6], MILLIS_MAX),
                 run[7],
                 details);
+    }
+
+    private static Run.Stop stop(String[] run) {
+        if (number(run[14], 1) == 0) {
+            return Run.Stop.NONE;
+        }
+        return run.length > RUN_FIELDS && run[RUN_FIELDS].equals(FORCED) ? Run.Stop.FORCED : Run.Stop.ASKED;
     }
 
     private static @Nullable Trigger trigger(String id, String seconds, String by) {

@@ -20,6 +20,7 @@ import dev.synod.claim.CallError;
 import dev.synod.job.JobOwner.Signal;
 import dev.synod.job.JobRecord.State;
 import dev.synod.job.Replicas.Replica;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -227,5 +228,56 @@ final class ControlTest {
 
         assertThat(job.outcomes()).containsExactly(SUCCEEDED);
         assertThat(replica.delays).hasSize(1);
+    }
+
+    @Test
+    void aRunWithoutASignalKeepsItsLockOverItsLimitUntilAForcedStop() throws InvalidJobException {
+        JobSettings settings = settings(HOURLY, 3_600, 1).with(10_000, 1).withSignal(false);
+        Replica replica = running(settings);
+        job.add(settings).loop();
+        job.control(STOP);
+        job.pass(60);
+        assertThat(replica.signals).isEmpty();
+        assertThat(job.starts).hasSize(1);
+        assertThat(job.record().state(job.now)).isEqualTo(State.OVERDUE);
+
+        assertThat(job.control(Control.FORCE_STOP)).isTrue();
+        assertThat(job.control(STOP)).isFalse();
+        job.pass(2);
+
+        assertThat(replica.signals).containsExactly(Signal.STOPPED);
+    }
+
+    @Test
+    void theReasonOfARefusalIsShownWhileTheRunIsDue() throws InvalidJobException {
+        running(settings(HOURLY, 3_600, 1)).claim().drop(new Report(NOT_STARTED, "no port", false));
+        job.pass(5);
+        assertThat(job.record().problem(job.now)).endsWith("web-0 refused a run at 2030-01-01T00:00:02Z: no port");
+
+        job.add(HOURLY).loop();
+        job.pass(1);
+
+        assertThat(job.record().problem(job.now)).isEmpty();
+    }
+
+    @Test
+    void theNextRunOfACronJobAlsoCountsForATriggerUnlessItIsGivenBack() throws InvalidJobException {
+        Replica pods = job.add(HOURLY).hold(0);
+        job.settle();
+        pods.drop(SUCCEEDED);
+        job.settle();
+        job.control(TRIGGER);
+        job.pass(3_600);
+
+        for (Run.Outcome outcome : List.of(NOT_STARTED, SUCCEEDED, SUCCEEDED)) {
+            pods.hold(0);
+            job.settle();
+            pods.drop(outcome);
+            job.settle();
+        }
+
+        assertThat(job.started()).containsExactly(0L, 3_600L, 3_600L);
+        assertThat(newest().details().trigger()).isNotNull();
+        assertThat(job.record().state(job.now)).isEqualTo(State.OK);
     }
 }

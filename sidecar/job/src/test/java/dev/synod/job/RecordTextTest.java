@@ -23,9 +23,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class RecordTextTest {
     private static final List<Run> RUNS = List.of(
             new Run(STOPPED, 86_500, 0, 1, 19, 86_501_000, 40, "web-1",
-                    new Details(new Trigger(7, 86_500, "ann"), 0, 0, 0, true, "stopped by bob")),
+                    new Details(new Trigger(7, 86_500, "ann"), 0, 0, 0, Run.Stop.ASKED, "stopped by bob")),
             new Run(FAILED, 86_400, 0, 1, 17, 86_400_250, 31, "web 0",
-                    new Details(null, 0, 1, 86_405_281, false, "exit status 3")),
+                    new Details(null, 0, 1, 86_405_281, Run.Stop.NONE, "exit status 3")),
             Run.times(SKIPPED, 0, 3_600));
     /** As release 0.4.0 writes it. */
     private static final String OLD = """
@@ -39,7 +39,7 @@ final class RecordTextTest {
         var record = new JobRecord(new JobSettings.Stored("@daily", "UTC", 3_600, 2, 60_000, 3), "web-1",
                 86_400, 172_800, RUNS,
                 version == 1 ? Requests.NONE : new Requests(86_700, "bob", 0, new Trigger(23, 86_600, "ann")),
-                false);
+                false, "");
         try (InputStream file = getClass().getResourceAsStream("/records/version-" + version + ".txt")) {
             String golden = new String(Objects.requireNonNull(file).readAllBytes(), UTF_8);
 
@@ -69,11 +69,12 @@ final class RecordTextTest {
         String error = new Report(FAILED, "e".repeat(5_000), false).error();
         long millis = Replicas.START * 1_000;
         var run = new Run(SUCCEEDED, Replicas.START, 0, 100, Long.MAX_VALUE, millis, millis, "i".repeat(256),
-                new Details(trigger, 100, 21, millis, true, error));
+                new Details(trigger, 100, 21, millis, Run.Stop.FORCED, error));
         var record = new JobRecord(new JobSettings.Stored("s".repeat(256), "z".repeat(40), 31_622_400, 100,
                 31_622_400_000L, 20), "w".repeat(256), Replicas.START, Replicas.START,
                 Collections.nCopies(10, run),
-                new Requests(Replicas.START, "p".repeat(100), Replicas.START, trigger), false);
+                new Requests(Replicas.START, "p".repeat(100), Replicas.START, trigger), false,
+                "r".repeat(300));
 
         assertThat(JobRecord.parse(record.text())).isEqualTo(record);
         assertThat(new Report(FAILED, "€".repeat(300), false).error()).hasSize(66);

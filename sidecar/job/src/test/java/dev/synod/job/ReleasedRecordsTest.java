@@ -74,7 +74,7 @@ final class ReleasedRecordsTest {
         assertThat(record.runs()).map(Run::outcome).containsExactly(Outcome.RUNNING, Outcome.FAILED,
                 Outcome.SKIPPED, Outcome.STOPPED);
         assertThat(record.runs().get(1).details())
-                .isEqualTo(new Run.Details(null, 0, 1, LAST * 1_000 + 5_920, false, "exit status 3"));
+                .isEqualTo(new Run.Details(null, 0, 1, LAST * 1_000 + 5_920, Run.Stop.NONE, "exit status 3"));
     }
 
     @ParameterizedTest

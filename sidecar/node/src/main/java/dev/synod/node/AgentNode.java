@@ -11,6 +11,7 @@ import dev.synod.node.job.PodJobs;
 import dev.synod.node.leader.Campaign;
 import dev.synod.node.leader.LeaderSettings;
 import dev.synod.node.leader.LeadingRoute;
+import dev.synod.node.probe.FirstStart;
 import dev.synod.node.probe.Metrics;
 import dev.synod.node.probe.ProbeServer;
 import dev.synod.node.probe.Probes;
@@ -94,26 +95,25 @@ public final class AgentNode implements Running {
         metrics.ofCertificate(security::chain);
         Campaign campaign =
                 LeaderSettings.hasGate(settings) ? runtime.own(ports.gate(agent, security, metrics)) : null;
+        var firstStart = new FirstStart(settings.path(Setting.STARTED_FILE));
+        var leading = new LeadingRoute(settings, campaign, served.probeRoutes());
         var probes = new Probes(runtime.probes().next(), runtime.loop(),
-                () -> ports.areOpen() && agent.wasAnswered(),
-                () -> ports.areOpen() && agent.connected() && !draining.get(), metrics,
-                new LeadingRoute(settings, campaign, served.probeRoutes()));
-        PodJobs jobs = settings.text(Setting.JOBS).isEmpty() ? null : runtime.own(ports.jobs(agent));
-        if (campaign != null || jobs != null) {
-            probes.resignBy(() -> {
-                if (jobs != null) {
-                    jobs.finish();
-                }
-                return campaign == null ? CompletableFuture.completedFuture(true) : campaign.resign();
-            });
+                () -> ports.areOpen() && firstStart.isOver(agent.wasAnswered()),
+                () -> ports.areOpen() && agent.connected() && !draining.get(), metrics, leading);
+        PodJobs jobs = settings.text(Setting.JOBS).isEmpty() ? null : runtime.own(ports.jobs(agent, leading));
+        if (jobs != null) {
+            probes.resignBy(() -> jobs
+                    .finish(campaign == null ? () -> CompletableFuture.completedFuture(true) : campaign::resign));
+        } else if (campaign != null) {
+            probes.resignBy(campaign::resign);
         }
         probes.explainBy(() -> agent.connected()
                 ? "its ports are not open, or it is stopping"
                 : agent.whyNotConnected());
         ports.probes(new ProbeServer(probes), runtime.probes());
         ports.applications(agent, served);
-        security.ensureSound();
         ports.opened();
+        security.ensureSound();
         runtime.bulk().every(REFRESH, security::refresh);
         return new AgentNode(settings, runtime, metrics, ports, agent, campaign, jobs, draining);
     }

@@ -18,9 +18,8 @@ import java.util.regex.Pattern;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces the JVM with one that has other options of the distribution. The image has one entry point and no
- * shell, and a pod must also start with an older image. So the JVM always starts with the files for ordinary
- * members, and only the program can choose others.
+ * Replaces the JVM with one that has other options of the distribution. The entry points read only the form
+ * from flags and variables. They know neither the settings file nor the other settings.
  */
 enum JvmRestart {
     /** The options and the AOT cache for agents, which need a quarter less memory. */

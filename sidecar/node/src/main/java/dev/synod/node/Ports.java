@@ -12,6 +12,7 @@ import dev.synod.node.front.ServiceRegistry;
 import dev.synod.node.job.PodJobs;
 import dev.synod.node.leader.Campaign;
 import dev.synod.node.leader.GatePorts;
+import dev.synod.node.leader.LeadingRoute;
 import dev.synod.node.probe.Metrics;
 import dev.synod.node.probe.ProbeServer;
 import dev.synod.node.rpc.CallLimits;
@@ -301,9 +302,9 @@ public final class Ports implements AutoCloseable {
     }
 
     /** Starts the jobs of this pod, and opens the port for its hooks if they need it. */
-    PodJobs jobs(ServedApi agent) throws StartException {
+    PodJobs jobs(ServedApi agent, LeadingRoute leading) throws StartException {
         try {
-            PodJobs jobs = PodJobs.start(settings, agent, loops, address(Setting.LISTEN_FINISH));
+            PodJobs jobs = PodJobs.start(settings, agent, loops, leading, address(Setting.LISTEN_FINISH));
             jobs.address().ifPresent(address -> bound.put(Setting.LISTEN_FINISH, address));
             return jobs;
         } catch (IOException e) {

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.synod.coordination.v1.ElectionServiceGrpc;
 import dev.synod.coordination.v1.TransferLeadershipRequest;
 import dev.synod.node.core.StartException;
-import dev.synod.node.leader.ResignHook;
 import dev.synod.node.loop.ThreadPause;
 import dev.synod.node.settings.Setting;
 import dev.synod.node.settings.Settings;
@@ -211,7 +210,7 @@ final class LeaderGateTest {
         Pod b = successor(0);
         Socket open = connect(a.gate(), "a");
 
-        await().until(() -> ResignHook.run(Integer.toString(a.agent.ports().ofProbes()), System.err) == 0);
+        await().until(() -> Kubelet.resign(a.agent));
 
         assertReset(open);
         connect(b.gate(), "b");
@@ -233,14 +232,14 @@ final class LeaderGateTest {
         direct.getOutputStream().write('3');
 
         var hook = CompletableFuture
-                .supplyAsync(() -> ResignHook.run(Integer.toString(a.agent.ports().ofProbes()), System.err));
+                .supplyAsync(() -> Kubelet.resign(a.agent));
 
         assertThat(passedOn.getInputStream().read()).as("an idle connection ends").isEqualTo(-1);
         Socket waiting = connect(a.route());
         send(waiting, "4");
         assertThat(ask(direct, "")).as("a running request ends").isEqualTo("a");
         assertThat(waiting.getInputStream().read()).isEqualTo('b');
-        assertThat(hook.get()).isZero();
+        assertThat(hook.get()).isTrue();
         assertThat(a.application.lines).containsExactly("1", "2", "3");
         assertThat(b.application.lines).containsExactly("4");
     }
@@ -487,6 +486,6 @@ final class LeaderGateTest {
         application.drop(1);
         application.ended(1);
         assertThat(leading(a)).startsWith("409");
-        assertThat(ResignHook.run(Integer.toString(a.ports().ofProbes()), System.err)).isEqualTo(1);
+        assertThat(Kubelet.resign(a)).isFalse();
     }
 }

@@ -11,16 +11,18 @@ import dev.synod.coordination.v1.JobOutcome;
 import dev.synod.coordination.v1.JobRun;
 import dev.synod.coordination.v1.JobServiceGrpc;
 import dev.synod.coordination.v1.ListJobsRequest;
-import dev.synod.node.leader.ResignHook;
 import dev.synod.node.settings.Setting;
+import dev.synod.node.settings.Settings;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -57,11 +59,18 @@ final class PodJobsTest {
     }
 
     private void start(String settings) throws Exception {
+        start(settings, Map.of());
+    }
+
+    private void start(String settings, Map<Setting, String> more) throws Exception {
         member = new WholeMember(folder);
         application = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
-        agent = member.agent(Map.of(Setting.LISTEN_FINISH, "127.0.0.1:0", Setting.JOBS,
-                "report schedule='@every 8784h' path=/run check=/up port=%s %s"
-                        .formatted(application.getLocalPort(), settings)));
+        application.setSoTimeout((int) Cluster.PATIENCE.toMillis());
+        Map<Setting, String> all = new HashMap<>(more);
+        all.put(Setting.LISTEN_FINISH, "127.0.0.1:0");
+        all.put(Setting.JOBS, "report schedule='@every 8784h' path=/run check=/up port=PORT " + settings);
+        all.replaceAll((_, value) -> value.replace("PORT", Integer.toString(application.getLocalPort())));
+        agent = member.agent(all);
         await().atMost(Cluster.PATIENCE).until(() -> !jobs().isEmpty());
         control(JobAction.JOB_ACTION_TRIGGER);
     }
@@ -88,6 +97,15 @@ final class PodJobsTest {
                 runs -> !runs.isEmpty() && runs.getFirst().getOutcome() == outcome).getFirst();
     }
 
+    private void awaitProblem(String text) {
+        await().atMost(Cluster.PATIENCE)
+                .untilAsserted(() -> assertThat(jobs().getFirst().getProblem()).contains(text));
+    }
+
+    private Socket hook(String path) throws IOException {
+        return Kubelet.send(agent.ports().port(Setting.LISTEN_FINISH), "GET " + path);
+    }
+
     private Request next() throws IOException {
         Socket socket = application.accept();
         var in = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
@@ -104,7 +122,7 @@ final class PodJobsTest {
     }
 
     private void resign() {
-        assertThat(ResignHook.run(Integer.toString(agent.ports().ofProbes()), System.err)).isZero();
+        assertThat(Kubelet.resign(agent)).isTrue();
     }
 
     @Test
@@ -157,9 +175,7 @@ final class PodJobsTest {
     void aPodThatStopsFinishesItsRunBeforeItsHookReturnsAndTakesNoOther() throws Exception {
         start("finish-within=5m");
         Request run = nextRun();
-        try (var hook =
-                new Socket(InetAddress.getLoopbackAddress(), agent.ports().port(Setting.LISTEN_FINISH))) {
-            hook.getOutputStream().write("GET /synod/finish HTTP/1.1\r\n\r\n".getBytes(UTF_8));
+        try (Socket hook = hook("/synod/finish/1")) {
             resign();
             control(JobAction.JOB_ACTION_TRIGGER);
             assertThat(hook.getInputStream().available()).isZero();
@@ -183,5 +199,89 @@ final class PodJobsTest {
         assertThat(run.socket.getInputStream().read()).isEqualTo(-1);
         agent.drain();
         assertThat(awaitOutcome(JobOutcome.JOB_OUTCOME_LOST).getError()).contains("asked to stop");
+    }
+
+    @Test
+    void theHookOfASingleContainerDoesNotWaitForARun() throws Exception {
+        start("finish-within=1h");
+        Request run = nextRun();
+
+        try (Socket sleeping = hook("/synod/finish/999"); Socket hook = hook("/synod/finish")) {
+            assertThat(Kubelet.answer(hook)).startsWith("HTTP/1.1 204");
+            assertThat(sleeping.getInputStream().available()).isZero();
+        }
+
+        run.answer(OK);
+        awaitOutcome(JobOutcome.JOB_OUTCOME_SUCCEEDED);
+    }
+
+    @Test
+    void withoutASignalALateAnswerIsASuccessAndOnlyAForcedStopGivesUp() throws Exception {
+        start("signal=none time-limit=1s retries=2");
+        Request late = nextRun();
+        control(JobAction.JOB_ACTION_STOP);
+        awaitProblem("time limit of 1 s");
+
+        late.answer("HTTP/1.1 200 OK\nContent-Type: text/plain\n\ndone"); // as from a CGI script
+        awaitOutcome(JobOutcome.JOB_OUTCOME_SUCCEEDED);
+        control(JobAction.JOB_ACTION_TRIGGER);
+        Request hung = nextRun();
+        control(JobAction.JOB_ACTION_FORCE_STOP);
+
+        assertThat(hung.socket.getInputStream().read()).isEqualTo(-1);
+        agent.drain();
+        awaitOutcome(JobOutcome.JOB_OUTCOME_STOPPED);
+    }
+
+    @Test
+    void aRunHasItsHeadersAndItsCheckThoseOfTheKubelet(@TempDir Path secrets) throws Exception {
+        start("method=GET header='host: shop' header='Cookie: a=b; t=${secret:jobs/token}'",
+                Map.of(Setting.JOBS_SECRETS, secrets.toString(), Setting.POD_PROBES_ADDRESS, "192.0.2.7",
+                        Setting.POD_PROBES, "readiness PORT /up 60 10 3 X-Probe%3Aa+b"));
+        awaitProblem("the Secret jobs/token is missing");
+        Files.writeString(Files.createDirectory(secrets.resolve("jobs")).resolve("token"), "\uFEFFopen/$esame\r\n");
+
+        Request check = next();
+        check.answer(OK);
+        Request run = nextRun();
+        run.answer("HTTP/1.1 403 No\r\n\r\n<html>\n<style>p {}</style>\n<p>wrong: open&#47;$esame</p>");
+
+        assertThat(check.head).contains("Host: 192.0.2.7:" + application.getLocalPort(), "X-Probe: a b");
+        assertThat(run.head).startsWith("GET /run HTTP/1.1").contains("host: shop", "Cookie: a=b; t=open/$esame")
+                .noneMatch(line -> line.startsWith("Host") || line.startsWith("Connection"));
+        assertThat(awaitOutcome(JobOutcome.JOB_OUTCOME_FAILED).getError())
+                .isEqualTo("HTTP status 403: wrong: ***&#47;$***");
+    }
+
+    @Test
+    void aJobOfTheLeaderRunsOnlyWhileItsPodLeads() throws Exception {
+        start("replica=leader", Map.of(Setting.ELECTION, "web", Setting.POD_UID, "a"));
+        next().answer(OK);
+        awaitProblem("refused a run");
+        try (HoldLines candidate = new HoldLines(agent.ports().ofHttp()).open("a")) {
+            candidate.hold(1, "'election':'web'");
+            Request run = nextRun();
+
+            candidate.drop(1);
+
+            assertThat(run.socket.getInputStream().read()).isEqualTo(-1);
+        }
+        agent.drain();
+        assertThat(awaitOutcome(JobOutcome.JOB_OUTCOME_LOST).getError()).contains("no longer leads");
+    }
+
+    @Test
+    void onlyTheFirstAgentOfAPodWaitsForAMember(@TempDir Path pod) throws Exception {
+        String file = pod.resolve("started").toString();
+        start("", Map.of(Setting.STARTED_FILE, file));
+        Settings alone = Cluster.settings(folder, "alone").with(Setting.FORM, "agent").with(Setting.STARTED_FILE, file)
+                .with(Setting.MEMBERS, "127.0.0.1:" + application.getLocalPort());
+
+        for (boolean isRestart : List.of(false, true)) {
+            try (AgentNode other = AgentNode.start(alone, (code, message, cause) -> {})) {
+                assertThat(Kubelet.probe(other, "GET /healthz/ready?or=started")).isEqualTo(isRestart);
+            }
+            assertThat(Kubelet.probe(agent, "GET /healthz/ready?or=started")).isTrue();
+        }
     }
 }

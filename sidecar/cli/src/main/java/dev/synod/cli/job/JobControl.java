@@ -4,6 +4,7 @@ import dev.synod.admin.failure.CallFailure;
 import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.admin.output.OutputOption;
+import dev.synod.admin.output.Printable;
 import dev.synod.admin.output.Tree;
 import dev.synod.cli.command.Notices;
 import dev.synod.cli.sidecar.SidecarConnection;
@@ -18,6 +19,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.concurrent.Callable;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -86,22 +88,28 @@ abstract class JobControl implements Callable<Integer> {
         private static final long POLL_MILLIS = 500;
         /** A job notices a trigger within this time, unless its client has hundreds of jobs. */
         private static final int POLLS_BEFORE_NOTICE = 20;
+        private static final int POLLS_BETWEEN_NOTICES = 120;
 
         // spotless:off
         @Option(names = "--wait", description = "Wait until the run and its repetitions have ended.")
         private boolean waits;
+
+        @Option(names = "--wait-for", paramLabel = "ID",
+                description = "Add no trigger, but wait for the earlier one with this triggerId.")
+        private @Nullable Long earlier;
         // spotless:on
 
         @Override
         public Integer call() throws InterruptedException {
-            if (!waits) {
+            if (!waits && earlier == null) {
                 control(JobAction.JOB_ACTION_TRIGGER, job -> "triggered " + job,
                         job -> job + " already has a trigger that waits");
                 return ExitStatus.OK.status();
             }
             JobRun run;
             try (SidecarConnection sidecar = options.open()) {
-                run = awaitEnd(sidecar, send(sidecar, JobAction.JOB_ACTION_TRIGGER).getTriggerId());
+                run = awaitEnd(sidecar,
+                        earlier != null ? earlier : send(sidecar, JobAction.JOB_ACTION_TRIGGER).getTriggerId());
             }
             output.print(JobViews.tree(run), () -> JobViews.sentence(name, run) + "\n");
             return (run.getOutcome() == JobOutcome.JOB_OUTCOME_SUCCEEDED ? ExitStatus.OK : ExitStatus.NO)
@@ -111,23 +119,31 @@ abstract class JobControl implements Callable<Integer> {
         private JobRun awaitEnd(SidecarConnection sidecar, long id) throws InterruptedException {
             for (int polls = 1;; polls++) {
                 Job job = read(sidecar);
-                JobRun run = job.getRunsList().stream().filter(each -> each.getTrigger().getId() == id)
+                JobRun run = job.getRunsList().stream().filter(each -> each.hasTrigger() && each.getTrigger().getId() == id)
                         .findFirst().orElse(null);
-                if (run == null && job.getTrigger().getId() != id) {
+                if (run == null && !(job.hasTrigger() && job.getTrigger().getId() == id)) {
                     throw new CommandException(ExitStatus.NO, """
                             the job %s no longer shows this trigger: it was deleted, a sidecar of release \
                             0.4.0 has changed it, or ten later runs have ended""".formatted(name));
                 }
-                if (run == null && polls == POLLS_BEFORE_NOTICE) {
-                    Notices.of(spec).accept("""
-                            the run has not started: another one is active, the job was paused, or no \
-                            replica waits; see synodctl job show %s""".formatted(name));
+                if (polls % POLLS_BETWEEN_NOTICES == POLLS_BEFORE_NOTICE) {
+                    explainWait(job, run == null);
                 }
                 if (run != null && run.getOutcome() != JobOutcome.JOB_OUTCOME_RUNNING
                         && !(job.hasRepeat() && run.equals(job.getRuns(0)))) {
                     return run;
                 }
                 Thread.sleep(POLL_MILLIS);
+            }
+        }
+
+        private void explainWait(Job job, boolean awaitsStart) {
+            if (!job.getProblem().isEmpty()) {
+                Notices.of(spec).accept("still waiting: " + Printable.line(job.getProblem()));
+            } else if (awaitsStart || job.hasPaused() && job.hasRepeat()) {
+                Notices.of(spec).accept("""
+                        the run has not started: another one is active, the job was paused, or no replica \
+                        waits; see synodctl job show %s""".formatted(name));
             }
         }
 
@@ -196,9 +212,17 @@ abstract class JobControl implements Callable<Integer> {
             footer = {"", "Examples:",
                 "  synodctl job stop report"})
     static final class Stop extends JobControl {
+        // spotless:off
+        @Option(names = "--force", description = """
+                Also give up a run with signal=none, whose work may then continue beside the next run. Needs \
+                members of release 0.6.0 or later.""")
+        private boolean isForced;
+        // spotless:on
+
         @Override
         public Integer call() {
-            return (control(JobAction.JOB_ACTION_STOP, job -> "stopping the run of " + job,
+            return (control(isForced ? JobAction.JOB_ACTION_FORCE_STOP : JobAction.JOB_ACTION_STOP,
+                    job -> "stopping the run of " + job,
                     job -> job + " has no run to stop") ? ExitStatus.OK : ExitStatus.NO).status();
         }
     }

@@ -67,7 +67,8 @@ public final class JobViews {
                         run.getAttempt() > 1 ? ", attempt " + run.getAttempt() : "", note))).append('\n');
             }
         }
-        return state + line("schedule", true, schedule(spec)) + line("next", true, time(job.getNext()))
+        return state + line("problem", !job.getProblem().isEmpty(), job.getProblem())
+                + line("schedule", true, schedule(spec)) + line("next", true, time(job.getNext()))
                 + line("catch-up", true, Spans.rough(span(spec.getCatchUp())))
                 + line("attempts", true, spec.getAttempts())
                 + line("retries", spec.getRetries() > 0, spec.getRetries())
@@ -92,7 +93,8 @@ public final class JobViews {
 
     private static String advice(Job job) {
         return switch (job.getState()) {
-            case JOB_STATE_OVERDUE -> ": no replica waits for the job, or a run does not end";
+            case JOB_STATE_OVERDUE ->
+                    job.getProblem().isEmpty() ? ": no replica waits for the job, or a run does not end" : "";
             case JOB_STATE_AHEAD -> ": a wrong clock has used a future time; correct it, and delete the job";
             case JOB_STATE_INVALID -> ": the stored value is not the record of a job; delete the job";
             case JOB_STATE_PAUSED ->
@@ -118,6 +120,7 @@ public final class JobViews {
                 .with("pausedBy", job.hasPaused() ? job.getPausedBy() : null)
                 .with("triggeredBy", job.hasTrigger() ? job.getTrigger().getBy() : null)
                 .with("repeat", job.hasRepeat() ? time(job.getRepeat()) : null)
+                .with("problem", job.getProblem())
                 .with("runs", job.getRunsList().stream().map(run -> tree(run).fields()).toList());
     }
 

@@ -16,7 +16,7 @@ final class Redaction {
     private static final Set<String> COMMAND_LINE = Set.of("command", "args");
     private static final Pattern ANNOTATIONS = Pattern.compile("""
             synod\\.dev/(backup-now|paused|pod-hash|recover-from|renew-certificates|\
-            replace-member|restart|rotation-stage)""");
+            replace-member|restart|rotation-stage|jobs|election.*|leader-.*|handover|wait)""");
 
     /**
      * What follows these texts is secret: the operator quotes the last output of a container, a JVM prints
@@ -25,10 +25,14 @@ final class Redaction {
     private static final Pattern QUOTED =
             Pattern.compile("(last message: |Picked up \\w+: ).*|(://)[^/\\s\"]+(?=@)");
 
+    /** The value of a header of a job. If its quotes do not match, that is the rest of the line. */
+    private static final Pattern HEADER = Pattern.compile(
+            "(header=\"[-\\w]*:?)[^\"\n]*|(header='[-\\w]*:?)[^'\n]*|(header=).*");
+
     private Redaction() {}
 
     static String text(String text) {
-        return QUOTED.matcher(text).replaceAll("$1$2" + HIDDEN);
+        return HEADER.matcher(QUOTED.matcher(text).replaceAll("$1$2" + HIDDEN)).replaceAll("$1$2$3" + HIDDEN);
     }
 
     static JsonElement of(JsonElement element) {

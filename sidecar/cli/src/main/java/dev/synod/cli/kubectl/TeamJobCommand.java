@@ -4,12 +4,14 @@ import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.admin.output.OutputOption;
 import dev.synod.cli.command.Notices;
-import dev.synod.spec.inject.AgentPod;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,6 +35,10 @@ import picocli.CommandLine.Spec;
             "  kubectl synod job pause billing/report"})
 public final class TeamJobCommand implements Callable<Integer> {
     private static final List<String> CONTROLS = List.of("trigger", "pause", "resume", "stop");
+    /** From here on, an exit status says that a signal has ended the command. */
+    private static final int KILLED = 128;
+    private static final Duration PAUSE = Duration.ofSeconds(2);
+    private static final int PAUSES_MAX = 300;
 
     @Spec CommandSpec spec = CommandSpec.create();
 
@@ -51,7 +57,11 @@ public final class TeamJobCommand implements Callable<Integer> {
     @Option(names = "--wait", description = "With trigger: wait until the run has ended.")
     private boolean waits;
 
-    @Option(names = "--pod", paramLabel = "NAME", description = "The pod to use; default the newest one.")
+    @Option(names = "--force", description = "With stop: also give up a run with signal=none.")
+    private boolean isForced;
+
+    @Option(names = "--pod", paramLabel = "NAME",
+            description = "The pod to use; default the newest one whose agent has enough memory.")
     private @Nullable String pod;
 
     @Option(names = "--synod-namespace", paramLabel = "NAME",
@@ -69,47 +79,90 @@ public final class TeamJobCommand implements Callable<Integer> {
         if (waits && !action.equals("trigger")) {
             throw new CommandException(ExitStatus.USAGE, "--wait has no effect on %s".formatted(action));
         }
+        if (isForced && !action.equals("stop")) {
+            throw new CommandException(ExitStatus.USAGE, "--force has no effect on %s".formatted(action));
+        }
         Kubectl kubectl = options.inNamespace();
-        String chosen = pod == null ? newestAgent(kubectl) : pod;
-        if (chosen == null) {
-            Cluster cluster = options.findToChange("job " + action);
-            kubectl = cluster.kubectl();
-            chosen = PodSource.candidates(cluster, "").stream().findFirst()
-                    .orElseThrow(() -> new CommandException(ExitStatus.UNAVAILABLE,
-                            "the cluster %s has no members; see kubectl synod status".formatted(cluster)));
+        TeamAgents all = TeamAgents.list(kubectl, options.name());
+        TeamAgents agents = pod == null ? all.staying() : all.named(pod);
+        String source = agents.source();
+        if (source != null) {
+            return run(kubectl, agents.best().orElseThrow(() -> new CommandException(ExitStatus.UNAVAILABLE, """
+                    this command could end an agent whose memory limit is below 128Mi; raise \
+                    synod.dev/agent-memory-limit of one workload, or name another pod or a member with --pod""")),
+                    () -> TeamAgents.list(kubectl, source).staying().best());
         }
-        List<String> words = new ArrayList<>(List.of("exec", chosen, "--container=" + Cluster.SIDECAR, "--",
-                "synodctl", "job", action, "--output=" + output.format().name().toLowerCase(Locale.ROOT)));
+        if (pod != null) {
+            return run(kubectl, pod, () -> Optional.ofNullable(pod));
+        }
+        Cluster cluster = options.findToChange("job " + action);
+        return run(cluster.kubectl(), member(cluster).orElseThrow(() -> new CommandException(ExitStatus.UNAVAILABLE,
+                "the cluster %s has no members; see kubectl synod status".formatted(cluster))),
+                () -> member(cluster.current()));
+    }
+
+    private static Optional<String> member(Cluster cluster) {
+        return PodSource.candidates(cluster, "").stream().findFirst();
+    }
+
+    /** @param best finds the pod in which a wait continues */
+    private int run(Kubectl kubectl, String first, Supplier<Optional<String>> best) throws InterruptedException {
+        List<String> flags = new ArrayList<>();
         if (CONTROLS.contains(action)) {
-            words.add("--by=" + user(kubectl));
+            flags.add("--by=" + user(kubectl));
         }
-        if (waits) {
-            words.add("--wait");
+        if (waits && canWaitElsewhere(kubectl, first)) {
+            var answer = new StringBuilder();
+            int status = exec(kubectl, first, "json", flags, answer::append);
+            return status != 0
+                    ? status
+                    : awaitRun(kubectl, first, best, Json.parse(answer.toString()).text("triggerId"));
         }
+        if (waits || isForced) {
+            flags.add(waits ? "--wait" : "--force");
+        }
+        return exec(kubectl, first, output.format().name(), flags, output::write);
+    }
+
+    /** Before release 0.6.0, synodctl waits only for its own trigger. */
+    private static boolean canWaitElsewhere(Kubectl kubectl, String chosen) {
+        return !kubectl.text("exec", chosen, "--container=" + Cluster.SIDECAR, "--", "synodctl", "--version")
+                .matches("(?s)synodctl 0\\.[1-5]\\..*");
+    }
+
+    private int awaitRun(Kubectl kubectl, String first, Supplier<Optional<String>> best, String trigger)
+            throws InterruptedException {
+        Optional<String> chosen = Optional.of(first);
+        for (int pauses = 0; pauses < PAUSES_MAX; pauses++) {
+            if (chosen.isPresent()) {
+                var result = new StringBuilder();
+                int status = exec(kubectl, chosen.get(), output.format().name(), List.of("--wait-for=" + trigger),
+                        result::append);
+                output.write(result.toString());
+                // The status 1 also stands for the errors of kubectl, such as a pod that is gone.
+                if (!result.isEmpty() || status < KILLED && best.get().equals(chosen)) {
+                    return status;
+                }
+                Notices.of(spec).accept(
+                        "the wait in %s has ended, and continues when a pod is available".formatted(chosen.get()));
+            }
+            Thread.sleep(PAUSE);
+            chosen = best.get();
+        }
+        throw new CommandException(ExitStatus.UNAVAILABLE,
+                "no pod is available to wait for the run; see kubectl synod jobs");
+    }
+
+    private int exec(Kubectl kubectl, String chosen, String format, List<String> flags, Consumer<String> out)
+            throws InterruptedException {
+        List<String> words = new ArrayList<>(List.of("exec", chosen, "--container=" + Cluster.SIDECAR, "--",
+                "synodctl", "job", action, "--output=" + format.toLowerCase(Locale.ROOT)));
+        words.addAll(flags);
         if (synodNamespace != null) {
             words.add("--namespace=" + synodNamespace);
         }
         words.addAll(List.of("--", name));
-        return kubectl.pass(words, output::write, Notices.ofProgram(spec));
-    }
-
-    /** In a rollout, the newest pod stays longest, and has the newest release. */
-    private @Nullable String newestAgent(Kubectl kubectl) {
-        String of = options.name();
-        List<Json> pods =
-                kubectl.list("pods", "--selector=" + AgentPod.AGENT_OF + (of == null ? "" : "=" + of))
-                        .stream().filter(each -> each.text("metadata", "deletionTimestamp").isEmpty()
-                                && Cluster.sidecarOf(each).text("started").equals("true"))
-                        .toList();
-        List<String> sources = pods.stream().map(each -> each.text("metadata", "labels", AgentPod.AGENT_OF))
-                .distinct().sorted().toList();
-        if (sources.size() > 1) {
-            throw new CommandException(ExitStatus.USAGE,
-                    "the pods use several bindings or clusters; select one with --cluster: "
-                            + String.join(", ", sources));
-        }
-        return pods.stream().max(Comparator.comparing(each -> each.text("metadata", "creationTimestamp")))
-                .map(Json::name).orElse(null);
+        return kubectl.pass(words, out, Notices.ofProgram(spec));
     }
 
     private static String user(Kubectl kubectl) {

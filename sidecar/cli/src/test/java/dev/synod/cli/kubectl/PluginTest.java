@@ -201,7 +201,8 @@ final class PluginTest {
                 pod.formatted("web-b", "2031", ""),
                 pod.formatted("web-c", "2032", ", deletionTimestamp: '1'")));
         printing("auth-whoami", "{status: {userInfo: {username: 'ann'}}}");
-        write("exec-web-b", "printf 'failed \\033[2J\\n'; exit 1");
+        write("exec-web-b",
+                "case $* in *--version) echo synodctl 0.5.0 ;; *) printf 'failed \\033[2J\\n'; exit 1 ;; esac");
 
         Run team = run("job", "trigger", "billing/report", "--wait", "-n", "billing");
         printing("get-pods", "{}");
@@ -210,11 +211,37 @@ final class PluginTest {
         assertThat(team.status()).isEqualTo(1);
         assertThat(team.out()).isEqualTo("failed ?[2J\n");
         assertThat(platform.status()).as(platform.err()).isZero();
-        assertThat(calls("exec")).containsExactly("""
+        assertThat(calls("synodctl job")).containsExactly("""
                 --namespace=billing exec web-b --container=synod -- synodctl job trigger --output=table \
                 --by=ann --wait -- billing/report""", """
                 --namespace=shop exec orders-2 --container=synod -- synodctl job pause --output=table \
                 --by=ann --namespace=own -- billing/report""");
+    }
+
+    @Test
+    void aWaitContinuesInAnotherPodAndUsesNoAgentWithLittleMemory() throws IOException {
+        String pod = """
+                {metadata: {name: '%s', creationTimestamp: '%1$s', labels: {'synod.dev/agent-of': 'shared'}},
+                 spec: {initContainers: [{name: 'synod', resources: {limits: {memory: '%s'}}}]},
+                 status: {initContainerStatuses: [{name: 'synod', started: true}]}}""";
+        String small = pod.formatted("small", "64Mi");
+        printing("get-pods", "{items: [%s, %s]}".formatted(small, pod.formatted("old", "256Mi")));
+        printing("later", "{items: [%s, %s]}".formatted(small, pod.formatted("new", "256Mi")));
+        write("exec-old", "case $* in *--wait-for*) mv later get-pods; exit 137 ;; *) echo '{triggerId: 7}' ;; esac");
+        write("exec-new", "echo succeeded");
+
+        assertThat(run("job", "trigger", "report", "--wait").out()).isEqualTo("succeeded\n");
+        assertThat(run("job", "show", "report", "--pod", "small").err()).contains("below 128Mi");
+
+        assertThat(calls("--by=")).hasSize(1);
+        assertThat(calls("exec new")).singleElement().asString().contains("--wait-for=7");
+        assertThat(calls("exec small")).isEmpty();
+    }
+
+    @Test
+    void aReportHidesTheHeadersOfJobs() {
+        assertThat(Redaction.text("a header=\"A: it's 17\" header='B: 18' port=80 header=C:19"))
+                .contains("A:", "B:", "port=80").doesNotContain("17", "18", "19");
     }
 
     @Test

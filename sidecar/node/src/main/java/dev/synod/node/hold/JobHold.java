@@ -2,6 +2,7 @@ package dev.synod.node.hold;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
+import com.google.protobuf.Value;
 import dev.synod.api.ClaimCalls;
 import dev.synod.claim.CallError;
 import dev.synod.claim.Claim;
@@ -54,7 +55,8 @@ final class JobHold extends Hold implements JobOwner {
                 job.getAttempts())
                 .with(job.hasTimeLimit()
                         ? limitSeconds * 1_000 + job.getTimeLimit().getNanos() / 1_000_000
-                        : JobSettings.NO_TIME_LIMIT, job.getRetries());
+                        : JobSettings.NO_TIME_LIMIT, job.getRetries())
+                .withSignal(!job.getWithoutSignal());
     }
 
     private String name() {

@@ -7,13 +7,16 @@ import dev.synod.coordination.v1.JobOutcome;
 import dev.synod.coordination.v1.JobSpec;
 import dev.synod.job.HttpJob;
 import dev.synod.job.JobSettings;
+import dev.synod.node.http.Exchange;
+import dev.synod.node.leader.LeadingRoute;
 import dev.synod.node.rpc.LocalClient;
 import dev.synod.node.rpc.Uncaught;
+import dev.synod.node.settings.Settings;
 import io.netty.channel.EventLoopGroup;
 import io.netty.handler.codec.http.FullHttpRequest;
-import io.netty.handler.codec.http.HttpMethod;
 import java.time.Instant;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -32,12 +35,13 @@ import org.slf4j.event.Level;
  *   after a check has passed.
  *   <li>It signals a run by closing its connection. The application cannot say when its work has ended, so
  *   the lock is kept for one more TTL.
+ *   <li>With {@code signal=none}, it keeps the connection until the answer, a forced stop, the loss of the
+ *   lock, or the end of the agent.
  * </ol>
  */
 final class JobRunner {
     private static final Logger LOG = LoggerFactory.getLogger(JobRunner.class);
     private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long CHECK_NANOS = 5 * SECOND_NANOS;
 
     private enum Phase {
         IDLE,
@@ -52,15 +56,19 @@ final class JobRunner {
     }
 
     private final HttpJob job;
+    private final JobRequests requests;
+    private final LeadingRoute leading;
     private final HoldRequest.Open open;
     private final LocalClient client;
     private final EventLoopGroup loops;
     private final CompletableFuture<Void> retired = new CompletableFuture<>();
-    private volatile Phase phase = Phase.IDLE;
-    private volatile boolean isFinishing;
+    private final CompletableFuture<Void> finished = new CompletableFuture<>();
+    private Phase phase = Phase.IDLE;
+    private boolean isFinishing;
     private volatile boolean isClosed;
     private boolean isDraining;
-    private boolean hasPassedCheck = true;
+    /** Why this pod takes no run; empty if its last check has passed. */
+    private String obstacle = "";
     /** The end of the pause in IDLE, or of SETTLING. */
     private long untilNanos = System.nanoTime();
     private @Nullable JobSession session;
@@ -72,8 +80,11 @@ final class JobRunner {
     private HoldRequest.Drop.Builder interruption = HoldRequest.Drop.newBuilder();
     private String lastRefusal = "";
 
-    JobRunner(HttpJob job, HoldRequest.Open open, LocalClient client, EventLoopGroup loops) {
+    JobRunner(HttpJob job, Settings settings, LeadingRoute leading, HoldRequest.Open open, LocalClient client,
+            EventLoopGroup loops) {
         this.job = job;
+        this.requests = new JobRequests(job, settings);
+        this.leading = leading;
         this.open = open;
         this.client = client;
         this.loops = loops;
@@ -85,17 +96,23 @@ final class JobRunner {
         after(0, this::tick);
     }
 
-    /** After {@link #finish}, false is final: a request starts only at the end of a check. */
-    boolean mayHaveRequest() {
-        Phase now = phase;
-        return now == Phase.RUNNING || now == Phase.CHECKING;
+    boolean needsLeader() {
+        return job.needsLeader();
     }
 
-    void finish() {
-        isFinishing = true;
-        after(0, this::advance);
-        after(TimeUnit.MILLISECONDS.toNanos(job.finishWithinMillis()),
-                () -> interrupt("this pod stops", true));
+    /** Takes no further run. The future completes when the current one has ended, or has used up its time. */
+    CompletableFuture<Void> finish() {
+        after(0, () -> {
+            if (!isFinishing) {
+                isFinishing = true;
+                after(TimeUnit.MILLISECONDS.toNanos(job.finishWithinMillis()), () -> {
+                    finished.complete(null);
+                    advance();
+                });
+                advance();
+            }
+        });
+        return finished;
     }
 
     CompletableFuture<Void> drain() {
@@ -138,9 +155,21 @@ final class JobRunner {
         if (session != null) {
             session.ping();
         }
+        if (phase == Phase.RUNNING && job.needsLeader() && job.settings().hasSignal()) {
+            long ofHold = hold;
+            askLeadership(leads -> {
+                if (hold == ofHold && !leads.orElse(true)) {
+                    interrupt("this pod no longer leads its election", false);
+                }
+            });
+        }
         advance();
         long leftNanos = leftNanos();
         after(leftNanos > 0 ? Math.min(leftNanos, SECOND_NANOS) : SECOND_NANOS, this::tick);
+    }
+
+    private void askLeadership(Consumer<Optional<Boolean>> answered) {
+        Uncaught.then(leading.leads(), leads -> after(0, () -> answered.accept(leads)));
     }
 
     private long leftNanos() {
@@ -149,11 +178,15 @@ final class JobRunner {
 
     void advance() {
         boolean hasWaited = System.nanoTime() - untilNanos >= 0;
+        boolean hasSignal = job.settings().hasSignal();
+        if (isFinishing && phase != Phase.RUNNING) {
+            finished.complete(null);
+        }
         if (phase == Phase.IDLE && isFinishing) {
             phase = Phase.RETIRED;
             closeSession(() -> retired.complete(null));
         } else if (phase == Phase.IDLE && hasWaited) {
-            if (hasPassedCheck) {
+            if (obstacle.isEmpty()) {
                 ask();
             } else {
                 check();
@@ -162,7 +195,9 @@ final class JobRunner {
             giveBack();
         } else if (phase == Phase.WAITING && grant != null && leftNanos() > 0) {
             check();
-        } else if (phase == Phase.RUNNING && leftNanos() <= 0) {
+        } else if (phase == Phase.RUNNING && finished.isDone() && (hasSignal || isDraining)) {
+            interrupt("this pod stops", true);
+        } else if (phase == Phase.RUNNING && hasSignal && leftNanos() <= 0) {
             interrupt("its session was not renewed in time", false);
         } else if (phase == Phase.SETTLING && (hasWaited || isDraining)) {
             drop(interruption);
@@ -189,7 +224,8 @@ final class JobRunner {
         JobSettings.Stored settings = job.settings().stored();
         JobSpec.Builder spec = JobSpec.newBuilder().setName(job.name()).setSchedule(settings.schedule())
                 .setZone(settings.zone()).setCatchUp(Durations.fromSeconds(settings.catchUpSeconds()))
-                .setAttempts(settings.attempts()).setRetries(settings.retries());
+                .setAttempts(settings.attempts()).setRetries(settings.retries())
+                .setWithoutSignal(!job.settings().hasSignal());
         if (settings.timeLimitMillis() != 0) {
             spec.setTimeLimit(Durations.fromMillis(settings.timeLimitMillis()));
         }
@@ -240,42 +276,60 @@ final class JobRunner {
 
     private void check() {
         phase = Phase.CHECKING;
-        Exchange check =
-                exchange(job.check().isEmpty() ? null : Exchange.request(HttpMethod.GET, job.check()),
-                        this::checked);
-        after(CHECK_NANOS, () -> check.end(new Exchange.Result(true, 0, "the check has timed out")));
+        if (!job.needsLeader() || grant != null) {
+            checkApplication();
+            return;
+        }
+        askLeadership(leads -> {
+            if (leads.orElse(false)) {
+                checkApplication();
+            } else {
+                idle(SECOND_NANOS); // the server of a standby gets no requests
+            }
+        });
+    }
+
+    /** The leadership comes last, so that the refusal of a standby does not hide a problem of all pods. */
+    private void checkApplication() {
+        String missing = requests.readSecrets();
+        if (!missing.isEmpty()) {
+            checked(missing);
+            return;
+        }
+        exchange(requests.check(), result -> {
+            if (!result.passes()) {
+                checked((result.wasSent() ? "the check has failed: " : "") + requests.describe(result));
+            } else if (job.needsLeader()) {
+                askLeadership(leads -> checked(leads.orElse(false) ? "" : "it does not lead its election"));
+            } else {
+                checked("");
+            }
+        }).limit(loops, requests.checkNanos());
     }
 
     private Exchange exchange(@Nullable FullHttpRequest request, Consumer<Exchange.Result> done) {
-        exchange = Exchange.start(loops, job.port(), request, result -> after(0, () -> done.accept(result)));
+        exchange = Exchange.start(loops, requests.server(), request, result -> after(0, () -> done.accept(result)));
         return exchange;
     }
 
-    private void checked(Exchange.Result result) {
-        noteCheck(result.status() >= 200 && result.status() < 400, result);
+    private void checked(String problem) {
+        noteCheck(problem);
         HoldResponse.Granted granted = grant;
-        if (granted == null || !hasPassedCheck || isFinishing || leftNanos() <= 0) {
+        if (granted == null || !problem.isEmpty() || isFinishing || leftNanos() <= 0) {
             giveBack();
             return;
         }
-        Instant planned = Instant.ofEpochSecond(granted.getPlanned().getSeconds());
-        FullHttpRequest request = Exchange.request(HttpMethod.POST, job.path());
-        request.headers().set("Synod-Job", job.name()).set("Synod-Planned-Time", planned.toString())
-                .set("Synod-Fencing-Token", Long.toString(granted.getFencingToken()))
-                .set("Synod-Attempt", Integer.toString(granted.getAttempt()))
-                .set("Synod-Triggered", Boolean.toString(granted.getTriggered()));
-        LOG.info("the run of the job {} for {} starts, with the token {}", job.name(), planned,
-                granted.getFencingToken());
+        LOG.info("the run of the job {} for {} starts, with the token {}", job.name(),
+                Instant.ofEpochSecond(granted.getPlanned().getSeconds()), granted.getFencingToken());
         phase = Phase.RUNNING;
-        exchange(request, this::answered);
+        exchange(requests.run(granted), this::answered);
     }
 
-    private void noteCheck(boolean passes, Exchange.Result result) {
-        if (!passes && hasPassedCheck) {
-            LOG.warn("this pod takes no run of the job {} until its application is ready: {}", job.name(),
-                    result.text());
+    private void noteCheck(String problem) {
+        if (!problem.isEmpty() && obstacle.isEmpty()) {
+            LOG.warn("this pod takes no run of the job {} for now: {}", job.name(), problem);
         }
-        hasPassedCheck = passes;
+        obstacle = problem;
     }
 
     private void answered(Exchange.Result result) {
@@ -283,15 +337,15 @@ final class JobRunner {
             return;
         }
         if (!result.wasSent()) {
-            noteCheck(false, result);
+            noteCheck(result.failure());
             giveBack();
-        } else if (result.status() == 0) {
-            interrupt(result.text(), isFinishing); // the work may continue without its connection
+        } else if (!result.failure().isEmpty()) {
+            interrupt(result.failure(), isFinishing); // the work may continue without its connection
         } else {
             boolean hasSucceeded = result.status() < 300;
             LOG.atLevel(hasSucceeded ? Level.INFO : Level.WARN)
                     .log("the run of the job {} has ended with the status {}", job.name(), result.status());
-            drop(HoldRequest.Drop.newBuilder().setError(result.text()).setOutcome(
+            drop(HoldRequest.Drop.newBuilder().setError(requests.describe(result)).setOutcome(
                     hasSucceeded ? JobOutcome.JOB_OUTCOME_SUCCEEDED : JobOutcome.JOB_OUTCOME_FAILED));
         }
     }
@@ -309,12 +363,12 @@ final class JobRunner {
     }
 
     private void giveBack() {
-        drop(HoldRequest.Drop.newBuilder().setOutcome(JobOutcome.JOB_OUTCOME_NOT_STARTED));
+        drop(HoldRequest.Drop.newBuilder().setOutcome(JobOutcome.JOB_OUTCOME_NOT_STARTED).setError(obstacle));
     }
 
     private void drop(HoldRequest.Drop.Builder drop) {
         if (hold == 0) {
-            idle(hasPassedCheck ? 0 : SECOND_NANOS);
+            idle(obstacle.isEmpty() ? 0 : SECOND_NANOS);
         } else {
             phase = Phase.DROPPING;
             Objects.requireNonNull(session).send(HoldRequest.newBuilder().setDrop(drop.setId(hold)));

@@ -5,7 +5,7 @@
  * requests over loopback.
  *
  * <p>It is an ordinary client of {@code Hold}, so {@code dev.synod.job} makes the decisions. It runs on the
- * event loop, except for one thread that answers the hooks.
+ * event loop, except for the threads that answer the hooks.
  */
 @NullMarked
 package dev.synod.node.job;

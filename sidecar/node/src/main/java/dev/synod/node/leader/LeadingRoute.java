@@ -10,6 +10,7 @@ import dev.synod.node.settings.Setting;
 import dev.synod.node.settings.Settings;
 import java.net.URLEncoder;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,12 @@ public final class LeadingRoute implements Probes.Routes {
         this.settings = settings;
         this.campaign = campaign;
         this.others = others;
+    }
+
+    /** Whether this pod leads; empty if the agent cannot tell now. Call it on the event loop. */
+    public CompletableFuture<Optional<Boolean>> leads() {
+        return answer("GET", "/v1/leading").thenApply(given -> Optional.of(given.status())
+                .filter(status -> status == YES || status == NO).map(status -> status == YES));
     }
 
     @Override

@@ -23,6 +23,8 @@ final class ProbeConnection extends SimpleChannelInboundHandler<FullHttpRequest>
     private static final long FIRST_REQUEST_SECONDS = 5;
     private static final long NEXT_REQUEST_SECONDS = 30;
     private static final long ANSWER_SECONDS = 10;
+    /** A resignation waits for a drain, and perhaps for the run of a job. */
+    private static final long RESIGN_SECONDS = TimeUnit.HOURS.toSeconds(25);
 
     /** A request; null if the client did not send valid HTTP. */
     private record Asked(@Nullable String method, String uri, boolean keepAlive) {}
@@ -81,12 +83,13 @@ final class ProbeConnection extends SimpleChannelInboundHandler<FullHttpRequest>
     }
 
     private void begin(ChannelHandlerContext context, Asked asked) {
-        within(context, ANSWER_SECONDS);
+        boolean isLocal =
+                isLoopback(context.channel().localAddress()) && isLoopback(context.channel().remoteAddress());
+        within(context, isLocal && asked.uri.equals(Probes.RESIGN) ? RESIGN_SECONDS : ANSWER_SECONDS);
         place.served(true);
         CompletableFuture<ProbeAnswer> answer = asked.method == null
                 ? CompletableFuture.completedFuture(ProbeAnswer.text(400, "this is not an HTTP request"))
-                : probes.answer(asked.method, asked.uri, isLoopback(context.channel().localAddress())
-                        && isLoopback(context.channel().remoteAddress()));
+                : probes.answer(asked.method, asked.uri, isLocal);
         answering = answer;
         Uncaught.then(answer, given -> {
             answering = null;

@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * alive, has started and is ready. Only metrics and elections need the event loop of the member.
  */
 public final class Probes {
+    static final String RESIGN = "/v1/resign";
+
     private static final String METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
     private static final long BEAT_SECONDS = 1;
     /**
@@ -91,7 +93,7 @@ public final class Probes {
      * @param isLocal whether both ends of the connection are on loopback
      */
     CompletableFuture<ProbeAnswer> answer(String method, String uri, boolean isLocal) {
-        if (resignation != null && method.equals("POST") && uri.equals("/v1/resign")) {
+        if (resignation != null && method.equals("POST") && uri.equals(RESIGN)) {
             return isLocal
                     ? resignation.get().thenApplyAsync(Probes::resigned, own)
                     : now(403, "only this pod may resign; connect over loopback");

@@ -58,6 +58,13 @@ public enum Setting {
             IP address of this pod, which clients of ZooKeeper have in access control lists with the scheme \
             `ip`; the address of their connection if empty. A gate connects to it"""),
     POD_UID(new Kind.Text(), null, "UID of this pod, which an agent with --election reports to the operator"),
+    POD_PROBES(new Kind.Text(), null, """
+            HTTP probes of the application that the agent repeats, as the injection writes them; none if \
+            empty"""),
+    POD_PROBES_ADDRESS(new Kind.Ip(), "127.0.0.1", "IP address to which a kubelet sends --pod-probes"),
+    STARTED_FILE(new Kind.File(), null, """
+            file that an agent creates when it passes its startup probe; if the file exists, that probe does \
+            not wait for a member"""),
     ELECTION(new Kind.Text(), null, """
             election for which an agent reports at /v1/leading on the probe port whether its pod leads; \
             none if empty"""),
@@ -87,9 +94,11 @@ public enum Setting {
     GATE_CONNECTIONS(new Kind.Whole(1, 16_384), "1024",
             "connections of the gate and the route at the same time; each needs up to 160 KiB of memory"),
     JOBS(new Kind.Text(), null, """
-            jobs for which an agent sends a POST to its own pod, as in the annotation `synod.dev/jobs`, with \
-            semicolons between them; none if empty"""),
+            jobs for which an agent sends a request to its own pod, as in the annotation `synod.dev/jobs`, \
+            with semicolons between them; none if empty"""),
     JOBS_NAMESPACE(new Kind.Text(), null, "namespace of --jobs; `default` if empty"),
+    JOBS_SECRETS(new Kind.File(), null,
+            "folder with a file `NAME/KEY` for each `${secret:NAME/KEY}` in --jobs; read before each run"),
     LISTEN_FINISH(Kind.Address.anywhere(), "0.0.0.0:7406", """
             address at which the preStop hooks of the pod wait for runs; only if one of --jobs has \
             finish-within"""),

@@ -26,6 +26,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
@@ -68,9 +69,9 @@ final class FileSecurity implements PeerSecurity {
     private final SslContext server = new LatestContext(() -> inUse().server());
     /**
      * The result of the check that key and certificate match, which runs in parallel with the rest of the
-     * start.
+     * start of a member. An agent opens its ports first, because its application waits for them.
      */
-    private final CompletableFuture<Optional<StartException>> pair;
+    private final Supplier<Optional<StartException>> pair;
     private volatile CertificateFiles.Loaded loaded;
     private volatile InUse inUse;
     private volatile String request = "";
@@ -85,7 +86,8 @@ final class FileSecurity implements PeerSecurity {
         CertificateFiles.Loaded first = files.load();
         this.loaded = first;
         warnOfUse(first);
-        this.pair = CompletableFuture.supplyAsync(() -> refusalOf(files, first));
+        Supplier<Optional<StartException>> check = () -> refusalOf(files, first);
+        this.pair = own == null ? check : CompletableFuture.supplyAsync(check)::join;
         this.inUse = contexts(first, own == null ? null : own.usable(first.authorities()));
         LOG.info("TLS is provided by {}", TlsProvider.name(TlsProvider.of(first)));
     }
@@ -146,7 +148,7 @@ final class FileSecurity implements PeerSecurity {
 
     @Override
     public void ensureSound() throws StartException {
-        Optional<StartException> refusal = pair.join();
+        Optional<StartException> refusal = pair.get();
         if (refusal.isPresent()) {
             throw refusal.get();
         }

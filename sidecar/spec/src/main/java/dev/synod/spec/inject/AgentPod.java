@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -23,6 +24,8 @@ public final class AgentPod {
     /** An annotation from the webhook: a digest of the agent as it was written. */
     private static final String INJECTED = "synod.dev/injected";
     static final String NAMESPACE = "SYNOD_NAMESPACE";
+    /** Not SYNOD_POD_ADDRESS, which would change the address that clients of ZooKeeper have. */
+    private static final String PROBED_ADDRESS = "SYNOD_POD_PROBES_ADDRESS";
     private static final String NO_NAMESPACE = """
             the pod has an agent, but does not set SYNOD_NAMESPACE. It keeps its names, which may be in \
             another Synod namespace than those of the cluster: see docs/operate/ways-to-run.md""";
@@ -144,7 +147,8 @@ public final class AgentPod {
                 "secret", Fields.of("secretName", agent.source().secret())));
         Fields.createdObject(Fields.createdObject(pod, "metadata"), "labels")
                 .put(AGENT_OF, agent.source().name());
-        var jobs = new JobsAnnotation(pod, sidecar, agent.ports());
+        var jobs = new JobsAnnotation(pod, sidecar, agent.ports(), isRepeated);
+        describePod(sidecar, annotations, isRepeated);
         jobs.erase();
         new LeaderInjection(pod, sidecar, agent.ports()).write(hasNamespace(sidecar, agent));
         Optional<String> ofJobs = jobs.write(hasNamespace(sidecar, agent));
@@ -152,6 +156,22 @@ public final class AgentPod {
         lacksNamespace = withoutNamespace;
         Optional<String> ofNames = withoutNamespace ? Optional.of(NO_NAMESPACE) : ofJobs;
         return Stream.concat(ofNames.stream(), ofResources.stream()).reduce((a, b) -> a + ". Also, " + b);
+    }
+
+    /** Tells an agent that calls its application where and how a kubelet does so. */
+    private void describePod(Map<String, Object> sidecar, PodAnnotations annotations, boolean isRepeated) {
+        List<Object> variables = Fields.list(sidecar, "env");
+        Object earlier = Fields.named(variables, PodProbe.VARIABLE);
+        // By the second call, a mesh may have moved the probes to its own port.
+        String probes = isRepeated
+                ? Fields.text(earlier, "value")
+                : PodProbe.text(Fields.list(pod.get("spec"), "containers"));
+        if (!probes.isEmpty() && (annotations.hasJobs() || annotations.asksForGate())) {
+            Fields.put(variables, Fields.of("name", PodProbe.VARIABLE, "value", probes));
+            Fields.put(variables, Fields.variable(PROBED_ADDRESS, "status.podIP"));
+        } else {
+            variables.removeIf(it -> Set.of(PodProbe.VARIABLE, PROBED_ADDRESS).contains(Fields.text(it, "name")));
+        }
     }
 
     private void check(Map<String, Object> spec) throws InjectionException {

@@ -20,6 +20,11 @@ final class Fields {
         return object;
     }
 
+    /** A variable of a container with the value of a field of its pod. */
+    static Map<String, Object> variable(String name, String field) {
+        return of("name", name, "valueFrom", of("fieldRef", of("fieldPath", field)));
+    }
+
     /** The object at the end of a path; a new, empty one that is not stored if there is none. */
     @SuppressWarnings("unchecked") // the names of JSON are strings
     static Map<String, Object> object(@Nullable Object from, String... path) {

@@ -2,7 +2,9 @@ package dev.synod.spec.inject;
 
 import dev.synod.job.HttpJob;
 import dev.synod.job.InvalidJobException;
+import dev.synod.job.JobSettings;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -10,11 +12,13 @@ import java.util.stream.Stream;
 
 /** Lets the agent run the jobs in the annotation {@value #JOBS}. */
 final class JobsAnnotation {
-    private static final String JOBS = "synod.dev/jobs";
+    static final String JOBS = "synod.dev/jobs";
+
     private static final String FLAG = "--jobs=";
     private static final String NAMESPACE_FLAG = "--jobs-namespace=";
-    private static final int FINISH_PORT = 7_406;
-    private static final String FINISH_PATH = "/synod/finish";
+    private static final String SECRETS_FLAG = "--jobs-secrets=";
+    private static final String VOLUME = "synod-jobs";
+    private static final String FOLDER = "/etc/synod/jobs";
     private static final long DEFAULT_GRACE_SECONDS = 30;
     /** After its run, a pod needs time to end its application and to store the outcome. */
     private static final long REST_SECONDS = 5;
@@ -24,9 +28,14 @@ final class JobsAnnotation {
     private final List<Object> applications;
     private final Map<String, Object> agent;
     private final Agent.Ports ports;
+    private final boolean isRepeated;
 
-    /** @param agent the container, with all its other fields */
-    JobsAnnotation(Map<String, Object> pod, Map<String, Object> agent, Agent.Ports ports) {
+    /**
+     * @param agent the container, with all its other fields
+     * @param isRepeated whether other webhooks may have changed the result of an earlier call
+     */
+    JobsAnnotation(Map<String, Object> pod, Map<String, Object> agent, Agent.Ports ports, boolean isRepeated) {
+        this.isRepeated = isRepeated;
         this.annotations = Fields.object(pod, "metadata", "annotations");
         this.spec = Fields.object(pod, "spec");
         this.applications = Fields.list(spec, "containers");
@@ -44,13 +53,11 @@ final class JobsAnnotation {
         if (arguments.stream().noneMatch(it -> String.valueOf(it).startsWith("--leader-port="))) {
             LeaderInjection.removeResignHook(agent);
         }
-        for (Object container : applications) {
-            Map<String, Object> lifecycle = Fields.object(container, "lifecycle");
-            if (Fields.text(Fields.object(lifecycle, "preStop", "httpGet"), "path").equals(FINISH_PATH)) {
-                lifecycle.remove("preStop");
-                Fields.object(container).remove("lifecycle", Map.of());
-            }
+        if (arguments.remove(SECRETS_FLAG + FOLDER)) {
+            Fields.list(agent, "volumeMounts").removeIf(it -> Fields.text(it, "name").equals(VOLUME));
+            Fields.list(spec, "volumes").removeIf(it -> Fields.text(it, "name").equals(VOLUME));
         }
+        applications.forEach(FinishHook::remove);
     }
 
     /**
@@ -77,6 +84,13 @@ final class JobsAnnotation {
             if (!job.settings().warning().isEmpty()) {
                 warnings.add("in the job %s, %s".formatted(job.name(), job.settings().warning()));
             }
+            JobSettings.Stored settings = job.settings().stored();
+            if (job.settings().hasSignal() && settings.timeLimitMillis() > 0 && settings.retries() > 0) {
+                warnings.add("""
+                        after its time limit, the job %s is retried while its handler may still work; add \
+                        signal=none, unless the handler ends when its connection is closed"""
+                        .formatted(job.name()));
+            }
         }
         // A flag, because an agent of an earlier release refuses to start with it. Kubernetes reads $$ as $.
         List<Object> arguments = Fields.createdList(agent, "args");
@@ -84,16 +98,38 @@ final class JobsAnnotation {
         if (hasNamespace) {
             arguments.add(NAMESPACE_FLAG + "$(SYNOD_NAMESPACE)");
         }
+        mountSecrets(jobs);
         LeaderInjection.addResignHook(agent, ports, JOBS);
         if (jobs.stream().anyMatch(job -> job.finishWithinMillis() > 0)) {
             delayTermination(jobs, warnings);
         }
-        return warnings.stream().findFirst();
+        return warnings.stream().limit(3).reduce((a, b) -> a + ". Also, " + b);
+    }
+
+    /** They are optional, so that a missing Secret stops only its job, and not the pod. */
+    private void mountSecrets(List<HttpJob> jobs) {
+        List<Object> sources = new ArrayList<>();
+        jobs.stream().flatMap(job -> job.secrets().stream()).distinct().forEach(path -> {
+            String[] parts = path.split("/", 2);
+            sources.add(Fields.of("secret", Fields.of("name", parts[0], "optional", true,
+                    "items", List.of(Fields.of("key", parts[1], "path", path)))));
+        });
+        if (!sources.isEmpty()) {
+            Fields.list(agent, "args").add(SECRETS_FLAG + FOLDER);
+            Fields.list(agent, "volumeMounts")
+                    .add(Fields.of("name", VOLUME, "mountPath", FOLDER, "readOnly", true));
+            Fields.list(spec, "volumes")
+                    .add(Fields.of("name", VOLUME, "projected", Fields.of("sources", sources)));
+        }
     }
 
     private List<HttpJob> parse() throws InjectionException {
+        Map<String, String> named = new HashMap<>();
+        applications.stream().flatMap(container -> Fields.list(container, "ports").stream())
+                .forEach(port -> named.putIfAbsent(Fields.text(port, "name"), Fields.text(port, "containerPort")));
+        named.remove("");
         try {
-            return HttpJob.parseAll(Fields.text(annotations, JOBS));
+            return HttpJob.parseAll(Fields.text(annotations, JOBS), named);
         } catch (InvalidJobException e) {
             var refusal = new InjectionException(
                     "the annotation %s is invalid: %s".formatted(JOBS, e.getMessage()));
@@ -107,6 +143,10 @@ final class JobsAnnotation {
             throw new InjectionException(
                     "the job %s has the port %s, which the agent uses; name the port of the application"
                             .formatted(job.name(), job.port()));
+        }
+        if (job.needsLeader() && !annotations.containsKey(LeaderInjection.ELECTION)) {
+            throw new InjectionException("the job %s has replica=leader; add the annotation %s"
+                    .formatted(job.name(), LeaderInjection.ELECTION));
         }
         long graceSeconds = graceSeconds(spec);
         long neededSeconds = job.finishWithinMillis() / 1_000 + REST_SECONDS;
@@ -124,43 +164,28 @@ final class JobsAnnotation {
         return grace.matches("[0-9]{1,18}") ? Long.parseLong(grace) : DEFAULT_GRACE_SECONDS;
     }
 
-    /** The agent cannot see whether its pod is ready, so it repeats a plain readiness probe of this port. */
+    /** An agent of release 0.5.0 does not read the variable with the probes. */
     private String readinessCheck(int port) {
-        for (Object container : applications) {
-            Map<String, Object> get = Fields.object(container, "readinessProbe", "httpGet");
-            String number = Fields.text(get, "port");
-            String ofName =
-                    Fields.text(Fields.named(Fields.list(container, "ports"), number), "containerPort");
-            boolean isPlain = !get.containsKey("host") && !get.containsKey("httpHeaders")
-                    && !Fields.text(get, "scheme").equals("HTTPS");
-            if (isPlain && List.of(number, ofName).contains(Integer.toString(port))
-                    && HttpJob.isPath(Fields.text(get, "path"))) {
-                return " check=" + Fields.text(get, "path");
-            }
-        }
-        return "";
+        String probes = Fields.text(Fields.named(Fields.list(agent, "env"), PodProbe.VARIABLE), "value");
+        return PodProbe.readiness(PodProbe.parseAll(probes), port)
+                .filter(probe -> probe.headers().isEmpty() && HttpJob.isPath(probe.path()))
+                .map(probe -> " check=" + probe.path()).orElse("");
     }
 
-    /**
-     * Most servers drop their requests at TERM, which a kubelet sends only after the hook of the container.
-     */
     private void delayTermination(List<HttpJob> jobs, List<String> warnings) throws InjectionException {
-        boolean taken = ports.includes(FINISH_PORT) || Stream.concat(
+        boolean taken = ports.includes(FinishHook.PORT) || Stream.concat(
                 jobs.stream().map(job -> Integer.toString(job.port())),
                 applications.stream().flatMap(container -> Fields.list(container, "ports").stream())
                         .map(port -> Fields.text(port, "containerPort")))
-                .anyMatch(Integer.toString(FINISH_PORT)::equals);
+                .anyMatch(Integer.toString(FinishHook.PORT)::equals);
         if (taken) {
             throw new InjectionException(
                     "with finish-within, the agent needs port %d; change the port that uses it"
-                            .formatted(FINISH_PORT));
+                            .formatted(FinishHook.PORT));
         }
         for (Object container : applications) {
-            Map<String, Object> lifecycle = Fields.createdObject(Fields.object(container), "lifecycle");
-            if (Fields.object(lifecycle, "preStop").isEmpty()) {
-                lifecycle.put("preStop",
-                        Fields.of("httpGet", Fields.of("path", FINISH_PATH, "port", FINISH_PORT)));
-            } else {
+            // A mesh may have redirected the hook of the earlier call.
+            if (!FinishHook.add(container, Fields.text(agent, "image")) && !isRepeated) {
                 warnings.add("""
                         the container %s keeps its own preStop hook, so it gets TERM during a run; \
                         finish-within works only if it then completes its requests"""

@@ -292,8 +292,7 @@ public final class LeaderInjection {
     }
 
     private void setVariable(String name, String field) {
-        Fields.put(Fields.createdList(agent, "env"),
-                Fields.of("name", name, "valueFrom", Fields.of("fieldRef", Fields.of("fieldPath", field))));
+        Fields.put(Fields.createdList(agent, "env"), Fields.variable(name, field));
     }
 
     private boolean has(String annotation) {

@@ -31,7 +31,9 @@ final class PodAnnotations {
 
     /** Whether the application starts only after the agent has reached a member. */
     boolean waitsForMember() throws InjectionException {
-        String wait = annotations.containsKey(WAIT) ? Fields.text(annotations, WAIT) : "member";
+        // A server with jobs works without members, but one with an election does not.
+        String usual = hasJobs() && !annotations.containsKey(LeaderInjection.ELECTION) ? "none" : "member";
+        String wait = annotations.containsKey(WAIT) ? Fields.text(annotations, WAIT) : usual;
         if (!wait.equals("member") && !wait.equals("none")) {
             throw new InjectionException(
                     "the annotation %s is '%s'; allowed: member or none".formatted(WAIT, wait));
@@ -48,6 +50,10 @@ final class PodAnnotations {
                     .formatted(SECCOMP, profile));
         }
         return profile.equals("RuntimeDefault");
+    }
+
+    boolean hasJobs() {
+        return annotations.containsKey(JobsAnnotation.JOBS);
     }
 
     boolean asksForGate() {

@@ -3,6 +3,7 @@ package dev.synod.spec.inject;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.synod.job.HttpHeader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -67,12 +68,11 @@ final class JobsAnnotationTest {
     }
 
     @Test
-    void aDoubtfulScheduleAndAHookOfTheApplicationGetWarnings() throws InjectionException {
-        assertThat(admit("a schedule='*/90 * * * *' port=80 path=/").orElseThrow()).contains("@every 90m");
+    void doubtfulSettingsAndAHookOfTheApplicationGetWarnings() throws InjectionException {
+        app.put("lifecycle", Fields.of("preStop", Fields.of("exec", Fields.of("command", List.of("quit")))));
 
-        app.put("lifecycle", Fields.of("preStop", Fields.of("sleep", Fields.of("seconds", 5))));
-
-        assertThat(admit(JOB + " finish-within=20s").orElseThrow()).contains("keeps its own preStop hook");
+        assertThat(admit("a schedule='*/90 * * * *' port=80 path=/ finish-within=20s time-limit=9s retries=1")
+                .orElseThrow()).contains("@every 90m", "signal=none", "keeps its own preStop hook");
         assertThat(app.toString()).doesNotContain("7406");
     }
 
@@ -93,6 +93,11 @@ final class JobsAnnotationTest {
             JOB catch-up=2500ms                        | whole seconds, such as 90s
             JOB finish-within=0.5m1s                   | terminationGracePeriodSeconds to 36
             JOB finish-within=30s                      | terminationGracePeriodSeconds to 35
+            JOB signal=term                            | allowed: close, none
+            JOB header=token                           | write header="Name: value"
+            JOB header='Content-Length: 3'             | reserved for the agent
+            JOB header='A: ${secret:jobs/..}'          | write ${secret:NAME/KEY}
+            JOB replica=leader                         | add the annotation synod.dev/election
             JOB; JOB                                   | the job report appears twice
             """)
     void aWrongAnnotationIsRefusedWithItsCause(String jobs, String cause) {
@@ -105,5 +110,53 @@ final class JobsAnnotationTest {
         annotations.put("synod.dev/job", JOB);
 
         assertThatThrownBy(() -> admit(JOB)).hasMessageContaining("use synod.dev/jobs");
+    }
+
+    @Test
+    void anAnnotationMayHaveCommentsContinuedLinesNamedPortsAndSecrets() throws InjectionException {
+        app.put("ports", List.of(Fields.of("name", "http", "containerPort", 80)));
+
+        admit("""
+                # it's "nightly"; really
+                a schedule=@daily port=http \\\r
+                  path=/#top header="A: b;  #${secret:jobs/token}" # the end
+                """);
+
+        assertThat(Fields.list(sidecar(), "args")).contains(
+                "--jobs=a schedule=@daily port=80 path=/#top header=\"A: b;  #$${secret:jobs/token}\"");
+        assertThat(pod.toString()).contains("{name=jobs, optional=true, items=[{key=token, path=jobs/token}]}");
+        assertThat(Fields.object(sidecar(), "startupProbe", "httpGet")).containsEntry("path", "/healthz/live");
+        admit(JOB);
+        assertThat(pod.toString()).doesNotContain("/etc/synod/jobs", "projected");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "sleep,7", "/bin/sh,-c,sleep 7"})
+    void theAgentTakesOverASleepAndGivesItBack(String command) throws InjectionException {
+        Map<String, Object> sleep = Fields.of("sleep", Fields.of("seconds", 7));
+        app.put("lifecycle", Fields.of("preStop", command.isEmpty()
+                ? sleep
+                : Fields.of("exec", Fields.of("command", List.of(command.split(",", -1))))));
+        assertThat(FinishHook.add(app, "synod/sidecar:0.5.0")).isFalse();
+
+        assertThat(admit(JOB + " finish-within=20s")).isEmpty();
+        assertThat(Fields.object(app, "lifecycle", "preStop", "httpGet")).containsEntry("path", "/synod/finish/7");
+        admit(JOB);
+
+        assertThat(Fields.object(app, "lifecycle", "preStop")).isEqualTo(sleep);
+    }
+
+    @Test
+    void theAgentKeepsAProbeThatAMeshHasMoved() throws InjectionException {
+        app.put("readinessProbe", Fields.of("periodSeconds", 2, "httpGet",
+                Fields.of("port", 80, "httpHeaders", List.of(Fields.of("name", "Host", "value", "a; $b")))));
+        admit(JOB);
+        app.put("readinessProbe", Fields.of("httpGet", Fields.of("port", 15_020, "path", "/app-health")));
+
+        admit(JOB);
+
+        Object variable = Fields.named(Fields.list(sidecar(), "env"), PodProbe.VARIABLE);
+        assertThat(PodProbe.parseAll(Fields.text(variable, "value")))
+                .containsExactly(new PodProbe(false, 80, "/", 1, 2, 3, List.of(new HttpHeader("Host", "a; $b"))));
     }
 }

@@ -55,6 +55,9 @@ final class JobOracle {
                     worker + " starts " + run + " after attempt " + before);
         }
         attempts.put(cause, run.attempt());
+        if (run.lastMissed() != 0 && attempts.put(run.lastMissed(), run.attempt()) != null) {
+            throw new Violation("job-twice", worker + " starts the planned time of " + run + " again");
+        }
         running.removeIf(other -> other == worker || !other.isRunning());
         if (!running.isEmpty() || run.token() <= lastToken) {
             throw new Violation("job-overlap",
@@ -82,7 +85,7 @@ final class JobOracle {
         JobRecord record = Objects.requireNonNull(JobRecord.parse(text(value)));
         long next = record.next();
         for (Run run : record.runs()) {
-            if (run.attempt() <= 1 && cause(run) > 0) {
+            if (run.attempt() <= 1 && (cause(run) > 0 || run.lastMissed() != 0)) {
                 check(Math.max(run.planned(), run.lastMissed()) + PERIOD_SECONDS == next, "job-gap",
                         "the entries before the time " + next + " have a gap or an overlap", record);
                 next = run.planned();

@@ -104,7 +104,7 @@ final class JobService extends JobServiceGrpc.JobServiceImplBase {
             String key = key(fields, namespace, "name", name);
             if (request.getAction() == JobAction.JOB_ACTION_UNSPECIFIED
                     || request.getAction() == JobAction.UNRECOGNIZED) {
-                fields.invalid("action", "is %s; allowed: 1 to 4".formatted(request.getActionValue()));
+                fields.invalid("action", "is %s; allowed: 1 to 5".formatted(request.getActionValue()));
             }
             fields.check();
             var control = Control.valueOf(request.getAction().name().substring("JOB_ACTION_".length()));

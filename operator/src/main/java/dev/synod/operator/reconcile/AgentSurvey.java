@@ -1,0 +1,151 @@
+package dev.synod.operator.reconcile;
+
+import dev.synod.crd.CoordinationBinding;
+import dev.synod.crd.CoordinationBindingStatus;
+import dev.synod.crd.CoordinationCluster;
+import dev.synod.crd.CoordinationClusterStatus.Truth;
+import dev.synod.crd.Labels;
+import dev.synod.spec.inject.AgentPod;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ListOptions;
+import io.fabric8.kubernetes.api.model.ListOptionsBuilder;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.informers.cache.Cache;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.MultiGauge;
+import io.micrometer.core.instrument.Tags;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reports the pods that ask for an agent but have none, and those whose agent has no cluster. Both kinds run
+ * and are ready, so nothing else shows that their jobs and elections have stopped.
+ */
+public final class AgentSurvey implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(AgentSurvey.class);
+    private static final long PAUSE_SECONDS = 15;
+    /** In each namespace. The metric counts all pods. */
+    private static final int EVENTS_MAX = 20;
+    private static final ListOptions CACHED = new ListOptionsBuilder().withResourceVersion("0").build();
+    private static final String NO_AGENT = """
+            the pod has the label synod.dev/inject=%s, but no agent, because the webhook did not see it. Set \
+            webhook.enabled=true in the chart of Synod if necessary, and then recreate the pod""";
+    private static final String NO_CLUSTER = """
+            the agent of this pod cannot work: the cluster or binding %s was deleted, or its cluster no longer \
+            allows this namespace. Restore it, or take Synod out of the workload: see docs/operate/outages.md""";
+
+    private final KubernetesClient client;
+    private final Set<String> watched;
+    private final List<PodWatch<User>> watches;
+    private final Events events;
+    private final MultiGauge unserved;
+    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().daemon().name("synod-agent-survey").factory());
+
+    /** @param source the name of the pod's cluster or binding */
+    private record User(String namespace, String name, String uid, String source, boolean hasAgent,
+            boolean hasEnded) {
+        static User of(Pod pod) {
+            ObjectMeta meta = pod.getMetadata();
+            boolean hasAgent = meta.getLabels().containsKey(AgentPod.AGENT_OF);
+            String phase = pod.getStatus() == null ? "" : pod.getStatus().getPhase();
+            return new User(meta.getNamespace(), meta.getName(), meta.getUid(),
+                    meta.getLabels().getOrDefault(hasAgent ? AgentPod.AGENT_OF : AgentPod.INJECT, ""), hasAgent,
+                    pod.isMarkedForDeletion() || "Succeeded".equals(phase) || "Failed".equals(phase));
+        }
+
+        Pod reference() {
+            return new PodBuilder().withNewMetadata().withNamespace(namespace).withName(name).withUid(uid)
+                    .endMetadata().build();
+        }
+    }
+
+    /**
+     * Starts to watch pods.
+     *
+     * @param watched namespaces; empty for all
+     */
+    public AgentSurvey(KubernetesClient client, Set<String> watched, Events events, MeterRegistry registry) {
+        this.client = client;
+        this.watched = watched;
+        this.events = events;
+        this.watches = Stream
+                .of(AgentPod.AGENT_OF, "%s,!%s,!%s".formatted(AgentPod.INJECT, AgentPod.AGENT_OF, Labels.SET))
+                .flatMap(selector -> PodWatch.start(client, watched, selector, User::of).stream()).toList();
+        this.unserved = MultiGauge.builder("synod.pods.unserved")
+                .description("pods that lack their agent, or whose agent lacks its cluster").register(registry);
+    }
+
+    /** Reports regularly while this operator leads. */
+    public void start(BooleanSupplier leads) {
+        var _ = thread.scheduleWithFixedDelay(() -> {
+            try {
+                unserved.register(leads.getAsBoolean() ? report() : List.of(), true);
+            } catch (KubernetesClientException e) {
+                LOG.debug("clusters or bindings cannot be listed, which their own passes report", e);
+            } catch (RuntimeException e) { // an exception from here would end all later rounds
+                LOG.warn("pods with agents cannot be checked, and the operator tries again", e);
+            }
+        }, PAUSE_SECONDS, PAUSE_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private List<MultiGauge.Row<?>> report() {
+        List<User> pods =
+                watches.stream().flatMap(watch -> watch.all().stream()).filter(pod -> !pod.hasEnded).toList();
+        Set<String> sources = pods.stream().anyMatch(User::hasAgent) ? sources() : Set.of();
+        Map<Tags, Integer> counts = new HashMap<>();
+        for (User pod : pods) {
+            if (pod.hasAgent && sources.contains(Cache.namespaceKeyFunc(pod.namespace, pod.source))) {
+                continue;
+            }
+            String reason = pod.hasAgent ? "ClusterMissing" : "AgentMissing";
+            Tags tags = Tags.of("pod.namespace", pod.namespace, "reason", reason);
+            if (counts.merge(tags, 1, Integer::sum) <= EVENTS_MAX) {
+                events.warning(pod.reference(), reason, "CheckAgent",
+                        (pod.hasAgent ? NO_CLUSTER : NO_AGENT).formatted(pod.source));
+            }
+        }
+        return counts.entrySet().stream()
+                .<MultiGauge.Row<?>>map(count -> MultiGauge.Row.of(count.getKey(), count.getValue())).toList();
+    }
+
+    /** The clusters, and the bindings that have one, as NAMESPACE/NAME. */
+    private Set<String> sources() {
+        return Stream.<HasMetadata>concat(list(CoordinationCluster.class),
+                list(CoordinationBinding.class).filter(binding -> !isRefused(binding.getStatus())))
+                .map(Cache::metaNamespaceKeyFunc).collect(Collectors.toSet());
+    }
+
+    private static boolean isRefused(@Nullable CoordinationBindingStatus status) {
+        return status != null && status.conditions().stream()
+                .anyMatch(it -> it.type().equals(CoordinationBindingStatus.ALLOWED) && it.status() == Truth.False);
+    }
+
+    private <T extends HasMetadata> Stream<T> list(Class<T> type) {
+        var all = client.resources(type);
+        return watched.isEmpty()
+                ? all.inAnyNamespace().list(CACHED).getItems().stream()
+                : watched.stream().flatMap(namespace -> all.inNamespace(namespace).list(CACHED).getItems().stream());
+    }
+
+    @Override
+    public void close() {
+        thread.shutdown();
+        watches.forEach(PodWatch::close);
+    }
+}

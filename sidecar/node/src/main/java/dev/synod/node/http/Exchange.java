@@ -1,0 +1,177 @@
+package dev.synod.node.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.synod.job.HttpHeader;
+import dev.synod.node.core.HostPort;
+import dev.synod.node.socket.Sockets;
+import dev.synod.spec.inject.PodProbe;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.http.DefaultFullHttpRequest;
+import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.HttpClientCodec;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
+import java.io.ByteArrayOutputStream;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One request of an agent to its application, which lasts until its response has ended. Used on one event loop.
+ *
+ * <p>The request has no {@code Connection: close}. Some servers would then end their response by closing the
+ * connection, which looks the same as a crash.
+ */
+public final class Exchange extends SimpleChannelInboundHandler<HttpObject> {
+    /** The text of an error page follows its styles. */
+    private static final int BODY_BYTES_MAX = 16 << 10;
+    /** As in curl. */
+    private static final int HEAD_BYTES_MAX = 300 << 10;
+    private static final int CONNECT_MILLIS = 5_000;
+
+    private final Consumer<Result> done;
+    private final ByteArrayOutputStream body = new ByteArrayOutputStream();
+    private @Nullable Channel channel;
+    private @Nullable Future<?> timeout;
+    private boolean wasSent;
+    private int status;
+    private String location = "";
+    private boolean isOver;
+
+    /**
+     * The end of an exchange.
+     *
+     * @param status 0 if no response has begun
+     * @param location the target of a redirect; otherwise empty
+     * @param body its beginning
+     * @param failure why the response is missing or incomplete; otherwise empty
+     */
+    public record Result(boolean wasSent, int status, String location, String body, String failure) {
+        /** Whether a check with this result has passed. Only the status counts. */
+        public boolean passes() {
+            return status >= 200 && status < 400;
+        }
+    }
+
+    private Exchange(Consumer<Result> done) {
+        this.done = done;
+    }
+
+    /** A request without a body. The given headers replace the usual ones. */
+    public static FullHttpRequest request(String method, HostPort host, String path, String userAgent,
+            List<HttpHeader> headers) {
+        var request = new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.valueOf(method), path,
+                Unpooled.EMPTY_BUFFER);
+        request.headers().set("Host", host.toString()).set("User-Agent", userAgent).set("Accept", "*/*");
+        if (!method.equals("GET")) {
+            request.headers().set("Content-Length", "0");
+        }
+        headers.forEach(header -> request.headers().remove(header.name()));
+        headers.forEach(header -> request.headers().add(header.name(), header.value().strip()));
+        return request;
+    }
+
+    /** The request of a kubelet for a probe of the pod with this address. */
+    public static FullHttpRequest request(PodProbe probe, String address) {
+        return request("GET", new HostPort(address, probe.port()), probe.path(), "kube-probe/1.0",
+                probe.headers());
+    }
+
+    /** Sends a request; without one, it only connects, which counts as the status 200. */
+    public static Exchange start(EventLoopGroup loops, InetSocketAddress server,
+            @Nullable FullHttpRequest request, Consumer<Result> done) {
+        var exchange = new Exchange(done);
+        // No other client shares the connection, so lenient parsing cannot mix up responses.
+        var lenient = new HttpDecoderConfig().setStrictLineParsing(false).setValidateHeaders(false)
+                .setAllowDuplicateContentLengths(true).setMaxHeaderSize(HEAD_BYTES_MAX);
+        ChannelFuture connecting = new Bootstrap().group(loops)
+                .channelFactory((ChannelFactory<Channel>) Sockets.of(loops)::newClient)
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
+                .handler(new HttpClientCodec(lenient, false, false)).connect(server);
+        exchange.channel = connecting.channel();
+        var _ = connecting.addListener(connected -> {
+            if (!connected.isSuccess()) {
+                exchange.end("nothing listens at " + new HostPort(server.getHostString(), server.getPort()));
+            } else if (request == null) {
+                exchange.status = 200;
+                exchange.end("");
+            } else if (!exchange.isOver) {
+                exchange.wasSent = true;
+                var _ = connecting.channel().pipeline().addLast(exchange).writeAndFlush(request);
+            }
+        });
+        return exchange;
+    }
+
+    /** Ends the exchange after this time at the latest. */
+    public void limit(EventLoopGroup loops, long nanos) {
+        timeout = loops.schedule(() -> end("the request has timed out"), nanos, TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext context, HttpObject part) {
+        if (part.decoderResult().isFailure()) {
+            end("the response is incomplete, or not plain HTTP/1");
+            return;
+        }
+        if (part instanceof HttpResponse response) {
+            status = response.status().code();
+            location = status / 100 == 3 ? response.headers().get("Location", "") : "";
+        }
+        if (part instanceof HttpContent content) {
+            ByteBuf bytes = content.content();
+            body.writeBytes(ByteBufUtil.getBytes(bytes, bytes.readerIndex(),
+                    Math.min(bytes.readableBytes(), BODY_BYTES_MAX - body.size())));
+        }
+        if (part instanceof LastHttpContent && status >= 200) { // a lower one is followed by the response
+            end("");
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        end("the application closed the connection before the end of its response");
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        end("the connection to the application failed: " + cause.getMessage());
+    }
+
+    private void end(String failure) {
+        if (!isOver) {
+            close();
+            done.accept(new Result(wasSent, status, location, body.toString(UTF_8), failure));
+        }
+    }
+
+    /** Closes the connection, and reports no result. */
+    public void close() {
+        isOver = true;
+        if (timeout != null) {
+            timeout.cancel(false);
+        }
+        if (channel != null) {
+            var _ = channel.close();
+        }
+    }
+}
