@@ -8,19 +8,19 @@ updates:
     groups:
       maven: {update-types: [minor, patch]}
   - package-ecosystem: npm
-    directories: [/clients/node, /clients/node/nestjs]
+    directories: [/clients/node, /clients/node/nestjs, /tests/servers]
     schedule: {interval: monthly}
     allow:
       - dependency-type: development
     groups:
       npm: {update-types: [minor, patch]}
   - package-ecosystem: pip
-    directories: [/clients/python, /clients/python/conformance]
+    directories: [/clients/python, /clients/python/conformance, /tests/servers]
     schedule: {interval: monthly}
     groups:
       pip: {update-types: [minor, patch]}
   - package-ecosystem: gomod
-    directories: [/clients/go/checks, /bench/*, /tests/harness/slowdisk]
+    directories: [/clients/go/checks, /bench/*, /tests/harness/slowdisk, /tests/servers/programs]
     schedule: {interval: monthly}
     groups:
       go: {update-types: [minor, patch]}

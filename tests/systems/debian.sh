@@ -41,7 +41,7 @@ prepare_workflow() {
 }
 
 check_debian() {
-    slowly "a new Debian 13 has a JDK 25 and Maven" new_system "$SYNOD_BASE_IMAGE"
+    slowly "a new Debian 13 has a JDK 25, Maven and gcc" new_system "$SYNOD_BASE_IMAGE" gcc libc6-dev
     slowly "they are enough to build the image, with a runtime of at most 80 MiB" as_user \
         'sidecar/image/build --images; (($(du -sm sidecar/image/target/synod/runtime | cut -f1) <= 80))'
     it "deploy/release names the missing programs before it builds" as_user \
@@ -101,7 +101,7 @@ check_arm64() {
     grep -qsx enabled /proc/sys/fs/binfmt_misc/qemu-aarch64 ||
         { echo "this kernel does not start programs for arm64; install qemu-user-static" >&2 && exit 1; }
     image=$(debian_image arm64)
-    slowly "a new Debian 13 for arm64 has a JDK 25 and Maven" new_system "$image"
+    slowly "a new Debian 13 for arm64 has a JDK 25, Maven and gcc" new_system "$image" gcc libc6-dev
     slowly "the folder distribution and the image are built there" build_for_arm64
     slowly "they run a command under a lock" locks_on_arm64
 }

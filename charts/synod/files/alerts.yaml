@@ -117,11 +117,11 @@ groups:
           summary: "The agent in {{ $labels.namespace }}/{{ $labels.pod }} reaches no member that is ready."
           runbook_url: docs/operate/alerts.md#synodagentnotconnected
       - alert: SynodPodUnserved
-        expr: max by (pod_namespace, reason) (synod_pods_unserved) > 0
+        expr: max by (namespace, reason) (label_replace(coordination_pods_unserved, "namespace", "$1", "pod_namespace", "(.+)")) > 0
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "Pods in {{ $labels.pod_namespace }} ask for Synod, but cannot use it: {{ $labels.reason }}."
+          summary: "Pods in {{ $labels.namespace }} ask for Synod, but cannot use it: {{ $labels.reason }}."
           runbook_url: docs/operate/alerts.md#synodpodunserved
       - alert: SynodCertificateExpiring
         expr: |-

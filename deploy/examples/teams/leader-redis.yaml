@@ -37,7 +37,7 @@ spec:
         synod.dev/election: billing/redis
         synod.dev/leader-port: "6379"
         synod.dev/leader-route: "true"
-        synod.dev/leader-drain: 1s # the connections of replicas are never idle, so each handover waits this long
+        synod.dev/leader-drain: 200ms # clients keep their connections, so each handover waits this long
     spec:
       securityContext:
         runAsNonRoot: true

@@ -81,7 +81,7 @@ SynodAgentNotConnected:
     - ['synod_agent_connected{AGENT} 0', 'coordinationcluster_condition{OPERATOR, type="Hibernated", reason="Hibernated"} 1']
 SynodPodUnserved:
   fires:
-    - ['synod_pods_unserved{pod_namespace="shop", reason="AgentMissing"} 2']
+    - ['coordination_pods_unserved{pod_namespace="shop", reason="AgentMissing"} 2']
   silent:
     - ['synod_agent_connected{AGENT} 1']
 SynodCertificateExpiring:

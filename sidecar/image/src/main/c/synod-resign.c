@@ -3,6 +3,7 @@
  * this hook at once. On a busy node, a JVM would start only after the application had stopped.
  */
 #include <arpa/inet.h>
+#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -6,7 +6,9 @@ import dev.synod.launcher.Await;
 import dev.synod.launcher.Credentials;
 import dev.synod.launcher.Distribution;
 import dev.synod.launcher.SidecarProcess;
+import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -36,13 +38,15 @@ public final class GateBenchmark {
     private static final int DIRECT = 8_080;
     private static final int HAPROXY = 8_081;
     private static final int GATE = 7_405;
-    /** The second port of the application sends without an end. These follow the three ports above. */
+    /**
+     * The second port of the application sends or reads without an end. These follow the three ports above.
+     */
     private static final int DOWNLOAD_OFFSET = 10;
     private static final Duration DOWNLOAD_TIME = Duration.ofSeconds(2);
     private static final Duration ROUND_TRIP = Duration.ofMillis(20);
     private static final int DOWNLOAD_ROUNDS = 3;
     private static final double RATE_RATIO_MIN = 0.5;
-    private static final int GOALS = 5;
+    private static final int GOALS = 6;
     private static final int ROUNDS = 9;
     private static final int EXCHANGES = 5_000;
     private static final int MESSAGE_BYTES = 256;
@@ -64,10 +68,6 @@ public final class GateBenchmark {
     public static void main(String[] arguments) {
         try {
             int failed = run(Path.of(arguments[0]), Distribution.in(arguments[1]), arguments[2]);
-            if (!new HandoverBenchmark().run(Path.of(arguments[0], "handover"),
-                    Distribution.in(arguments[1]))) {
-                failed++;
-            }
             System.out.printf(Locale.ROOT, "%n%d passed, %d failed%n", GOALS - failed, failed);
             System.exit(Integer.signum(failed));
         } catch (Exception e) {
@@ -88,7 +88,7 @@ public final class GateBenchmark {
                                 "--leader-port=" + DIRECT + "," + (DIRECT + DOWNLOAD_OFFSET)))) {
             application.setReceiveBufferSize(SOCKET_BYTES);
             application.bind(new InetSocketAddress(LOOPBACK, DIRECT), CONNECTIONS);
-            Thread.ofPlatform().daemon().start(() -> serve(application, GateBenchmark::echo));
+            Thread.ofPlatform().daemon().start(() -> serve(application, GateBenchmark::answer));
             Thread.ofPlatform().daemon().start(() -> serve(source, GateBenchmark::pour));
             member.start(new Distribution.Start.Shipped());
             SidecarProcess.formCluster(List.of(member));
@@ -96,9 +96,10 @@ public final class GateBenchmark {
             Await.until("the gate and HAProxy to forward", Duration.ofMillis(100),
                     () -> answers(GATE) && answers(HAPROXY));
             DelayedLink.start(ROUND_TRIP);
-            return Collections.frequency(List.of(latency(), download(LOOPBACK, "on loopback"),
-                    download(DelayedLink.FAR, "with a round trip of " + ROUND_TRIP.toMillis() + " ms"),
-                    memory(agent)), false);
+            return Collections
+                    .frequency(List.of(latency(), transfer(LOOPBACK, false), transfer(LOOPBACK, true),
+                            transfer(DelayedLink.FAR, false), transfer(DelayedLink.FAR, true),
+                            memory(agent)), false);
         } finally {
             haproxy.destroyForcibly();
         }
@@ -125,23 +126,37 @@ public final class GateBenchmark {
                 .redirectOutput(folder.resolve("log").toFile()).start();
     }
 
-    interface Conversation {
+    private interface Conversation {
         void hold(Socket socket) throws IOException;
     }
 
-    private static void echo(Socket socket) throws IOException {
+    private static void answer(Socket socket) throws IOException {
         socket.setSendBufferSize(SOCKET_BYTES);
-        socket.getInputStream().transferTo(socket.getOutputStream());
+        byte[] request = new byte[MESSAGE_BYTES];
+        byte[] response = message("HTTP/1.1 204 No Content");
+        while (socket.getInputStream().readNBytes(request, 0, MESSAGE_BYTES) == MESSAGE_BYTES) {
+            socket.getOutputStream().write(response);
+        }
+    }
+
+    /** A message of HTTP that has only headers, which cost the gate most. */
+    private static byte[] message(String firstLine) {
+        String head = firstLine + "\r\nCache-Control: no-store, private".repeat(6) + "\r\nRest: ";
+        return (head + "x".repeat(MESSAGE_BYTES - head.length() - 4) + "\r\n\r\n").getBytes(UTF_8);
     }
 
     private static void pour(Socket socket) throws IOException {
         byte[] bytes = new byte[128 << 10];
+        if (socket.getInputStream().read() == 1) {
+            socket.getInputStream().transferTo(OutputStream.nullOutputStream());
+            return;
+        }
         while (true) {
             socket.getOutputStream().write(bytes);
         }
     }
 
-    static void serve(ServerSocket application, Conversation conversation) {
+    private static void serve(ServerSocket application, Conversation conversation) {
         try {
             while (true) {
                 Socket socket = application.accept();
@@ -170,13 +185,14 @@ public final class GateBenchmark {
     /** The median of exchanges on one connection. */
     private static double roundTripMicros(int port, int exchanges) throws IOException {
         List<Double> micros = new ArrayList<>();
+        byte[] request = message("GET / HTTP/1.1");
         byte[] message = new byte[MESSAGE_BYTES];
         try (var socket = new Socket(LOOPBACK, port)) {
             socket.setTcpNoDelay(true);
             socket.setSoTimeout(Math.toIntExact(Await.TIMEOUT.toMillis()));
             while (micros.size() < exchanges) {
                 long began = System.nanoTime();
-                socket.getOutputStream().write(message);
+                socket.getOutputStream().write(request);
                 if (socket.getInputStream().readNBytes(message, 0, MESSAGE_BYTES) < MESSAGE_BYTES) {
                     throw new IOException("port " + port + " has closed the connection");
                 }
@@ -208,31 +224,45 @@ public final class GateBenchmark {
         return ratio.median() > 0 && ratio.median() <= RATIO_MAX;
     }
 
-    private static boolean download(InetAddress host, String where) throws IOException {
+    private static boolean transfer(InetAddress host, boolean isUpload) throws IOException {
+        String where = host.equals(LOOPBACK)
+                ? "on loopback"
+                : "with a round trip of %s ms".formatted(ROUND_TRIP.toMillis());
         Map<Integer, Double> direct = new TreeMap<>();
         Map<Integer, Double> haproxy = new TreeMap<>();
         Map<Integer, Double> gate = new TreeMap<>();
         for (int round = 0; round < DOWNLOAD_ROUNDS; round++) {
-            direct.put(round, megabytesPerSecond(host, DIRECT));
-            haproxy.put(round, megabytesPerSecond(host, HAPROXY));
-            gate.put(round, megabytesPerSecond(host, GATE));
+            direct.put(round, megabytesPerSecond(host, DIRECT, isUpload));
+            haproxy.put(round, megabytesPerSecond(host, HAPROXY, isUpload));
+            gate.put(round, megabytesPerSecond(host, GATE, isUpload));
         }
         Ratio ratio = Ratio.of(gate, haproxy, true);
         System.out.printf(Locale.ROOT,
-                "A download %s: directly %.0f MB/s, HAProxy %.0f, the gate %.0f: %s; goal: %.1f.%n",
-                where, Ratio.median(direct.values()), Ratio.median(haproxy.values()),
+                "%s %s: directly %.0f MB/s, HAProxy %.0f, the gate %.0f: %s; goal: %.1f.%n",
+                isUpload ? "An upload" : "A download", where, Ratio.median(direct.values()),
+                Ratio.median(haproxy.values()),
                 Ratio.median(gate.values()), ratio, RATE_RATIO_MIN);
         return ratio.median() >= RATE_RATIO_MIN;
     }
 
-    private static double megabytesPerSecond(InetAddress host, int port) throws IOException {
+    private static double megabytesPerSecond(InetAddress host, int port, boolean isUpload)
+            throws IOException {
         byte[] bytes = new byte[128 << 10];
         long total = 0;
         long began = System.nanoTime();
         try (var socket = new Socket(host, port + DOWNLOAD_OFFSET)) {
             socket.setSoTimeout(Math.toIntExact(Await.TIMEOUT.toMillis()));
-            while (System.nanoTime() - began < DOWNLOAD_TIME.toNanos()) {
-                total += socket.getInputStream().readNBytes(bytes, 0, bytes.length);
+            socket.getOutputStream().write(isUpload ? 1 : 0);
+            for (; System.nanoTime() - began < DOWNLOAD_TIME.toNanos(); total += bytes.length) {
+                if (isUpload) {
+                    socket.getOutputStream().write(bytes);
+                } else {
+                    new DataInputStream(socket.getInputStream()).readFully(bytes);
+                }
+            }
+            if (isUpload) {
+                socket.shutdownOutput();
+                var _ = socket.getInputStream().read(); // the server ends when it has read everything
             }
         }
         return total * 1e3 / (System.nanoTime() - began);

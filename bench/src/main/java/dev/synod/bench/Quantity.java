@@ -30,6 +30,7 @@ enum Quantity {
     OUTAGE("time without a write", "ms", false),
     LAST_START("until the last run starts", "s", false),
     START("start to serving", "s", false),
+    START_TIME("processor time until it is ready", "s", false),
     /** The processor time of other processes, including the idle members of the other systems. */
     OTHERS("processor time that other processes took", "%", false);
 

@@ -102,7 +102,7 @@ record Report(Machine machine, Map<String, String> systems, Options options, Fig
         List<Row> rows = new ArrayList<>(rows(List.of(Scenario.COLD, Scenario.COLD_3MS), Quantity.P50,
                 Quantity.P99, Quantity.MILLICORES, Quantity.IDLE_MILLICORES));
         rows.addAll(rows(List.of(Scenario.AGENT, Scenario.AGENT_GATE), Quantity.AGENT_MILLICORES,
-                Quantity.PRIVATE_MEMORY, Quantity.START));
+                Quantity.PRIVATE_MEMORY, Quantity.START, Quantity.START_TIME, Quantity.P50));
         return new Section("New clusters and agents", true, rows);
     }
 

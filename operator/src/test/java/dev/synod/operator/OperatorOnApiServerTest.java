@@ -354,7 +354,7 @@ final class OperatorOnApiServerTest {
             "jsonpath={range .items[*]}{.kind}/{.metadata.name}={.metadata.ownerReferences[*].uid} {end}"};
         String owned = api.kubectlSucceeds("", list);
         // The record is last, because the operator then starts to adopt them.
-        Stream<String> objects = Stream.of(owned.split("=\\S+ "))
+        Stream<String> objects = Stream.of(owned.split("=\\S* "))
                 .sorted(Comparator.comparing(name -> name.endsWith("-bootstrap")));
         api.kubectlSucceeds("", Stream.concat(Stream.of("patch", "-n", NAMESPACE, "--type=merge", "-p",
                 "{\"metadata\": {\"ownerReferences\": null}}"), objects).toArray(String[]::new));

@@ -21,9 +21,11 @@ import java.util.Set;
  * @param port the probe port of its agent
  * @param labelled whether it has the leader's label
  * @param cost its deletion cost; empty if it has none
+ * @param marked whether it has the annotation that says that it is not ready
  */
 record CandidatePod(Group group, String name, String uid, String version, String address, int port,
-        boolean labelled, String cost, boolean ready, boolean terminating, Set<Feature> features) {
+        boolean labelled, String cost, boolean ready, boolean terminating, Set<Feature> features,
+        boolean marked) {
     /** A ReplicaSet deletes the pods with the lowest value first. */
     static final String COST = "controller.kubernetes.io/pod-deletion-cost";
     /** An unusual value, so that the operator recognizes its own, and leaves those of users alone. */
@@ -66,7 +68,7 @@ record CandidatePod(Group group, String name, String uid, String version, String
                 shortened(annotations.getOrDefault(COST, "")),
                 status.getConditions().stream()
                         .anyMatch(it -> "Ready".equals(it.getType()) && "True".equals(it.getStatus())),
-                pod.isMarkedForDeletion(), features(pod));
+                pod.isMarkedForDeletion(), features(pod), annotations.containsKey(LeaderInjection.NOT_READY));
     }
 
     private static Set<Feature> features(Pod pod) {

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>{@code spec.sidecar.agentNamespace}, if a user has set it.
- *   <li>The value of the ConfigMap, also if an earlier cluster left it, because its agents may still run.
- *   A new cluster replaces it only if the spec of the earlier one contained it.
+ *   <li>The value of the ConfigMap, also if an earlier cluster left it, because its agents may still run. A
+ *   new cluster replaces it only if the spec of the earlier one contained it.
  *   <li>For a new cluster, {@code spec.sidecar.namespace}.
  *   <li>The value in the status, if the ConfigMap was deleted.
  *   <li>For a cluster that an earlier operator created, no variable, so that its workloads keep their names.
@@ -26,7 +26,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The ConfigMap has no owner. Without it, no container of a pod with an agent could restart.
  */
 public final class AgentNamespace {
-    /** An annotation that is {@code true} if the spec contains the value, so that a restore needs no other. */
+    /**
+     * An annotation that is {@code true} if the spec contains the value, so that a restore needs no other.
+     */
     private static final String IN_SPEC = "synod.dev/in-spec";
     private static final String VARIABLE = "SYNOD_NAMESPACE";
     /** The namespace of clients without the variable. */
@@ -56,7 +58,8 @@ public final class AgentNamespace {
         if (sidecar.agentNamespace() != null) {
             return Map.of(VARIABLE, sidecar.agentNamespace());
         }
-        if (stored != null && (isCreated || !"true".equals(stored.getMetadata().getAnnotations().get(IN_SPEC)))) {
+        if (stored != null
+                && (isCreated || !"true".equals(stored.getMetadata().getAnnotations().get(IN_SPEC)))) {
             return Objects.requireNonNullElse(stored.getData(), Map.of());
         }
         if (!isCreated) {

@@ -43,11 +43,13 @@ public final class AgentSurvey implements AutoCloseable {
     private static final int EVENTS_MAX = 20;
     private static final ListOptions CACHED = new ListOptionsBuilder().withResourceVersion("0").build();
     private static final String NO_AGENT = """
-            the pod has the label synod.dev/inject=%s, but no agent, because the webhook did not see it. Set \
-            webhook.enabled=true in the chart of Synod if necessary, and then recreate the pod""";
-    private static final String NO_CLUSTER = """
-            the agent of this pod cannot work: the cluster or binding %s was deleted, or its cluster no longer \
-            allows this namespace. Restore it, or take Synod out of the workload: see docs/operate/outages.md""";
+            the pod has the label synod.dev/inject=%s, but no agent, because the webhook did not see it. \
+            Set webhook.enabled=true in the chart of Synod if necessary, and then recreate the pod""";
+    private static final String NO_CLUSTER =
+            """
+                    the agent of this pod cannot work: the cluster or binding %s was deleted, or its \
+                    cluster no longer allows this namespace. Restore it, or take Synod out of the \
+                    workload: see docs/operate/outages.md""";
 
     private final KubernetesClient client;
     private final Set<String> watched;
@@ -65,7 +67,8 @@ public final class AgentSurvey implements AutoCloseable {
             boolean hasAgent = meta.getLabels().containsKey(AgentPod.AGENT_OF);
             String phase = pod.getStatus() == null ? "" : pod.getStatus().getPhase();
             return new User(meta.getNamespace(), meta.getName(), meta.getUid(),
-                    meta.getLabels().getOrDefault(hasAgent ? AgentPod.AGENT_OF : AgentPod.INJECT, ""), hasAgent,
+                    meta.getLabels().getOrDefault(hasAgent ? AgentPod.AGENT_OF : AgentPod.INJECT, ""),
+                    hasAgent,
                     pod.isMarkedForDeletion() || "Succeeded".equals(phase) || "Failed".equals(phase));
         }
 
@@ -87,8 +90,9 @@ public final class AgentSurvey implements AutoCloseable {
         this.watches = Stream
                 .of(AgentPod.AGENT_OF, "%s,!%s,!%s".formatted(AgentPod.INJECT, AgentPod.AGENT_OF, Labels.SET))
                 .flatMap(selector -> PodWatch.start(client, watched, selector, User::of).stream()).toList();
-        this.unserved = MultiGauge.builder("synod.pods.unserved")
-                .description("pods that lack their agent, or whose agent lacks its cluster").register(registry);
+        this.unserved = MultiGauge.builder("coordination.pods.unserved")
+                .description("pods that lack their agent, or whose agent lacks its cluster")
+                .register(registry);
     }
 
     /** Reports regularly while this operator leads. */
@@ -120,8 +124,9 @@ public final class AgentSurvey implements AutoCloseable {
                         (pod.hasAgent ? NO_CLUSTER : NO_AGENT).formatted(pod.source));
             }
         }
-        return counts.entrySet().stream()
-                .<MultiGauge.Row<?>>map(count -> MultiGauge.Row.of(count.getKey(), count.getValue())).toList();
+        return counts.entrySet()
+                .stream().<MultiGauge.Row<?>>map(count -> MultiGauge.Row.of(count.getKey(), count.getValue()))
+                .toList();
     }
 
     /** The clusters, and the bindings that have one, as NAMESPACE/NAME. */
@@ -133,14 +138,16 @@ public final class AgentSurvey implements AutoCloseable {
 
     private static boolean isRefused(@Nullable CoordinationBindingStatus status) {
         return status != null && status.conditions().stream()
-                .anyMatch(it -> it.type().equals(CoordinationBindingStatus.ALLOWED) && it.status() == Truth.False);
+                .anyMatch(it -> it.type().equals(CoordinationBindingStatus.ALLOWED)
+                        && it.status() == Truth.False);
     }
 
     private <T extends HasMetadata> Stream<T> list(Class<T> type) {
         var all = client.resources(type);
         return watched.isEmpty()
                 ? all.inAnyNamespace().list(CACHED).getItems().stream()
-                : watched.stream().flatMap(namespace -> all.inNamespace(namespace).list(CACHED).getItems().stream());
+                : watched.stream()
+                        .flatMap(namespace -> all.inNamespace(namespace).list(CACHED).getItems().stream());
     }
 
     @Override

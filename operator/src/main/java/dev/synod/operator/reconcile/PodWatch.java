@@ -40,7 +40,8 @@ public final class PodWatch<T> implements AutoCloseable {
      *
      * @param namespaces empty for all
      */
-    public static <T> List<PodWatch<T>> start(KubernetesClient client, Set<String> namespaces, String selector,
+    public static <T> List<PodWatch<T>> start(KubernetesClient client, Set<String> namespaces,
+            String selector,
             Function<Pod, T> summary) {
         Stream<AnyNamespaceOperation<Pod, PodList, PodResource>> scopes = namespaces.isEmpty()
                 ? Stream.of(client.pods().inAnyNamespace())

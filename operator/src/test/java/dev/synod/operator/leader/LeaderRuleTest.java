@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class LeaderRuleTest {
     private static final CandidatePod.Group GROUP = new CandidatePod.Group("billing", "shared", "", "web");
 
-    /** A star marks the label, > a route, and ? a pod that is not ready. */
+    /** A star marks the label, > a route, ? a pod that is not ready, and ! the annotation for that. */
     private static Map<CandidatePod, Answer> group(String text) {
         Map<CandidatePod, Answer> answers = new LinkedHashMap<>();
         for (String word : text.split(" ", -1)) {
@@ -23,7 +23,8 @@ final class LeaderRuleTest {
             boolean labelled = word.contains("*");
             answers.put(new CandidatePod(GROUP, name, name, "1", "pod", 7_403, labelled,
                     labelled ? CandidatePod.COST_OF_LEADER : "", !word.contains("?"), false,
-                    word.contains(">") ? EnumSet.allOf(CandidatePod.Feature.class) : Set.of()),
+                    word.contains(">") ? EnumSet.allOf(CandidatePod.Feature.class) : Set.of(),
+                    word.contains("!")),
                     Answer.valueOf(word.replaceAll("\\W", "")));
         }
         return answers;
@@ -90,5 +91,16 @@ final class LeaderRuleTest {
         Map<CandidatePod, Answer> group = group("SILENT LEADING* UNHEALTHY");
         assertThat(group.keySet())
                 .allSatisfy(pod -> assertThat(new LeaderRule(group).problem(pod)).isEmpty());
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            LEADING*> NONE>? NONE>!,  c b
+            LEADING*> NONE>?! NONE?,  ''
+            LEADING*>? NONE>?!,       b
+            """)
+    void aStandbyIsMarkedOnlyWhileItIsNotReadyAndAnotherPodIs(String text, String changed) {
+        assertThat(new LeaderRule(group(text)).wronglyMarked().stream().map(CandidatePod::name)
+                .collect(Collectors.joining(" "))).isEqualTo(changed);
     }
 }

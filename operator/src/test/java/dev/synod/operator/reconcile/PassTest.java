@@ -270,7 +270,7 @@ final class PassTest {
         api.losesTheAnswerAfter(2);
         outcome(api, cluster(3));
         settle(api, cluster(3));
-        assertThat(withoutOwner()).isEmpty();
+        assertThat(withoutOwner()).singleElement().asString().endsWith("/orders-synod-namespace");
     }
 
     @Test

@@ -13,6 +13,8 @@ import dev.synod.member.Moment;
  *   <li>The agent leaves at once when it loses the session, the grant or the guarantee of the grant. A loss
  *   is final, because a later guarantee may overtake the notice that the grant was taken away.
  *   <li>After it has left, it joins again only after another check, which limits the rate of its attempts.
+ *   <li>A pod that is not ready passes its grant on. If the grant soon comes back, no other pod can lead, and
+ *   it accepts. So an outdated report about its readiness cannot leave the election without a leader.
  * </ol>
  *
  * <p>Call {@link #advance} after each event, and regularly. Not thread-safe.
@@ -20,6 +22,7 @@ import dev.synod.member.Moment;
 public final class CampaignRules {
     private static final int SUCCESSES_TO_JOIN = 2;
     private static final int FAILURES_TO_LEAVE = 3;
+    private static final int CHECKS_TO_PASS_AGAIN = 5;
     /** The gate subtracts this part of the TTL; see {@code tests/clients/guarantee-cases.txt}. */
     private static final int MARGIN_PART = 20;
 
@@ -68,6 +71,10 @@ public final class CampaignRules {
     private boolean isHealthy;
     private boolean wasChecked;
     private boolean isEligible = true;
+    private boolean isReady = true;
+    /** How many more checks the agent must wait in the queue until it may pass a grant on. */
+    private int checksUntilPass;
+    private boolean passes;
     private boolean handsOver;
     private boolean hasResigned;
     private boolean isGranted;
@@ -82,6 +89,9 @@ public final class CampaignRules {
     /** A check of the application has ended. */
     public void checked(boolean succeeded) {
         wasChecked = true;
+        if (checksUntilPass > 0 && stage == Stage.JOINED && !guarantee.equals(Permit.NONE)) {
+            checksUntilPass--;
+        }
         contraryChecks = succeeded == isHealthy ? 0 : contraryChecks + 1;
         if (contraryChecks == (isHealthy ? FAILURES_TO_LEAVE : SUCCESSES_TO_JOIN)) {
             isHealthy = succeeded;
@@ -98,6 +108,11 @@ public final class CampaignRules {
     /** Whether the pod may be a candidate at all. */
     public void eligible(boolean isAllowed) {
         isEligible = isAllowed;
+    }
+
+    /** False while another pod would probably serve better. */
+    public void ready(boolean isAsReadyAsOthers) {
+        isReady = isAsReadyAsOthers;
     }
 
     /** If the agent leads, it leaves, and then joins at the end of the queue. */
@@ -136,7 +151,8 @@ public final class CampaignRules {
     /** The step {@link Step#LEAVE} is complete. */
     public void left() {
         stage = Stage.OUTSIDE;
-        wasChecked = false;
+        wasChecked = passes; // clients are waiting, and the other pods may pass too
+        passes = false;
         handsOver = false;
     }
 
@@ -153,7 +169,12 @@ public final class CampaignRules {
         if (stage == Stage.OUTSIDE || stage == Stage.LEAVING) {
             return Step.NONE;
         }
-        if (isLost || stage == Stage.DRAINED || (isLeading ? !guarantee.allows(now) : !wantsToLead)) {
+        if (isGranted && !isLeading && !isReady && checksUntilPass == 0) {
+            checksUntilPass = CHECKS_TO_PASS_AGAIN;
+            passes = true;
+        }
+        if (isLost || passes || stage == Stage.DRAINED
+                || (isLeading ? !guarantee.allows(now) : !wantsToLead)) {
             stage = Stage.LEAVING;
             isLeading = false;
             return Step.LEAVE;
@@ -174,6 +195,11 @@ public final class CampaignRules {
     /** Whether the gate takes new connections, while it has a permit. */
     public boolean admits() {
         return isLeading && stage == Stage.JOINED;
+    }
+
+    /** Whether the gate waits for its connections to end. */
+    public boolean isDraining() {
+        return stage == Stage.DRAINING;
     }
 
     /** Whether the agent has no session and is not closing one. */

@@ -138,4 +138,24 @@ final class CampaignRulesTest {
 
         assertThat(check(true, true)).isEqualTo(Step.NONE);
     }
+
+    @Test
+    void aPodThatIsNotReadyPassesAGrantOnUnlessItHasJustDoneSo() {
+        candidate.ready(false);
+        assertThat(check(true, true)).isEqualTo(Step.JOIN);
+        for (int round = 0; round < 2; round++) {
+            candidate.guaranteed(at(0), 10 * SECOND_NANOS, at(0));
+            check(true, true, true, true, true);
+            candidate.granted();
+            assertThat(check()).isEqualTo(Step.LEAVE);
+            candidate.left();
+            assertThat(check()).isEqualTo(Step.JOIN);
+        }
+
+        candidate.guaranteed(at(0), 10 * SECOND_NANOS, at(0));
+        candidate.granted();
+
+        assertThat(check()).isEqualTo(Step.NONE);
+        assertThat(candidate.status(at(0))).isEqualTo(Status.LEADING);
+    }
 }

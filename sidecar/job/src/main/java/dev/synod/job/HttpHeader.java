@@ -21,7 +21,7 @@ public record HttpHeader(String name, String value) {
             throw new InvalidJobException(
                     "a header is invalid; write header=\"Name: value\", with printable ASCII characters");
         }
-        if (parts[0].matches("(?i)Synod-.*|Content-Length|Transfer-Encoding|Connection|Upgrade")) {
+        if (parts[0].matches("(?i)Synod-.*|Content-Length|Transfer-Encoding|Upgrade")) {
             throw new InvalidJobException(
                     "the header %s is reserved for the agent; remove it".formatted(parts[0]));
         }

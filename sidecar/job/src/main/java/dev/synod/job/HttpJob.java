@@ -146,7 +146,7 @@ public record HttpJob(String line, String name, JobSettings settings, int port, 
         String text = fields.getOrDefault(key, Integer.toString(min));
         int number = text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : -1;
         if (number < min || number > max) {
-            throw invalid(fields, key, 
+            throw invalid(fields, key,
                     min + " to " + max + (key.equals("port") ? ", or the name of a port of the pod" : ""));
         }
         return number;

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *     deleted job, the time until which the record stays at least
  * @param runs the newest first; only that one can be running
  * @param isOfOldSidecar whether a sidecar of release 0.4.0 has written it
- * @param refusal which client gave a run back last, when and why; may be empty
+ * @param refusal which client gave a run back last, when and why; empty after a later run
  */
 public record JobRecord(JobSettings.Stored settings, String writer, long mark, long next, List<Run> runs,
         Requests requests, boolean isOfOldSidecar, String refusal) {
@@ -196,8 +196,10 @@ public record JobRecord(JobSettings.Stored settings, String writer, long mark, l
                 outcome == Outcome.FAILED && !hasSucceeded && failures <= client.settings.stored.retries();
         long retryMillis =
                 isRetried ? client.nowMillis + client.settings.retryDelayMillis(failures, mark) : 0;
-        return withNewest(run.ended(outcome, durationMillis, new Details(before.trigger(), losses, failures,
-                retryMillis, Run.Stop.NONE, outcome == Outcome.SUCCEEDED ? "" : error)));
+        var unrefused = new JobRecord(settings, writer, mark, next, runs, requests, isOfOldSidecar, "");
+        return unrefused
+                .withNewest(run.ended(outcome, durationMillis, new Details(before.trigger(), losses, failures,
+                        retryMillis, Run.Stop.NONE, outcome == Outcome.SUCCEEDED ? "" : error)));
     }
 
     private JobRecord givenBack(Run run, String why) {

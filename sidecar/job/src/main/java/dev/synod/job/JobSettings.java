@@ -99,7 +99,8 @@ public final class JobSettings {
             throw new InvalidJobException(
                     "the number of attempts is %s; allowed: 1 to %s".formatted(attempts, ATTEMPTS_MAX));
         }
-        return new JobSettings(new Stored(text, zoneName, catchUp, Math.max(1, attempts), 0, 0), parsed, true);
+        return new JobSettings(new Stored(text, zoneName, catchUp, Math.max(1, attempts), 0, 0), parsed,
+                true);
     }
 
     /** Returns these settings with a time limit for each run, and a number of retries after failures. */

@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
  * One run of a job, or consecutive planned times or a trigger that did not start.
  *
  * @param planned the planned time, or the time of the trigger; for several times, the first one
- * @param lastMissed the last of the missed or skipped times. For the run of a trigger, the planned time
- *     that it also runs. Otherwise 0
+ * @param lastMissed the last of the missed or skipped times. For the run of a trigger, the planned time that
+ *     it also runs. Otherwise 0
  * @param attempt counts the starts of a planned time or a trigger from 1; 0 without a start
  * @param token the fencing token of the run; 0 without a start
  * @param startedMillis the time of day at the sidecar of the run

@@ -252,7 +252,8 @@ final class ControlTest {
     void theReasonOfARefusalIsShownWhileTheRunIsDue() throws InvalidJobException {
         running(settings(HOURLY, 3_600, 1)).claim().drop(new Report(NOT_STARTED, "no port", false));
         job.pass(5);
-        assertThat(job.record().problem(job.now)).endsWith("web-0 refused a run at 2030-01-01T00:00:02Z: no port");
+        assertThat(job.record().problem(job.now))
+                .endsWith("web-0 refused a run at 2030-01-01T00:00:02Z: no port");
 
         job.add(HOURLY).loop();
         job.pass(1);

@@ -94,7 +94,9 @@ public final class AgentNode implements Running {
         agent.bindTo(metrics.registry());
         metrics.ofCertificate(security::chain);
         Campaign campaign =
-                LeaderSettings.hasGate(settings) ? runtime.own(ports.gate(agent, security, metrics)) : null;
+                LeaderSettings.hasGate(settings)
+                        ? runtime.own(ports.gate(agent, runtime.probes(), security, metrics))
+                        : null;
         var firstStart = new FirstStart(settings.path(Setting.STARTED_FILE));
         var leading = new LeadingRoute(settings, campaign, served.probeRoutes());
         var probes = new Probes(runtime.probes().next(), runtime.loop(),
@@ -103,7 +105,9 @@ public final class AgentNode implements Running {
         PodJobs jobs = settings.text(Setting.JOBS).isEmpty() ? null : runtime.own(ports.jobs(agent, leading));
         if (jobs != null) {
             probes.resignBy(() -> jobs
-                    .finish(campaign == null ? () -> CompletableFuture.completedFuture(true) : campaign::resign));
+                    .finish(campaign == null
+                            ? () -> CompletableFuture.completedFuture(true)
+                            : campaign::resign));
         } else if (campaign != null) {
             probes.resignBy(campaign::resign);
         }

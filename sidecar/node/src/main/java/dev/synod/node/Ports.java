@@ -284,9 +284,10 @@ public final class Ports implements AutoCloseable {
     }
 
     /** Opens the ports of the gate and the route. The caller closes them with the campaign. */
-    Campaign gate(ServedApi agent, PeerSecurity security, Metrics metrics) throws StartException {
+    Campaign gate(ServedApi agent, EventLoopGroup checks, PeerSecurity security, Metrics metrics)
+            throws StartException {
         Campaign campaign =
-                Campaign.start(settings, agent, loops.next(), security, new GatePorts.Addresses() {
+                Campaign.start(settings, agent, loops.next(), checks, security, new GatePorts.Addresses() {
                     @Override
                     public InetSocketAddress of(Setting setting) throws StartException {
                         return address(setting);

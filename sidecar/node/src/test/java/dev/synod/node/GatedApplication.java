@@ -15,11 +15,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A server that knows nothing of Synod. It answers each line with its name, an HTTP request with its status,
- * and the line {@code flood} with bytes without an end.
+ * A server that knows nothing of Synod. It answers each line and each request for /name with its name, one
+ * for /healthz with its status, and the line {@code flood} with bytes without an end.
  */
 final class GatedApplication implements AutoCloseable {
     static final int SOCKET_BYTES = 16 << 10;
+    static final String HEAD = "HTTP/1.1 200 OK\r\nContent-Length: 1\r\n\r\n";
 
     final List<String> lines = new CopyOnWriteArrayList<>();
     /** The connections that have sent a line and have not ended. */
@@ -70,6 +71,14 @@ final class GatedApplication implements AutoCloseable {
             String first = in.readLine();
             if ("GET /healthz HTTP/1.1".equals(first)) {
                 socket.getOutputStream().write(("HTTP/1.1 " + status + " Status\r\n\r\n").getBytes(US_ASCII));
+            } else if ("GET /name HTTP/1.1".equals(first)) {
+                for (String line = first; line != null; line = in.readLine()) {
+                    if (line.isEmpty()) {
+                        socket.getOutputStream().write((HEAD + name).getBytes(US_ASCII));
+                    } else {
+                        lines.add(line);
+                    }
+                }
             } else if (first != null) {
                 converse(first, in, socket.getOutputStream());
             }

@@ -55,7 +55,7 @@ final class LeaderGateTest {
     private static final Map<Setting, String> SHORT_TTL = Map.of(Setting.LEADER_TTL, "3s");
     private static final Map<Setting, String> ROUTE = Map.of(Setting.LEADER_ROUTE, "true",
             Setting.LISTEN_ROUTE, LOOPBACK + ":0", Setting.LISTEN_LINK, LOOPBACK + ":0",
-            Setting.LEADER_DRAIN, "1m");
+            Setting.LEADER_DRAIN, "5m");
 
     @TempDir Path folder;
 
@@ -227,21 +227,60 @@ final class LeaderGateTest {
         Pod b = successor(0, ROUTE);
         Socket direct = connect(a.route());
         Socket passedOn = connect(b.route());
-        assertThat(ask(direct, "1")).isEqualTo("a");
-        assertThat(ask(passedOn, "2")).isEqualTo("a");
-        direct.getOutputStream().write('3');
+        assertThat(askOverHttp(passedOn, "GET /name HTTP/1.1\n")).isEqualTo("a");
+        send(direct, "GET /name HTTP/1.1");
+        await().until(() -> a.application.lines.size() == 2);
 
-        var hook = CompletableFuture
-                .supplyAsync(() -> Kubelet.resign(a.agent));
+        var hook = CompletableFuture.supplyAsync(() -> Kubelet.resign(a.agent));
 
-        assertThat(passedOn.getInputStream().read()).as("an idle connection ends").isEqualTo(-1);
+        await().untilAsserted(() -> assertThat(get(a.agent.ports().ofProbes(), "/metrics"))
+                .as("the other route has left").contains("synod_gate_connections 1.0"));
         Socket waiting = connect(a.route());
-        send(waiting, "4");
-        assertThat(ask(direct, "")).as("a running request ends").isEqualTo("a");
+        send(waiting, "new");
+        assertThat(askOverHttp(direct, "")).as("a running request ends").isEqualTo("a");
         assertThat(waiting.getInputStream().read()).isEqualTo('b');
+        assertThat(askOverHttp(direct, "GET /name HTTP/1.1\n")).isEqualTo("b");
+        assertThat(askOverHttp(passedOn, "GET /name HTTP/1.1\n")).isEqualTo("b");
         assertThat(hook.get()).isTrue();
-        assertThat(a.application.lines).containsExactly("1", "2", "3");
-        assertThat(b.application.lines).containsExactly("4");
+        assertThat(a.application.lines).hasSize(2);
+    }
+
+    private static String askOverHttp(Socket socket, String lines) throws IOException {
+        send(socket, lines);
+        socket.getInputStream().skipNBytes(GatedApplication.HEAD.length());
+        return Character.toString(socket.getInputStream().read());
+    }
+
+    @Test
+    void aStandbyThatIsNotReadyLeadsOnlyIfNoOtherPodCan() throws Exception {
+        startCluster(1, Map.of());
+        Path files = Files.createDirectory(folder.resolve("pod"));
+        for (String name : List.of("candidate", "handover", "not-ready")) {
+            Files.writeString(files.resolve(name), "true");
+        }
+        Pod a = leader(Map.of());
+        Pod unready = pod("u", 0, Map.of(Setting.POD_FILES, files.toString()));
+        awaitState(unready, "standby");
+        Pod b = successor(0);
+
+        a.agent.drain();
+        awaitState(b, "leading");
+        b.agent.drain();
+
+        awaitState(unready, "leading");
+    }
+
+    @Test
+    void aLeaderThatFailsItsLivenessProbeHandsOver() throws Exception {
+        startCluster(1, Map.of());
+        GatedApplication probed = own(new GatedApplication("p", LOOPBACK));
+        leader(Map.of(Setting.POD_PROBES, "liveness %s /name 60 1 2".formatted(probed.port())));
+        Pod b = successor(0);
+        await().until(() -> probed.lines.contains("Accept: */*"));
+
+        probed.close();
+
+        awaitState(b, "leading");
     }
 
     @Test

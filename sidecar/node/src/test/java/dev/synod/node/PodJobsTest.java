@@ -239,7 +239,8 @@ final class PodJobsTest {
                 Map.of(Setting.JOBS_SECRETS, secrets.toString(), Setting.POD_PROBES_ADDRESS, "192.0.2.7",
                         Setting.POD_PROBES, "readiness PORT /up 60 10 3 X-Probe%3Aa+b"));
         awaitProblem("the Secret jobs/token is missing");
-        Files.writeString(Files.createDirectory(secrets.resolve("jobs")).resolve("token"), "\uFEFFopen/$esame\r\n");
+        Files.writeString(Files.createDirectory(secrets.resolve("jobs")).resolve("token"),
+                "\uFEFFopen/$esame\r\n");
 
         Request check = next();
         check.answer(OK);
@@ -247,7 +248,8 @@ final class PodJobsTest {
         run.answer("HTTP/1.1 403 No\r\n\r\n<html>\n<style>p {}</style>\n<p>wrong: open&#47;$esame</p>");
 
         assertThat(check.head).contains("Host: 192.0.2.7:" + application.getLocalPort(), "X-Probe: a b");
-        assertThat(run.head).startsWith("GET /run HTTP/1.1").contains("host: shop", "Cookie: a=b; t=open/$esame")
+        assertThat(run.head).startsWith("GET /run HTTP/1.1")
+                .contains("host: shop", "Cookie: a=b; t=open/$esame")
                 .noneMatch(line -> line.startsWith("Host") || line.startsWith("Connection"));
         assertThat(awaitOutcome(JobOutcome.JOB_OUTCOME_FAILED).getError())
                 .isEqualTo("HTTP status 403: wrong: ***&#47;$***");
@@ -274,8 +276,9 @@ final class PodJobsTest {
     void onlyTheFirstAgentOfAPodWaitsForAMember(@TempDir Path pod) throws Exception {
         String file = pod.resolve("started").toString();
         start("", Map.of(Setting.STARTED_FILE, file));
-        Settings alone = Cluster.settings(folder, "alone").with(Setting.FORM, "agent").with(Setting.STARTED_FILE, file)
-                .with(Setting.MEMBERS, "127.0.0.1:" + application.getLocalPort());
+        Settings alone =
+                Cluster.settings(folder, "alone").with(Setting.FORM, "agent").with(Setting.STARTED_FILE, file)
+                        .with(Setting.MEMBERS, "127.0.0.1:" + application.getLocalPort());
 
         for (boolean isRestart : List.of(false, true)) {
             try (AgentNode other = AgentNode.start(alone, (code, message, cause) -> {})) {

@@ -26,6 +26,7 @@ enum Layer {
     PART_REGISTRY("dev.synod.member.registry", "dev.synod.member..", "java.lang..", "java.util"),
     AGENT("dev.synod.agent", "dev.synod.bytes", "dev.synod.member", "java.lang..", "java.util",
             "java.util.function", "java.security"), // secrets are compared in constant time
+    FRAMING("dev.synod.agent.framing", "java.lang..", "java.util", "java.nio"),
     CLAIM("dev.synod.claim", "java.lang..", "java.util", "java.util.function"),
     JOB("dev.synod.job", "dev.synod.claim", "java.lang..", "java.util", "java.util.function",
             "java.util.regex", "java.util.stream", "java.time..", "java.math"),

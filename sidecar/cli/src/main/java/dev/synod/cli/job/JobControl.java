@@ -17,7 +17,11 @@ import dev.synod.coordination.v1.JobOutcome;
 import dev.synod.coordination.v1.JobRun;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -90,6 +94,8 @@ abstract class JobControl implements Callable<Integer> {
         private static final int POLLS_BEFORE_NOTICE = 20;
         private static final int POLLS_BETWEEN_NOTICES = 120;
 
+        private final CountDownLatch inputEnded = new CountDownLatch(1);
+
         // spotless:off
         @Option(names = "--wait", description = "Wait until the run and its repetitions have ended.")
         private boolean waits;
@@ -97,6 +103,10 @@ abstract class JobControl implements Callable<Integer> {
         @Option(names = "--wait-for", paramLabel = "ID",
                 description = "Add no trigger, but wait for the earlier one with this triggerId.")
         private @Nullable Long earlier;
+
+        /** For kubectl exec, which does not end its command when it is interrupted. */
+        @Option(names = "--attached", hidden = true)
+        private boolean endsWithInput;
         // spotless:on
 
         @Override
@@ -106,20 +116,41 @@ abstract class JobControl implements Callable<Integer> {
                         job -> job + " already has a trigger that waits");
                 return ExitStatus.OK.status();
             }
+            if (endsWithInput) {
+                Thread.ofPlatform().daemon().name("input").start(this::readInput);
+            }
             JobRun run;
             try (SidecarConnection sidecar = options.open()) {
                 run = awaitEnd(sidecar,
-                        earlier != null ? earlier : send(sidecar, JobAction.JOB_ACTION_TRIGGER).getTriggerId());
+                        earlier != null
+                                ? earlier
+                                : send(sidecar, JobAction.JOB_ACTION_TRIGGER).getTriggerId());
             }
             output.print(JobViews.tree(run), () -> JobViews.sentence(name, run) + "\n");
             return (run.getOutcome() == JobOutcome.JOB_OUTCOME_SUCCEEDED ? ExitStatus.OK : ExitStatus.NO)
                     .status();
         }
 
+        private void readInput() {
+            try {
+                System.in.transferTo(OutputStream.nullOutputStream());
+            } catch (IOException e) {
+                // This is an end too.
+            }
+            inputEnded.countDown();
+        }
+
+        private void pause() throws InterruptedException {
+            if (inputEnded.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+                throw new CommandException(ExitStatus.UNAVAILABLE, "the connection to kubectl has ended");
+            }
+        }
+
         private JobRun awaitEnd(SidecarConnection sidecar, long id) throws InterruptedException {
             for (int polls = 1;; polls++) {
                 Job job = read(sidecar);
-                JobRun run = job.getRunsList().stream().filter(each -> each.hasTrigger() && each.getTrigger().getId() == id)
+                JobRun run = job.getRunsList().stream()
+                        .filter(each -> each.hasTrigger() && each.getTrigger().getId() == id)
                         .findFirst().orElse(null);
                 if (run == null && !(job.hasTrigger() && job.getTrigger().getId() == id)) {
                     throw new CommandException(ExitStatus.NO, """
@@ -133,7 +164,7 @@ abstract class JobControl implements Callable<Integer> {
                         && !(job.hasRepeat() && run.equals(job.getRuns(0)))) {
                     return run;
                 }
-                Thread.sleep(POLL_MILLIS);
+                pause();
             }
         }
 
@@ -160,7 +191,7 @@ abstract class JobControl implements Callable<Integer> {
                     if (!isReported) {
                         Notices.of(spec).accept("still waiting for the run: " + failure.message());
                     }
-                    Thread.sleep(POLL_MILLIS);
+                    pause();
                     sidecar.reconnect();
                 }
             }

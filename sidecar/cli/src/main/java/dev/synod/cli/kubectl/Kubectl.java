@@ -73,9 +73,13 @@ record Kubectl(List<String> start) {
         return run(Redirect.PIPE, arguments);
     }
 
-    /** Runs kubectl without a time limit, passes on what it prints as text, and returns its exit status. */
+    /**
+     * Runs kubectl without a time limit, passes on what it prints as text, and returns its exit status. With
+     * {@code --stdin}, the input is empty, and ends with this process.
+     */
     int pass(List<String> arguments, Consumer<String> out, Consumer<String> err) throws InterruptedException {
-        Process process = process(Redirect.INHERIT, arguments);
+        Process process =
+                process(arguments.contains("--stdin") ? Redirect.PIPE : Redirect.INHERIT, arguments);
         try {
             Thread errors = Thread.ofPlatform().daemon().name("kubectl")
                     .start(() -> copy(process.errorReader(UTF_8), err));

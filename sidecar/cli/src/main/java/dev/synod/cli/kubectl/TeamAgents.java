@@ -19,7 +19,8 @@ record TeamAgents(List<Json> pods) {
     /** @param of the binding or cluster; null for all */
     static TeamAgents list(Kubectl kubectl, @Nullable String of) {
         return new TeamAgents(
-                kubectl.list("pods", "--selector=" + AgentPod.AGENT_OF + (of == null ? "" : "=" + of)).stream()
+                kubectl.list("pods", "--selector=" + AgentPod.AGENT_OF + (of == null ? "" : "=" + of))
+                        .stream()
                         .filter(pod -> Cluster.sidecarOf(pod).text("started").equals("true")).toList());
     }
 
@@ -61,7 +62,8 @@ record TeamAgents(List<Json> pods) {
     /** The newest pod stays longest in a rollout. The agent of a leader needs its memory for connections. */
     Optional<String> best() {
         return withRoom().pods.stream()
-                .max(Comparator.comparing((Json pod) -> pod.text("metadata", "labels", LeaderInjection.LEADER).isEmpty())
+                .max(Comparator.comparing(
+                        (Json pod) -> pod.text("metadata", "labels", LeaderInjection.LEADER).isEmpty())
                         .thenComparing(pod -> pod.text("metadata", "creationTimestamp")))
                 .map(Json::name);
     }

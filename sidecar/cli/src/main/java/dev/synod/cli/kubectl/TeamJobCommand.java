@@ -6,8 +6,10 @@ import dev.synod.admin.output.OutputOption;
 import dev.synod.cli.command.Notices;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
@@ -35,8 +37,8 @@ import picocli.CommandLine.Spec;
             "  kubectl synod job pause billing/report"})
 public final class TeamJobCommand implements Callable<Integer> {
     private static final List<String> CONTROLS = List.of("trigger", "pause", "resume", "stop");
-    /** From here on, an exit status says that a signal has ended the command. */
-    private static final int KILLED = 128;
+    private static final String ATTACHED = "--attached";
+    private static final int TRIES_MAX = 5;
     private static final Duration PAUSE = Duration.ofSeconds(2);
     private static final int PAUSES_MAX = 300;
 
@@ -87,17 +89,20 @@ public final class TeamJobCommand implements Callable<Integer> {
         TeamAgents agents = pod == null ? all.staying() : all.named(pod);
         String source = agents.source();
         if (source != null) {
-            return run(kubectl, agents.best().orElseThrow(() -> new CommandException(ExitStatus.UNAVAILABLE, """
-                    this command could end an agent whose memory limit is below 128Mi; raise \
-                    synod.dev/agent-memory-limit of one workload, or name another pod or a member with --pod""")),
+            return run(kubectl, agents.best().orElseThrow(() -> new CommandException(ExitStatus.UNAVAILABLE,
+                    """
+                            this command could end an agent whose memory limit is below 128Mi; raise \
+                            synod.dev/agent-memory-limit of one workload, or name another pod or a \
+                            member with --pod""")),
                     () -> TeamAgents.list(kubectl, source).staying().best());
         }
         if (pod != null) {
             return run(kubectl, pod, () -> Optional.ofNullable(pod));
         }
         Cluster cluster = options.findToChange("job " + action);
-        return run(cluster.kubectl(), member(cluster).orElseThrow(() -> new CommandException(ExitStatus.UNAVAILABLE,
-                "the cluster %s has no members; see kubectl synod status".formatted(cluster))),
+        return run(cluster.kubectl(),
+                member(cluster).orElseThrow(() -> new CommandException(ExitStatus.UNAVAILABLE,
+                        "the cluster %s has no members; see kubectl synod status".formatted(cluster))),
                 () -> member(cluster.current()));
     }
 
@@ -106,7 +111,8 @@ public final class TeamJobCommand implements Callable<Integer> {
     }
 
     /** @param best finds the pod in which a wait continues */
-    private int run(Kubectl kubectl, String first, Supplier<Optional<String>> best) throws InterruptedException {
+    private int run(Kubectl kubectl, String first, Supplier<Optional<String>> best)
+            throws InterruptedException {
         List<String> flags = new ArrayList<>();
         if (CONTROLS.contains(action)) {
             flags.add("--by=" + user(kubectl));
@@ -133,18 +139,21 @@ public final class TeamJobCommand implements Callable<Integer> {
     private int awaitRun(Kubectl kubectl, String first, Supplier<Optional<String>> best, String trigger)
             throws InterruptedException {
         Optional<String> chosen = Optional.of(first);
+        Map<String, Integer> tries = new HashMap<>();
         for (int pauses = 0; pauses < PAUSES_MAX; pauses++) {
             if (chosen.isPresent()) {
                 var result = new StringBuilder();
-                int status = exec(kubectl, chosen.get(), output.format().name(), List.of("--wait-for=" + trigger),
+                int status = exec(kubectl, chosen.get(), output.format().name(),
+                        List.of("--wait-for=" + trigger, ATTACHED),
                         result::append);
                 output.write(result.toString());
                 // The status 1 also stands for the errors of kubectl, such as a pod that is gone.
-                if (!result.isEmpty() || status < KILLED && best.get().equals(chosen)) {
+                if (!result.isEmpty() || tries.merge(chosen.get(), 1, Integer::sum) == TRIES_MAX) {
                     return status;
                 }
                 Notices.of(spec).accept(
-                        "the wait in %s has ended, and continues when a pod is available".formatted(chosen.get()));
+                        "the wait in %s has ended, and continues when a pod is available"
+                                .formatted(chosen.get()));
             }
             Thread.sleep(PAUSE);
             chosen = best.get();
@@ -158,6 +167,9 @@ public final class TeamJobCommand implements Callable<Integer> {
         List<String> words = new ArrayList<>(List.of("exec", chosen, "--container=" + Cluster.SIDECAR, "--",
                 "synodctl", "job", action, "--output=" + format.toLowerCase(Locale.ROOT)));
         words.addAll(flags);
+        if (flags.contains(ATTACHED)) {
+            words.add(2, "--stdin");
+        }
         if (synodNamespace != null) {
             words.add("--namespace=" + synodNamespace);
         }

@@ -202,7 +202,7 @@ final class PluginTest {
                 pod.formatted("web-c", "2032", ", deletionTimestamp: '1'")));
         printing("auth-whoami", "{status: {userInfo: {username: 'ann'}}}");
         write("exec-web-b",
-                "case $* in *--version) echo synodctl 0.5.0 ;; *) printf 'failed \\033[2J\\n'; exit 1 ;; esac");
+                "case $* in *version) echo synodctl 0.5.0;; *) printf 'failed \\033[2J\\n'; exit 1;; esac");
 
         Run team = run("job", "trigger", "billing/report", "--wait", "-n", "billing");
         printing("get-pods", "{}");
@@ -227,7 +227,8 @@ final class PluginTest {
         String small = pod.formatted("small", "64Mi");
         printing("get-pods", "{items: [%s, %s]}".formatted(small, pod.formatted("old", "256Mi")));
         printing("later", "{items: [%s, %s]}".formatted(small, pod.formatted("new", "256Mi")));
-        write("exec-old", "case $* in *--wait-for*) mv later get-pods; exit 137 ;; *) echo '{triggerId: 7}' ;; esac");
+        write("exec-old",
+                "case $* in *--wait-for*) mv later get-pods; exit 137 ;; *) echo '{triggerId: 7}' ;; esac");
         write("exec-new", "echo succeeded");
 
         assertThat(run("job", "trigger", "report", "--wait").out()).isEqualTo("succeeded\n");

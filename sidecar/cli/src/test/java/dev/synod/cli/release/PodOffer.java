@@ -38,6 +38,7 @@ final class PodOffer {
                 synod.dev/leader-ttl: 17s
                 synod.dev/leader-route: "true"
                 synod.dev/leader-drain: 7s
+                synod.dev/leader-protocol: opaque
                 synod.dev/leader-connections: "99"
                 synod.dev/jobs: >-
                   report schedule="0 3 * * *" port=8080 path=/run check=/up zone=Europe/Berlin catch-up=1h30m

@@ -2,7 +2,6 @@ package dev.synod.node.hold;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
-import com.google.protobuf.Value;
 import dev.synod.api.ClaimCalls;
 import dev.synod.claim.CallError;
 import dev.synod.claim.Claim;

@@ -36,7 +36,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request of an agent to its application, which lasts until its response has ended. Used on one event loop.
+ * One request of an agent to its application, which lasts until its response has ended. Used on one event
+ * loop.
  *
  * <p>The request has no {@code Connection: close}. Some servers would then end their response by closing the
  * connection, which looks the same as a crash.

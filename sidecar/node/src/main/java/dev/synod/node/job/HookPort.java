@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
@@ -19,8 +20,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Answers the {@link FinishHook}s of the containers. Everybody can connect, so a request changes nothing.
  *
- * <p>A kubelet also runs the hook before it restarts a single container, whose server may hang. That hook must
- * not wait for a run. The difference is that the agent's own hook runs only if the whole pod stops.
+ * <p>A kubelet also runs the hook before it restarts a single container, whose server may hang. That hook
+ * must not wait for a run. The difference is that the agent's own hook runs only if the whole pod stops.
  */
 final class HookPort implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HookPort.class);
@@ -72,7 +73,7 @@ final class HookPort implements AutoCloseable {
                 return;
             }
             int sleepSeconds = FinishHook.sleepSeconds(new String(request, US_ASCII));
-            TimeUnit.SECONDS.sleep(sleepSeconds);
+            sleep(hook, sleepSeconds);
             if (stopping.await(OWN_HOOK_SECONDS - sleepSeconds, TimeUnit.SECONDS)) {
                 finished.await();
             }
@@ -82,6 +83,19 @@ final class HookPort implements AutoCloseable {
             LOG.debug("a hook was not answered", e);
         } finally {
             places.release();
+        }
+    }
+
+    /** Ends early if the client leaves, which frees its place. */
+    private static void sleep(Socket hook, int seconds) throws IOException {
+        long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+        while (System.nanoTime() - endNanos < 0) {
+            try {
+                hook.getInputStream().skipNBytes(REQUEST_BYTES_MAX);
+                throw new IOException("the request is too long");
+            } catch (SocketTimeoutException e) {
+                // The client still waits.
+            }
         }
     }
 

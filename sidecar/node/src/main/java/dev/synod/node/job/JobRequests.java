@@ -75,13 +75,15 @@ final class JobRequests {
     }
 
     long checkNanos() {
-        return TimeUnit.SECONDS.toNanos(Math.max(CHECK_SECONDS, probe.map(PodProbe::timeoutSeconds).orElse(0)));
+        return TimeUnit.SECONDS
+                .toNanos(Math.max(CHECK_SECONDS, probe.map(PodProbe::timeoutSeconds).orElse(0)));
     }
 
     FullHttpRequest run(HoldResponse.Granted granted) {
         FullHttpRequest request = request(job.method(), job.path());
         request.headers().set("Synod-Job", job.name())
-                .set("Synod-Planned-Time", Instant.ofEpochSecond(granted.getPlanned().getSeconds()).toString())
+                .set("Synod-Planned-Time",
+                        Instant.ofEpochSecond(granted.getPlanned().getSeconds()).toString())
                 .set("Synod-Fencing-Token", Long.toString(granted.getFencingToken()))
                 .set("Synod-Attempt", Integer.toString(granted.getAttempt()))
                 .set("Synod-Triggered", Boolean.toString(granted.getTriggered()));
@@ -108,7 +110,9 @@ final class JobRequests {
                 text.lines().findFirst().map(line -> ": " + line).orElse(""));
     }
 
-    /** A response may repeat a header. HTML, JSON and URLs escape some characters, so each part is hidden too. */
+    /**
+     * A response may repeat a header. HTML, JSON and URLs escape some characters, so each part is hidden too.
+     */
     private String hidden(String text) {
         List<String> parts = secrets.values().stream()
                 .flatMap(value -> Stream.concat(Stream.of(value),

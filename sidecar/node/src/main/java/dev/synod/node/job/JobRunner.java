@@ -62,9 +62,9 @@ final class JobRunner {
     private final LocalClient client;
     private final EventLoopGroup loops;
     private final CompletableFuture<Void> retired = new CompletableFuture<>();
-    private final CompletableFuture<Void> finished = new CompletableFuture<>();
-    private Phase phase = Phase.IDLE;
-    private boolean isFinishing;
+    private final CompletableFuture<Boolean> finished = new CompletableFuture<>();
+    private volatile Phase phase = Phase.IDLE;
+    private volatile boolean isFinishing;
     private volatile boolean isClosed;
     private boolean isDraining;
     /** Why this pod takes no run; empty if its last check has passed. */
@@ -101,17 +101,13 @@ final class JobRunner {
     }
 
     /** Takes no further run. The future completes when the current one has ended, or has used up its time. */
-    CompletableFuture<Void> finish() {
-        after(0, () -> {
-            if (!isFinishing) {
-                isFinishing = true;
-                after(TimeUnit.MILLISECONDS.toNanos(job.finishWithinMillis()), () -> {
-                    finished.complete(null);
-                    advance();
-                });
-                advance();
-            }
-        });
+    CompletableFuture<Boolean> finish() {
+        isFinishing = true;
+        Phase now = phase; // a request starts only at the end of a check
+        long millis = now == Phase.RUNNING || now == Phase.CHECKING ? job.finishWithinMillis() : 0;
+        // Not by the event loop, because the application must also stop if that hangs.
+        Uncaught.then(finished.completeOnTimeout(true, millis, TimeUnit.MILLISECONDS),
+                done -> after(0, this::advance));
         return finished;
     }
 
@@ -180,7 +176,7 @@ final class JobRunner {
         boolean hasWaited = System.nanoTime() - untilNanos >= 0;
         boolean hasSignal = job.settings().hasSignal();
         if (isFinishing && phase != Phase.RUNNING) {
-            finished.complete(null);
+            finished.complete(true);
         }
         if (phase == Phase.IDLE && isFinishing) {
             phase = Phase.RETIRED;
@@ -308,7 +304,8 @@ final class JobRunner {
     }
 
     private Exchange exchange(@Nullable FullHttpRequest request, Consumer<Exchange.Result> done) {
-        exchange = Exchange.start(loops, requests.server(), request, result -> after(0, () -> done.accept(result)));
+        exchange = Exchange.start(loops, requests.server(), request,
+                result -> after(0, () -> done.accept(result)));
         return exchange;
     }
 

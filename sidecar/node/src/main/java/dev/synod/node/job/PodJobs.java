@@ -19,12 +19,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the jobs of {@code --jobs}. Any thread may call its methods. */
 public final class PodJobs implements AutoCloseable {
+    private static final long ANSWER_SECONDS = 10;
+
     private final List<JobRunner> runners;
     private final Duration finishWithin;
     private final @Nullable HookPort hooks;
@@ -101,7 +104,8 @@ public final class PodJobs implements AutoCloseable {
                 HoldRequest.Open.newBuilder().setTtl(Durations.fromNanos(JobSession.TTL_NANOS))
                         .setIdentity(settings.memberName())
                         .setNamespace(settings.text(Setting.JOBS_NAMESPACE)).build();
-        var started = new PodJobs(jobs.stream().map(job -> new JobRunner(job, settings, leading, open, client, loops)).toList(),
+        var started = new PodJobs(
+                jobs.stream().map(job -> new JobRunner(job, settings, leading, open, client, loops)).toList(),
                 finishWithin, hooks);
         started.runners.forEach(JobRunner::start);
         if (hooks != null) {
@@ -124,7 +128,7 @@ public final class PodJobs implements AutoCloseable {
      * Takes no further run, and gives each current one its time to finish.
      *
      * @param resign leaves the election. It is called when no run needs the leadership any more
-     * @return its result
+     * @return its result, or true if that takes long, so that no run delays the restart of the agent
      */
     public CompletableFuture<Boolean> finish(Supplier<CompletableFuture<Boolean>> resign) {
         CompletableFuture<Void> finished = all(runners.stream().map(JobRunner::finish));
@@ -134,7 +138,7 @@ public final class PodJobs implements AutoCloseable {
         if (hooks != null) {
             hooks.holdUntil(CompletableFuture.allOf(finished, resigned));
         }
-        return resigned.copy();
+        return resigned.copy().completeOnTimeout(true, ANSWER_SECONDS, TimeUnit.SECONDS);
     }
 
     /** The same when the application has ended. The future is completed when all outcomes are stored. */
@@ -143,7 +147,7 @@ public final class PodJobs implements AutoCloseable {
         return all(runners.stream().map(JobRunner::drain));
     }
 
-    private static CompletableFuture<Void> all(Stream<CompletableFuture<Void>> futures) {
+    private static CompletableFuture<Void> all(Stream<CompletableFuture<?>> futures) {
         return CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new));
     }
 

@@ -1,14 +1,13 @@
 package dev.synod.node.leader;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import dev.synod.node.core.HostPort;
-import java.io.IOException;
+import dev.synod.node.http.Exchange;
+import io.netty.channel.EventLoopGroup;
+import io.netty.handler.codec.http.FullHttpRequest;
 import java.net.InetSocketAddress;
-import java.net.Proxy;
-import java.net.Socket;
-import java.net.SocketTimeoutException;
 import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -22,19 +21,18 @@ import org.jspecify.annotations.Nullable;
 final class ApplicationCheck {
     /** The time between two checks, and the limit for each. */
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** This much of an answer is read, because many servers log an error if a client leaves early. */
-    private static final int ANSWER_BYTES_MAX = 16 << 10;
-    private static final int STATUS_BYTES = "HTTP/1.1 200".length();
 
+    private final EventLoopGroup loop;
     private final List<InetSocketAddress> application;
     private final ServerSockets sockets;
     private final String path;
-    private final byte[] answer = new byte[ANSWER_BYTES_MAX];
     /** The generation of the sockets that have accepted a connection. */
     private long reached = -1;
 
     /** @param path empty for no request */
-    ApplicationCheck(List<InetSocketAddress> application, ServerSockets sockets, String path) {
+    ApplicationCheck(EventLoopGroup loop, List<InetSocketAddress> application, ServerSockets sockets,
+            String path) {
+        this.loop = loop;
         this.application = application;
         this.sockets = sockets;
         this.path = path;
@@ -54,12 +52,14 @@ final class ApplicationCheck {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        } catch (RejectedExecutionException e) {
+            // The agent has stopped.
         }
     }
 
     /** Why the application fails a check that must end at this time; null if it passes. */
     @Nullable
-    String problem(long endNanos) {
+    String problem(long endNanos) throws InterruptedException {
         ServerSockets.Seen seen = sockets.look();
         for (int i = 0; i < application.size(); i++) {
             InetSocketAddress address = application.get(i);
@@ -77,48 +77,20 @@ final class ApplicationCheck {
         return null;
     }
 
-    private @Nullable String problem(InetSocketAddress address, String path, long endNanos) {
+    private @Nullable String problem(InetSocketAddress address, String path, long endNanos)
+            throws InterruptedException {
         var host = new HostPort(address.getAddress().getHostAddress(), address.getPort());
-        try (var socket = new Socket(Proxy.NO_PROXY)) {
-            socket.connect(address, millisUntil(endNanos));
-            if (path.isEmpty()) {
-                return null;
-            }
-            socket.getOutputStream().write(
-                    "GET %s HTTP/1.1\r\nHost: %s\r\nUser-Agent: synod-check\r\nConnection: close\r\n\r\n"
-                            .formatted(path, host).getBytes(US_ASCII));
-            String status = status(socket, endNanos);
-            if (!status.matches("HTTP/1\\.[01] \\d{3}")) {
-                return "the answer of %s to GET %s is not plain HTTP/1".formatted(host, path);
-            }
-            return status.matches(".* [23]..")
-                    ? null
-                    : "%s answers GET %s with %s".formatted(host, path, status);
-        } catch (IOException e) {
-            return "%s does not answer: %s".formatted(host, e.getMessage());
+        FullHttpRequest request =
+                path.isEmpty() ? null : Exchange.request("GET", host, path, "synod-check", List.of());
+        var results = new ArrayBlockingQueue<Exchange.Result>(1);
+        loop.execute(() -> Exchange.start(loop, address, request, results::add).limit(loop,
+                endNanos - System.nanoTime()));
+        Exchange.Result result = results.take();
+        if (result.passes()) {
+            return null;
         }
-    }
-
-    private String status(Socket socket, long endNanos) throws IOException {
-        int length = 0;
-        try {
-            for (int read = 0; read >= 0 && length < answer.length; length += Math.max(0, read)) {
-                socket.setSoTimeout(millisUntil(endNanos));
-                read = socket.getInputStream().read(answer, length, answer.length - length);
-            }
-        } catch (IOException e) {
-            if (length < STATUS_BYTES) { // only the status counts
-                throw e;
-            }
-        }
-        return new String(answer, 0, Math.min(length, STATUS_BYTES), US_ASCII);
-    }
-
-    private static int millisUntil(long endNanos) throws SocketTimeoutException {
-        long millis = TimeUnit.NANOSECONDS.toMillis(endNanos - System.nanoTime());
-        if (millis <= 0) {
-            throw new SocketTimeoutException("the check has timed out");
-        }
-        return Math.toIntExact(millis);
+        return result.status() == 0
+                ? "%s does not answer: %s".formatted(host, result.failure())
+                : "%s answers GET %s with the status %s".formatted(host, path, result.status());
     }
 }

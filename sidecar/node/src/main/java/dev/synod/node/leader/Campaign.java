@@ -11,15 +11,18 @@ import dev.synod.node.rpc.Uncaught;
 import dev.synod.node.settings.Setting;
 import dev.synod.node.settings.Settings;
 import dev.synod.node.tls.PeerSecurity;
+import dev.synod.spec.inject.PodProbe;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -45,6 +48,7 @@ public final class Campaign implements AutoCloseable {
     private final Settings settings;
     private final LocalClient client;
     private final ScheduledExecutorService loop;
+    private final EventLoopGroup checks;
     private final CampaignRules candidate;
     private final ServerSockets sockets;
     private final GatePorts ports;
@@ -54,6 +58,7 @@ public final class Campaign implements AutoCloseable {
     private final CompletableFuture<Boolean> resigned = new CompletableFuture<>();
     /** Completes when no new clients are expected. */
     private final CompletableFuture<Boolean> unlisted = new CompletableFuture<>();
+    private final Set<PodProbe> failingProbes = new HashSet<>();
     private volatile Permit permit = Permit.NONE;
     /** The fencing token while the gate takes new connections, otherwise 0. */
     private volatile long admittingToken;
@@ -68,13 +73,15 @@ public final class Campaign implements AutoCloseable {
     private boolean wereFilesRead = true;
     private String lastLoss = "";
 
-    private Campaign(Settings settings, ServedApi api, ScheduledExecutorService loop, PeerSecurity security,
-            GatePorts.Addresses addresses, MeterRegistry registry) throws StartException {
+    private Campaign(Settings settings, ServedApi api, ScheduledExecutorService loop, EventLoopGroup checks,
+            PeerSecurity security, GatePorts.Addresses addresses, MeterRegistry registry)
+            throws StartException {
         this.settings = settings;
         this.client = LocalClient.ofThisProcess(api);
         this.loop = loop;
+        this.checks = checks;
         this.candidate = new CampaignRules(settings.duration(Setting.LEADER_TTL).toNanos());
-        this.sockets = new ServerSockets(Path.of("/proc/net"), LeaderSettings.application(settings));
+        this.sockets = new ServerSockets(ListeningSockets::read, LeaderSettings.application(settings));
         this.ports = new GatePorts(settings, addresses, new ForGate(), registry);
         this.watch = settings.flag(Setting.LEADER_ROUTE)
                 ? new LeaderWatch(this, client, ports, security, settings)
@@ -88,17 +95,22 @@ public final class Campaign implements AutoCloseable {
      * Opens the ports, and begins to check the application.
      *
      * @param loop the event loop of {@code api}
+     * @param checks another one, so that a flood of calls does not fail the checks
      * @throws StartException if a port cannot be opened
      */
     public static Campaign start(Settings settings, ServedApi api, ScheduledExecutorService loop,
-            PeerSecurity security, GatePorts.Addresses addresses, MeterRegistry registry)
+            EventLoopGroup checks, PeerSecurity security, GatePorts.Addresses addresses,
+            MeterRegistry registry)
             throws StartException {
-        var campaign = new Campaign(settings, api, loop, security, addresses, registry);
+        var campaign = new Campaign(settings, api, loop, checks, security, addresses, registry);
         Gauge.builder("synod.gate.leading", campaign, it -> it.permit.allows(now()) ? 1 : 0)
                 .description("agents with a gate: 1 while the gate forwards").register(registry);
         campaign.gateThread.start();
         campaign.checkThread.start();
         campaign.after(0, campaign::tick);
+        PodProbe.parseAll(settings.text(Setting.POD_PROBES)).stream().filter(PodProbe::isLiveness)
+                .forEach(probe -> new LivenessCheck(checks, probe, settings.text(Setting.POD_ADDRESS),
+                        hangs -> campaign.after(0, () -> campaign.probed(probe, hangs))).repeat());
         if (campaign.watch != null) {
             campaign.after(0, campaign.watch::start);
         }
@@ -133,7 +145,7 @@ public final class Campaign implements AutoCloseable {
 
     /** The longest time of {@link #stop}. */
     public Duration stopTimeMax() {
-        return LeaderSettings.drain(settings).multipliedBy(2).plus(RESIGN_TIME_MAX);
+        return LeaderSettings.drain(settings).multipliedBy(3).plus(RESIGN_TIME_MAX);
     }
 
     /** Closes the gate and the route without resigning. */
@@ -174,7 +186,7 @@ public final class Campaign implements AutoCloseable {
 
     /** Runs on the thread of the check. */
     private void check() {
-        new ApplicationCheck(LeaderSettings.application(settings), sockets,
+        new ApplicationCheck(checks, LeaderSettings.application(settings), sockets,
                 settings.text(Setting.LEADER_CHECK)).repeat(problem -> {
                     long generation = sockets.look().generation();
                     readPodFiles();
@@ -247,6 +259,16 @@ public final class Campaign implements AutoCloseable {
         server = generation; // only now, when the gate takes no more connections
     }
 
+    private void probed(PodProbe probe, boolean hangs) {
+        if (!hangs) {
+            failingProbes.remove(probe);
+        } else if (failingProbes.add(probe)) {
+            LOG.warn("the liveness probe of port {} fails, so this pod lets others lead", probe.port());
+            candidate.handOver();
+            advance();
+        }
+    }
+
     private void sawPod(PodFiles files) {
         if (!files.isCandidate() && (pod == null || pod.isCandidate())) {
             LOG.warn("this pod does not campaign, because it lacks the label synod.dev/candidate");
@@ -283,6 +305,7 @@ public final class Campaign implements AutoCloseable {
     void advance() {
         // A leader whose route cannot observe the election could not announce itself to the others.
         candidate.eligible(pod != null && pod.isCandidate() && (watch == null || watch.wasAnswered()));
+        candidate.ready(pod != null && pod.isReady() && failingProbes.isEmpty());
         CampaignRules.Step step = candidate.advance(now());
         permit = candidate.permit();
         admittingToken = stream != null && candidate.admits() ? stream.token() : 0;
@@ -298,7 +321,7 @@ public final class Campaign implements AutoCloseable {
             case NONE -> {}
         }
         if (watch != null) {
-            watch.advance(stream);
+            watch.advance(stream, candidate.isDraining());
         }
     }
 
@@ -324,7 +347,7 @@ public final class Campaign implements AutoCloseable {
 
     private void leave(CampaignStream ending) {
         stream = null;
-        Uncaught.then(ports.gate().drain(Duration.ZERO), reset -> after(0, () -> ending.close(() -> {
+        Uncaught.then(ports.gate().reset(), reset -> after(0, () -> ending.close(() -> {
             candidate.left();
             advance();
         })));

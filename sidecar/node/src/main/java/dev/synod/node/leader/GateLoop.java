@@ -39,13 +39,15 @@ final class GateLoop implements Executor {
      * the memory limit of the container, and would otherwise grow to several MiB.
      */
     static final int SOCKET_BYTES = 16 << 10;
-    /** What all {@link SendBuffer}s together may have beyond that. */
+    /** What all {@link Endpoint}s together may have beyond that. */
     static final int SPARE_BYTES = 16 << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(GateLoop.class);
     /** While there are fewer connections, a new one reads from its server through a larger buffer. */
     private static final int FEW_CONNECTIONS = 64;
     private static final int LARGE_SOCKET_BYTES = 64 << 10;
+    /** From this number on, a new client cannot upload fast, because a buffer that can grow begins larger. */
+    private static final int MANY_CONNECTIONS = 256;
     private static final int BACKLOG = 1_024;
     private static final int KEEP_ALIVE_SECONDS = 60;
     /** How long connections without traffic may outlast a guarantee. */
@@ -59,12 +61,21 @@ final class GateLoop implements Executor {
 
     /** The gate or the route. */
     interface Part {
-        /** The clients that it serves or lets wait. */
+        /** The clients that it serves, which count towards the limit of the loop. */
         int connections();
+
+        /** The clients that it lets wait. */
+        default int waiting() {
+            return 0;
+        }
 
         /** Does what depends on time, and returns whether it must be called again soon. */
         boolean look(long nowNanos);
     }
+
+    final boolean recognizesHttp;
+    final IdleClients idle = new IdleClients(this);
+    final Cuts cuts = new Cuts();
 
     private final int connectionsMax;
     private final Selector selector = Selector.open();
@@ -77,11 +88,13 @@ final class GateLoop implements Executor {
     private long lookNanos = System.nanoTime();
     private volatile boolean isStopped;
 
-    GateLoop(int connectionsMax) throws IOException {
+    GateLoop(int connectionsMax, boolean recognizesHttp) throws IOException {
+        this.recognizesHttp = recognizesHttp;
         this.connectionsMax = connectionsMax;
     }
 
     void bindTo(MeterRegistry registry) {
+        cuts.bindTo(registry);
         Gauge.builder("synod.gate.connections", count, AtomicInteger::get)
                 .description("agents with a gate: connections of the gate and the route").register(registry);
         FunctionCounter.builder("synod.gate.overflows", overflows, AtomicLong::get)
@@ -95,12 +108,11 @@ final class GateLoop implements Executor {
     }
 
     /** Opens a port before {@link #run}, and returns its address. Its clients wait until then. */
-    InetSocketAddress listen(InetSocketAddress address, Consumer<SocketChannel> accepted)
+    InetSocketAddress listen(InetSocketAddress address, Consumer<Endpoint> accepted)
             throws IOException {
         ServerSocketChannel port = ServerSocketChannel.open();
         register(port.configureBlocking(false), SelectionKey.OP_ACCEPT, key -> accept(port, accepted));
-        // Accepted sockets inherit the size, and need it before their handshake.
-        port.setOption(StandardSocketOptions.SO_RCVBUF, SOCKET_BYTES).bind(address, BACKLOG);
+        port.bind(address, BACKLOG);
         return (InetSocketAddress) port.getLocalAddress();
     }
 
@@ -126,8 +138,8 @@ final class GateLoop implements Executor {
                     lookSoon();
                 }
                 long millis = look();
-                count.setRelease(connections());
-                selector.select(GateLoop::serve, connections() == 0 ? 0 : millis);
+                count.setRelease(clients());
+                selector.select(GateLoop::serve, clients() == 0 ? 0 : millis);
             }
             for (SelectionKey key : selector.keys()) {
                 key.channel().close();
@@ -146,6 +158,7 @@ final class GateLoop implements Executor {
     private long look() {
         long nowNanos = System.nanoTime();
         if (nowNanos - lookNanos >= 0) {
+            idle.expire(nowNanos);
             boolean isBusy = false;
             for (Part part : parts) {
                 isBusy |= part.look(nowNanos);
@@ -169,7 +182,32 @@ final class GateLoop implements Executor {
         return sum;
     }
 
-    private void accept(ServerSocketChannel port, Consumer<SocketChannel> accepted) {
+    private int clients() {
+        int sum = connections() + idle.size();
+        for (Part part : parts) {
+            sum += part.waiting();
+        }
+        return sum;
+    }
+
+    int freePlaces() {
+        return connectionsMax - connections();
+    }
+
+    /** Resets a client for which there is no place. */
+    void refuse(Endpoint client) {
+        client.reset();
+        if (Long.bitCount(overflows.incrementAndGet()) == 1) { // ever more rarely
+            LOG.warn(
+                    """
+                            the gate refuses a connection, because it serves {} of at most {}, and {} \
+                            wait; raise the annotation synod.dev/leader-connections, or lower \
+                            synod.dev/leader-drain""",
+                    connections(), connectionsMax, clients() - connections());
+        }
+    }
+
+    private void accept(ServerSocketChannel port, Consumer<Endpoint> accepted) {
         SocketChannel client;
         try {
             client = port.accept();
@@ -182,22 +220,16 @@ final class GateLoop implements Executor {
         if (client == null) {
             return;
         }
-        if (connections() >= connectionsMax) {
-            reset(client);
-            if (Long.bitCount(overflows.incrementAndGet()) == 1) { // ever more rarely
-                LOG.warn("""
-                        the gate refuses a connection because it has {}; raise the annotation \
-                        synod.dev/leader-connections, or --gate-connections""", connectionsMax);
-            }
-            return;
-        }
         try {
+            if (clients() >= MANY_CONNECTIONS) {
+                client.setOption(StandardSocketOptions.SO_RCVBUF, SOCKET_BYTES);
+            }
             register(prepare(client), 0, key -> {}); // so that it is closed when the loop stops
         } catch (IOException e) {
             reset(client);
             return;
         }
-        accepted.accept(client);
+        accepted.accept(new Endpoint(client, spareMemory));
     }
 
     /**

@@ -9,7 +9,6 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
@@ -24,8 +23,10 @@ public final class GatePorts {
     private static final Duration HALF_CLOSED_TIME = Duration.ofMinutes(1);
     /** What an election may take after the TTL of a leader, or after its drain. */
     private static final Duration ELECTION_TIME = Duration.ofSeconds(5);
-    /** Each connection has two sockets, and half of the open files remain for the API. */
+    /** Each connection has two sockets, and the API needs open files too. */
     private static final int OPEN_FILES_PART = 4;
+    /** Enough for 1,000 new connections in a second during the default drain. */
+    private static final int WAITING_MAX = 4_096;
 
     /** How the process finds its addresses, and reports a port that it cannot open. */
     public interface Addresses {
@@ -47,7 +48,8 @@ public final class GatePorts {
             throws StartException {
         try {
             loop = new GateLoop(
-                    OpenFiles.connections(settings.count(Setting.GATE_CONNECTIONS), OPEN_FILES_PART));
+                    OpenFiles.connections(settings.count(Setting.GATE_CONNECTIONS), OPEN_FILES_PART),
+                    settings.text(Setting.LEADER_PROTOCOL).equals("auto"));
         } catch (IOException e) {
             throw addresses.refused(Setting.LISTEN_GATE, addresses.of(Setting.LISTEN_GATE).getPort(), e);
         }
@@ -61,8 +63,11 @@ public final class GatePorts {
             if (settings.flag(Setting.LEADER_ROUTE)) {
                 var link = new LinkHandshake();
                 key = link.key();
-                var opened = new Route(loop, gate, link, settings.duration(Setting.LEADER_TTL)
-                        .plus(LeaderSettings.drain(settings)).plus(ELECTION_TIME), HALF_CLOSED_TIME);
+                var opened =
+                        new Route(loop, gate, link, OpenFiles.connections(WAITING_MAX, 2 * OPEN_FILES_PART),
+                                settings.duration(Setting.LEADER_TTL)
+                                        .plus(LeaderSettings.drain(settings)).plus(ELECTION_TIME),
+                                HALF_CLOSED_TIME);
                 route = opened;
                 loop.add(opened);
                 opened.bindTo(registry);
@@ -76,7 +81,7 @@ public final class GatePorts {
         }
     }
 
-    private void listen(Addresses addresses, Setting setting, int ports, ObjIntConsumer<SocketChannel> serve)
+    private void listen(Addresses addresses, Setting setting, int ports, ObjIntConsumer<Endpoint> serve)
             throws StartException {
         InetSocketAddress first = addresses.of(setting);
         for (int i = 0; i < ports; i++) {
@@ -117,7 +122,14 @@ public final class GatePorts {
         }
     }
 
-    /** Completes when the route has no more connections, or after this time. Any thread may call it. */
+    /** Call it on the {@link #loop}. */
+    void leaveLeader() {
+        if (route != null) {
+            route.leaveLeader();
+        }
+    }
+
+    /** Completes when the route has no more connections, or after twice this time. Any thread may call it. */
     CompletableFuture<Void> drainRoute(Duration within) {
         Route draining = route;
         if (draining == null) {

@@ -34,8 +34,8 @@ final class Handshakes {
         try {
             SocketChannel socket = SocketChannel.open();
             handshake.socket = socket;
-            GateLoop.prepare(socket).setOption(StandardSocketOptions.SO_SNDBUF, GateLoop.SOCKET_BYTES)
-                    .setOption(StandardSocketOptions.SO_RCVBUF, loop.receiveBytes()).connect(address);
+            GateLoop.prepare(socket).setOption(StandardSocketOptions.SO_RCVBUF, loop.receiveBytes())
+                    .connect(address);
             handshake.ready(loop.register(socket, SelectionKey.OP_CONNECT, handshake));
         } catch (IOException e) {
             handshake.fail(e);

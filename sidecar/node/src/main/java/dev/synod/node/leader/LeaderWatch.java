@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Observes the election for the route: it verifies the {@link Announcement} of another leader, and proclaims
- * that of this pod. Used on the event loop. Signatures take milliseconds, so the {@link GateLoop} computes
- * them.
+ * that of this pod. A leader that drains proclaims an empty value. Used on the event loop. Signatures take
+ * milliseconds, so the {@link GateLoop} computes them.
  */
 final class LeaderWatch implements LocalStream.Receiver<ObserveElectionResponse> {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderWatch.class);
@@ -34,7 +34,7 @@ final class LeaderWatch implements LocalStream.Receiver<ObserveElectionResponse>
     private static final long BOOKMARK_SECONDS = 10;
 
     /** What this agent has done about a leader. Renewed certificates make it necessary again. */
-    private record Handled(Leader leader, List<X509Certificate> chain) {}
+    private record Handled(Leader leader, List<X509Certificate> chain, boolean isDraining) {}
 
     private final Campaign campaign;
     private final LocalClient client;
@@ -105,11 +105,11 @@ final class LeaderWatch implements LocalStream.Receiver<ObserveElectionResponse>
      *
      * @param stream the session of this agent, if it has one
      */
-    void advance(@Nullable CampaignStream stream) {
+    void advance(@Nullable CampaignStream stream, boolean isDraining) {
         long token = leader.getFencingToken();
         boolean isOwn = stream != null && token != 0 && stream.token() == token;
         var wanted = new Handled(isOwn ? leader.toBuilder().clearValue().build() : leader,
-                isOwn ? security.chain() : List.of());
+                isOwn ? security.chain() : List.of(), isOwn && isDraining);
         if (isWorking || wanted.equals(handled)) {
             return;
         }
@@ -140,7 +140,9 @@ final class LeaderWatch implements LocalStream.Receiver<ObserveElectionResponse>
             ports.follow(null);
             followedToken = token;
         }
-        if (!other.getValue().isEmpty()) {
+        if (other.getValue().isEmpty()) {
+            ports.leaveLeader();
+        } else {
             ports.follow(
                     Announcement.verify(other.getValue().toStringUtf8(), namespace + "/" + election, token,
                             security));
@@ -151,14 +153,23 @@ final class LeaderWatch implements LocalStream.Receiver<ObserveElectionResponse>
     private void announce(Handled own, long session) throws GeneralSecurityException {
         ports.follow(null);
         long token = own.leader.getFencingToken();
-        String value = ports.announcement(token).sign(namespace + "/" + election, security);
+        String value =
+                own.isDraining ? "" : ports.announcement(token).sign(namespace + "/" + election, security);
         ProclaimRequest request = ProclaimRequest.newBuilder().setNamespace(namespace).setName(election)
                 .setSessionId(session).setCandidateId(own.leader.getClaimant().getOwnerId())
                 .setFencingToken(token).setValue(ByteString.copyFromUtf8(value)).build();
         campaign.after(0,
                 () -> client.unary(ElectionServiceGrpc.getProclaimMethod(), done -> succeeded(own),
-                        error -> failed("the agent cannot announce its address: " + error.getMessage()))
+                        error -> refused(own, error))
                         .start(request));
+    }
+
+    private void refused(Handled own, StatusRuntimeException error) {
+        if (own.isDraining) {
+            succeeded(own); // a short drain has ended first, and the next leader must be followed at once
+        } else {
+            failed("the agent cannot announce its address: " + error.getMessage());
+        }
     }
 
     private void succeeded(Handled done) {

@@ -1,9 +1,11 @@
 package dev.synod.node.leader;
 
+import dev.synod.agent.framing.Conversation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -21,41 +23,29 @@ final class Pipe implements GateLoop.Ready {
     /** The least that a client must read of a large buffer between two sweeps. That causes no event. */
     private static final int SWEEP_BYTES = 256 << 10;
 
+    private final GateLoop loop;
     private final Side client;
     private final Side server;
+    private final Origin origin;
+    private final Conversation conversation;
     private final BooleanSupplier mayForward;
     private final Consumer<Pipe> ended;
-    private final ByteBuffer buffer;
-    private final SendBuffer sendBuffer;
-    private final Exchanges exchanges = new Exchanges(System.nanoTime());
-    /**
-     * The latest bytes of an answer, while the pipe drains. If no more follow, the client gets them together
-     * with the end of the connection, so that it has no time to send a request that would fail.
-     */
-    private @Nullable ByteBuffer held;
-    private boolean isDraining;
-    private long deadlineNanos;
     /** Whether the client was told that the server has ended. */
     private boolean isShut;
     /** The sweeps since the latest event. */
     private int quietSweeps;
 
     private static final class Side {
-        final SocketChannel socket;
+        final Endpoint end;
         final SelectionKey key;
         /** Bytes from the other side that this one has not taken yet. */
         @Nullable ByteBuffer unsent;
         /** Whether nothing more is read from this side. It may still read. */
         boolean hasEnded;
 
-        Side(SocketChannel socket, SelectionKey key) {
-            this.socket = socket;
+        Side(Endpoint end, SelectionKey key) {
+            this.end = end;
             this.key = key;
-        }
-
-        void await(Side other, boolean awaitsRoom) {
-            key.interestOps((hasEnded || other.unsent != null ? 0 : SelectionKey.OP_READ)
-                    | (unsent != null || awaitsRoom ? SelectionKey.OP_WRITE : 0));
         }
     }
 
@@ -63,16 +53,27 @@ final class Pipe implements GateLoop.Ready {
      * Takes over two connected sockets.
      *
      * @param mayForward called before each write
-     * @param ended called when both are closed
+     * @param ended called when the pipe has neither of them any more
      */
-    Pipe(GateLoop loop, SocketChannel client, SocketChannel server, BooleanSupplier mayForward,
+    Pipe(GateLoop loop, Endpoint client, Origin origin, SocketChannel server, BooleanSupplier mayForward,
             Consumer<Pipe> ended) throws IOException {
-        this.client = new Side(client, loop.register(client, SelectionKey.OP_READ, this));
-        this.server = new Side(server, loop.register(server, SelectionKey.OP_READ, this));
+        this.loop = loop;
+        this.server = new Side(new Endpoint(server, loop.spareMemory()),
+                loop.register(server, SelectionKey.OP_READ, this));
+        this.client = new Side(client, loop.register(client.socket, SelectionKey.OP_READ, this));
+        this.origin = origin;
+        this.conversation = new Conversation(loop.recognizesHttp, System.nanoTime());
         this.mayForward = mayForward;
         this.ended = ended;
-        this.buffer = loop.buffer();
-        this.sendBuffer = new SendBuffer(client, loop.spareMemory());
+    }
+
+    Origin origin() {
+        return origin;
+    }
+
+    /** After a change, call {@link #look}. */
+    Conversation conversation() {
+        return conversation;
     }
 
     @Override
@@ -84,7 +85,7 @@ final class Pipe implements GateLoop.Ready {
                 flush(ready);
             }
             if (key.isReadable()) {
-                forward(ready, ready == client ? server : client);
+                forward(ready);
             }
             proceed();
         } catch (IOException e) {
@@ -97,60 +98,49 @@ final class Pipe implements GateLoop.Ready {
         to.unsent = null;
         if (unsent != null) {
             send(unsent, to);
-        } else if (to == client && sendBuffer.isShrinking()) {
-            sendBuffer.release();
+        } else if (to.end.sendBuffer.isShrinking()) {
+            to.end.sendBuffer.release();
         }
     }
 
-    /** Reads nothing while the other side has not taken the previous bytes. */
-    private void forward(Side from, Side to) throws IOException {
-        if (from.hasEnded || to.unsent != null) {
+    /** Nothing is read while the other side has not taken the previous bytes. */
+    private boolean reads(Side from) {
+        return !from.hasEnded && (from == client
+                ? server.unsent == null && conversation.readsClient()
+                : client.unsent == null && conversation.readsServer());
+    }
+
+    private void forward(Side from) throws IOException {
+        if (!reads(from)) {
             return;
         }
-        int count = from.socket
-                .read(buffer.clear().limit(from == server ? sendBuffer.readBytes() : SendBuffer.READ_BYTES));
-        if (count == 0) {
+        int bytesMax = from == client ? client.end.readBytes() : client.end.sendBuffer.readBytes();
+        ByteBuffer bytes = loop.buffer().clear().limit(bytesMax);
+        int count = from.end.socket.read(bytes);
+        from.hasEnded = count < 0;
+        bytes.flip();
+        if (from == server) {
+            send(conversation.fromServer(bytes, System.nanoTime()), client);
             return;
         }
-        sendHeld();
-        if (count < 0) {
-            from.hasEnded = true;
-            if (from == client) {
-                checkGuarantee(); // in some protocols, the end of the output completes a request
-                server.socket.shutdownOutput();
-            }
-            return;
-        }
-        long nowNanos = System.nanoTime();
-        exchanges.read(from == client, nowNanos);
-        if (from == server && isDraining && exchanges.isRegular()
-                && deadlineNanos - nowNanos > 2 * Exchanges.SILENCE_NANOS) {
-            held = ByteBuffer.allocate(count).put(buffer.flip()).flip();
+        conversation.fromClient(bytes, System.nanoTime());
+        send(bytes, server);
+        if (count == bytesMax || server.unsent != null) {
+            client.end.fallBehind();
         } else {
-            send(buffer.flip(), to);
+            client.end.catchUp();
         }
-    }
-
-    private void sendHeld() throws IOException {
-        ByteBuffer bytes = held;
-        held = null;
-        if (bytes != null) {
-            send(bytes, client);
+        if (client.hasEnded) {
+            checkGuarantee(); // in some protocols, the end of the output completes a request
+            server.end.socket.shutdownOutput();
+            conversation.clientEnded();
         }
     }
 
     private void send(ByteBuffer bytes, Side to) throws IOException {
-        ByteBuffer earlier = to.unsent;
-        if (earlier != null) {
-            to.unsent = ByteBuffer.allocate(earlier.remaining() + bytes.remaining()).put(earlier).put(bytes)
-                    .flip();
-            return;
-        }
-        checkGuarantee();
-        if (to == client) {
-            sendBuffer.write(bytes);
-        } else {
-            to.socket.write(bytes);
+        if (bytes.hasRemaining()) {
+            checkGuarantee();
+            to.end.sendBuffer.write(bytes);
         }
         if (bytes.hasRemaining()) {
             to.unsent = bytes.isDirect() ? ByteBuffer.allocate(bytes.remaining()).put(bytes).flip() : bytes;
@@ -163,55 +153,82 @@ final class Pipe implements GateLoop.Ready {
         }
     }
 
-    /** Passes on the end of the server's output. Then waits for the next events, or closes the sockets. */
+    private Conversation.Step step() {
+        return conversation.step(client.unsent == null && server.unsent == null, System.nanoTime());
+    }
+
     private void proceed() throws IOException {
-        if (server.hasEnded && !isShut && client.unsent == null && sendBuffer.shrink()) {
+        Conversation.Step step = step();
+        if (server.hasEnded && client.unsent == null
+                && (conversation.isEnding() || step != Conversation.Step.CONTINUE)) {
+            step = Conversation.Step.CLOSE;
+        }
+        if (step == Conversation.Step.CLOSE && !client.end.sendBuffer.shrink()) {
+            step = conversation.step(false, System.nanoTime()); // much of the answer is still in the kernel
+        }
+        switch (step) {
+            case CONTINUE -> awaitEvents();
+            case CUT_SILENT -> cut(Cuts.Reason.SILENT);
+            case CUT_LATE -> cut(Cuts.Reason.DEADLINE);
+            case MOVE, MOVE_ON_DEMAND, CLOSE -> leaveServer(step);
+        }
+    }
+
+    private void leaveServer(Conversation.Step step) throws IOException {
+        checkGuarantee();
+        if (server.hasEnded && !client.hasEnded) {
+            server.end.reset(); // a server that still reads must not take a part of a request for the whole
+        } else {
+            server.end.close();
+        }
+        client.key.interestOps(0);
+        ended.accept(this);
+        if (step != Conversation.Step.CLOSE && origin instanceof Origin.Routed route) {
+            route.takeBack(step == Conversation.Step.MOVE_ON_DEMAND);
+        } else {
+            loop.idle.dismiss(client.end);
+        }
+    }
+
+    /** Passes on the end of the server's output. Then waits for the next events, or closes the sockets. */
+    private void awaitEvents() throws IOException {
+        if (server.hasEnded && !isShut && client.unsent == null && client.end.sendBuffer.shrink()) {
             checkGuarantee();
-            client.socket.shutdownOutput();
+            client.end.socket.shutdownOutput();
             isShut = true;
         }
-        if (isShut && (client.hasEnded || isDraining)) {
-            GateLoop.close(client.socket);
-            if (client.hasEnded) {
-                GateLoop.close(server.socket);
-            }
-            reset(); // a server that still reads must not take a part of a request for the whole
+        if (isShut && client.hasEnded) {
+            client.end.close();
+            server.end.close();
+            ended.accept(this);
         } else {
-            client.await(server, sendBuffer.isShrinking());
-            server.await(client, false);
+            await(client);
+            await(server);
         }
     }
 
-    /** Lets {@link #look} close the connection as soon as it is idle, and reset it at this time. */
-    void drain(long untilNanos) {
-        if (!isDraining) {
-            isDraining = true;
-            deadlineNanos = untilNanos;
-        }
+    private void await(Side side) {
+        side.key.interestOps((reads(side) ? SelectionKey.OP_READ : 0)
+                | (side.unsent != null || side.end.sendBuffer.isShrinking() ? SelectionKey.OP_WRITE : 0));
     }
 
-    /** Continues a drain. Returns whether the connection must be looked at again. */
-    boolean look(long nowNanos) {
-        if (!isDraining) {
-            return false;
-        }
+    /** Does what a drain needs without an event. */
+    void look() {
         try {
-            if (nowNanos - deadlineNanos >= 0) {
-                throw new IOException("the time for running requests has passed");
-            }
-            // Bytes may have arrived while this thread did not run.
-            forward(client, server);
-            forward(server, client);
-            if (client.unsent == null && server.unsent == null && exchanges.isIdle(nowNanos)) {
-                client.hasEnded = true;
-                server.hasEnded = true;
-                sendHeld();
+            if (conversation.needsLook() || step() != Conversation.Step.CONTINUE) {
+                // Bytes may have arrived while this thread did not run.
+                forward(client);
+                forward(server);
             }
             proceed();
         } catch (IOException e) {
             fail(e);
         }
-        return true;
+    }
+
+    void cut(Cuts.Reason reason) {
+        loop.cuts.count(reason);
+        reset();
     }
 
     /**
@@ -222,18 +239,25 @@ final class Pipe implements GateLoop.Ready {
         if (quietSweeps++ == 0) {
             return;
         }
-        if (server.hasEnded && quietSweeps > sendBuffer.borrowedBytes() / SWEEP_BYTES) {
+        if (server.hasEnded && quietSweeps > client.end.sendBuffer.borrowedBytes() / SWEEP_BYTES) {
             if (isShut) {
-                GateLoop.close(client.socket); // it may still read the rest
+                client.end.close(); // it may still read the rest
             }
             reset();
-        } else if (sendBuffer.isWanted()) {
-            try {
-                sendBuffer.shrink();
-                proceed();
-            } catch (IOException e) {
-                fail(e);
+            return;
+        }
+        if (reads(client)) {
+            client.end.catchUp();
+        }
+        try {
+            for (Side side : List.of(client, server)) {
+                if (side.end.sendBuffer.isWanted()) {
+                    side.end.sendBuffer.shrink();
+                    await(side);
+                }
             }
+        } catch (IOException e) {
+            fail(e);
         }
     }
 
@@ -244,9 +268,8 @@ final class Pipe implements GateLoop.Ready {
 
     /** Resets the sides that are still open. */
     void reset() {
-        GateLoop.reset(client.socket);
-        GateLoop.reset(server.socket);
-        sendBuffer.release();
+        client.end.reset();
+        server.end.reset();
         ended.accept(this);
     }
 }

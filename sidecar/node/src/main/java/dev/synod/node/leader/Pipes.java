@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /** The forwarded connections of the gate, or of the route. */
 final class Pipes {
@@ -27,8 +28,10 @@ final class Pipes {
         this.mayForward = mayForward;
     }
 
-    void add(SocketChannel client, SocketChannel server) throws IOException {
-        open.add(new Pipe(loop, client, server, mayForward, this::ended));
+    Pipe add(Endpoint client, Origin origin, SocketChannel server) throws IOException {
+        var pipe = new Pipe(loop, client, origin, server, mayForward, this::ended);
+        open.add(pipe);
+        return pipe;
     }
 
     private void ended(Pipe pipe) {
@@ -42,9 +45,9 @@ final class Pipes {
         return open.size();
     }
 
-    /** Closes each present connection when it is idle, and resets it at this time. */
-    void drain(long untilNanos) {
-        open.forEach(pipe -> pipe.drain(untilNanos));
+    /** Tells the {@link Conversation} of each present connection to move on or to end. */
+    void drain(Consumer<Pipe> change) {
+        open.forEach(change);
         isDraining = true;
     }
 
@@ -62,9 +65,13 @@ final class Pipes {
             List.copyOf(open).forEach(Pipe::sweep);
         }
         if (isDraining) {
-            isDraining = false;
-            for (Pipe pipe : List.copyOf(open)) {
-                isDraining |= pipe.look(nowNanos);
+            List.copyOf(open).forEach(Pipe::look);
+            List<Pipe> ending = open.stream().filter(pipe -> pipe.conversation().isEnding()).toList();
+            // A stream may carry the answer to a request on another connection, so it ends last.
+            if (ending.stream().allMatch(pipe -> pipe.conversation().isStream())) {
+                ending.forEach(pipe -> pipe.cut(Cuts.Reason.STREAM));
+                loop.cuts.report();
+                isDraining = false;
             }
         }
         return isDraining;

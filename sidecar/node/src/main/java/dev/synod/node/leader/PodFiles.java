@@ -11,13 +11,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param isCandidate whether it has the label {@code synod.dev/candidate}, which a debug copy lacks
  * @param handover the annotation {@code synod.dev/handover}; each new value asks a leader to hand over
+ * @param isReady whether it lacks the annotation {@code synod.dev/not-ready}
  */
-record PodFiles(boolean isCandidate, String handover) {
+record PodFiles(boolean isCandidate, String handover, boolean isReady) {
     /** @param folder null for an agent without these files, which always campaigns */
     static PodFiles read(@Nullable Path folder) throws IOException {
-        return folder == null
-                ? new PodFiles(true, "")
-                : new PodFiles(!Files.readString(folder.resolve("candidate")).isBlank(),
-                        Files.readString(folder.resolve("handover")));
+        if (folder == null) {
+            return new PodFiles(true, "", true);
+        }
+        Path notReady = folder.resolve("not-ready"); // manifests of release 0.5.0 lack it
+        return new PodFiles(!Files.readString(folder.resolve("candidate")).isBlank(),
+                Files.readString(folder.resolve("handover")),
+                !Files.exists(notReady) || Files.readString(notReady).isBlank());
     }
 }

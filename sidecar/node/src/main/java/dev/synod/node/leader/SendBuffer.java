@@ -7,9 +7,10 @@ import java.nio.channels.SocketChannel;
 import java.util.concurrent.Semaphore;
 
 /**
- * The bytes that wait in the kernel for a client. A fast download needs several MiB there, but they count
- * towards the memory limit of the container. So the kernel may enlarge the buffer only while the gate has
- * spare memory. A size that was set once cannot grow again, so it is set only when that memory is used up.
+ * The bytes that wait in the kernel for the other side. A fast download needs several MiB there, but they
+ * count towards the memory limit of the container. So the kernel may enlarge the buffer only while the gate
+ * has spare memory. A size that was set once cannot grow again, so it is set only when that memory is used
+ * up.
  */
 final class SendBuffer {
     /** One read of an ordinary connection. */
@@ -32,6 +33,10 @@ final class SendBuffer {
     }
 
     int readBytes() {
+        return readBytes(borrowedBytes);
+    }
+
+    static int readBytes(int borrowedBytes) {
         return borrowedBytes >= 2 * READ_BYTES_MAX ? READ_BYTES_MAX : READ_BYTES;
     }
 

@@ -1,7 +1,9 @@
 package dev.synod.node.leader;
 
+import dev.synod.agent.framing.Conversation.Farewell;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
@@ -56,31 +58,43 @@ final class TcpGate implements GateLoop.Part {
     }
 
     /** Serves a client of the gate's own port with this index, and resets it unless the gate is open. */
-    void accept(SocketChannel client, int port) {
-        connect(client, port, NOTHING, after(CONNECT_TIME_MAX), () -> {}, failure -> GateLoop.reset(client));
+    void accept(Endpoint client, int port) {
+        if (loop.freePlaces() <= 0) {
+            loop.refuse(client);
+            return;
+        }
+        connect(port, after(CONNECT_TIME_MAX), (server, _) -> add(client, new Origin.Direct(), server),
+                failure -> client.reset());
     }
 
     /** Serves the route of another pod, which first sends a {@link LinkHandshake.Greeting}. */
-    void acceptLink(SocketChannel route, LinkHandshake link) {
-        handshakes.read(route, LinkHandshake.GREETING_BYTES, after(GREETING_TIME_MAX),
+    void acceptLink(Endpoint route, LinkHandshake link) {
+        if (loop.freePlaces() <= 0) {
+            loop.refuse(route);
+            return;
+        }
+        handshakes.read(route.socket, LinkHandshake.GREETING_BYTES, after(GREETING_TIME_MAX),
                 (socket, bytes) -> {
                     LinkHandshake.Greeting greeting = LinkHandshake.Greeting.parse(bytes);
                     if (!isOpen() || greeting.token() != leadership.token()
                             || greeting.port() >= application.size()) {
                         throw new IOException("the route asks for another leader or port");
                     }
-                    connect(route, greeting.port(), link.proof(greeting), after(CONNECT_TIME_MAX), () -> {},
-                            failure -> GateLoop.reset(route));
+                    byte[] proof = link.proof(greeting);
+                    connect(greeting.port(), after(CONNECT_TIME_MAX), (server, _) -> {
+                        Handshakes.writeFirst(socket, ByteBuffer.wrap(proof));
+                        add(route, new Origin.Link(), server);
+                    }, failure -> route.reset());
                 });
     }
 
-    /**
-     * Connects a client to the application. After a failure, nothing was read from the client.
-     *
-     * @param proof what the client gets first
-     */
-    void connect(SocketChannel client, int port, byte[] proof, long deadlineNanos, Runnable accepted,
-            Consumer<IOException> failed) {
+    /** Begins to forward, over a socket from {@link #connect}. */
+    void add(Endpoint client, Origin origin, SocketChannel server) throws IOException {
+        pipes.add(client, origin, server.setOption(StandardSocketOptions.SO_SNDBUF, GateLoop.SOCKET_BYTES));
+    }
+
+    /** Connects to the application while the gate is open. */
+    void connect(int port, long deadlineNanos, Handshakes.Done connected, Consumer<IOException> failed) {
         if (!isOpen()) {
             failed.accept(new IOException("this agent does not lead"));
             return;
@@ -91,11 +105,7 @@ final class TcpGate implements GateLoop.Part {
                     if (!leadership.isSameServer() || !isOpen()) {
                         throw new IOException("this agent no longer leads");
                     }
-                    if (proof.length > 0) {
-                        Handshakes.writeFirst(client, ByteBuffer.wrap(proof));
-                    }
-                    pipes.add(client, server);
-                    accepted.run();
+                    connected.accept(server, nothing);
                 }, failure -> {
                     leadership.isSameServer(); // the first sign of a crash, long before the next check
                     failed.accept(failure);
@@ -103,8 +113,8 @@ final class TcpGate implements GateLoop.Part {
     }
 
     /**
-     * Closes each present connection when it is idle, and resets the others after this time. Any thread may
-     * call it, after the leadership has stopped taking new connections.
+     * Ends or moves each present connection when its requests have ended, and resets the others after this
+     * time. Any thread may call it, after the leadership has stopped taking new connections.
      *
      * @return completes when all are closed
      */
@@ -112,13 +122,27 @@ final class TcpGate implements GateLoop.Part {
         var done = new CompletableFuture<Void>();
         loop.execute(() -> {
             handshakes.cancel();
-            if (within.isZero()) {
-                pipes.reset();
-            }
-            pipes.drain(after(within));
+            long deadlineNanos = after(within);
+            pipes.drain(pipe -> {
+                Farewell farewell = switch (pipe.origin()) {
+                    case Origin.Direct _ -> Farewell.PROMPT;
+                    case Origin.Link _ -> Farewell.DEFERRED;
+                    case Origin.Routed _ -> {
+                        pipe.conversation().moveOn();
+                        yield Farewell.NONE;
+                    }
+                };
+                pipe.conversation().end(farewell, within.toNanos(), deadlineNanos);
+            });
             drains.add(done);
         });
         return done;
+    }
+
+    /** Resets all connections, also those of a drain. Any thread may call it. */
+    CompletableFuture<Void> reset() {
+        loop.execute(pipes::reset);
+        return drain(Duration.ZERO);
     }
 
     private static long after(Duration time) {

@@ -23,8 +23,8 @@ final class ProbeConnection extends SimpleChannelInboundHandler<FullHttpRequest>
     private static final long FIRST_REQUEST_SECONDS = 5;
     private static final long NEXT_REQUEST_SECONDS = 30;
     private static final long ANSWER_SECONDS = 10;
-    /** A resignation waits for a drain, and perhaps for the run of a job. */
-    private static final long RESIGN_SECONDS = TimeUnit.HOURS.toSeconds(25);
+    /** A resignation waits for a drain of up to five minutes. */
+    private static final long RESIGN_SECONDS = 360;
 
     /** A request; null if the client did not send valid HTTP. */
     private record Asked(@Nullable String method, String uri, boolean keepAlive) {}

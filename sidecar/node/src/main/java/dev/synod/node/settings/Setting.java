@@ -71,7 +71,8 @@ public enum Setting {
     ELECTION_NAMESPACE(new Kind.Text(), null, "namespace of --election; `default` if empty"),
     POD_FILES(new Kind.File(), null, """
             folder in which the downward API shows the label synod.dev/candidate as `candidate`, and the \
-            annotation synod.dev/handover as `handover`; the agent campaigns only with that label"""),
+            annotations synod.dev/handover and synod.dev/not-ready as `handover` and `not-ready`; the \
+            agent campaigns only with that label"""),
     LEADER_PORT(new Kind.PortList(LeaderPorts.COUNT_MAX), null, """
             ports of the application at --pod-address. The agent campaigns in --election, and its gate \
             forwards to these ports while it leads; if empty, the application campaigns itself"""),
@@ -83,6 +84,8 @@ public enum Setting {
     LEADER_DRAIN(new Kind.Span(0, 300_000), null, """
             time in which running requests may end before a planned handover; if empty, 3s with \
             --leader-route, and otherwise none"""),
+    LEADER_PROTOCOL(Kind.Choice.of("auto", "opaque"), "auto",
+            "`auto`: a handover recognizes plain HTTP; `opaque`: it treats every protocol as unknown"),
     LEADER_TTL(new Kind.Span(2_000, 300_000), "10s",
             "TTL of the session with which the agent campaigns: the wait after it has failed"),
     LISTEN_GATE(Kind.Address.anywhere(), "0.0.0.0:7405",

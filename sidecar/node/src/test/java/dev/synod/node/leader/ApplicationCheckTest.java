@@ -3,15 +3,18 @@ package dev.synod.node.leader;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.node.socket.Sockets;
 import dev.synod.node.testing.PortBlock;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.Objects;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -25,6 +28,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class ApplicationCheckTest {
     private static final long PATIENCE_MILLIS = 60_000;
 
+    @AutoClose("shutdownGracefully") private final EventLoopGroup loop =
+            new MultiThreadIoEventLoopGroup(1, Sockets.NIO.handlers());
     @AutoClose private final PortBlock block = PortBlock.reserve();
     private final ServerSocket server =
             new ServerSocket(block.ports().getFirst(), 10, InetAddress.getLoopbackAddress());
@@ -37,24 +42,22 @@ final class ApplicationCheckTest {
         server.close();
     }
 
-    private @Nullable String problem(String path, long millis) {
-        return new ApplicationCheck(List.of(address), new ServerSockets(Path.of("none"), List.of(address)),
+    private @Nullable String problem(String path, long millis) throws InterruptedException {
+        return new ApplicationCheck(loop, List.of(address), new ServerSockets(List::of, List.of(address)),
                 path)
                 .problem(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis));
     }
 
     @ParameterizedTest
     @CsvSource({"HTTP/1.1 200 OK, passes", "HTTP/1.0 302 Found, passes",
-        "HTTP/1.1 404 Not Found, with HTTP/1.1 404",
-        "HTTP/1.1 503, with HTTP/1.1 503", "-ERR unknown command, not plain HTTP", "'', not plain HTTP"})
+        "HTTP/1.1 404 Not Found, the status 404",
+        "HTTP/1.1 503, the status 503", "-ERR unknown command, not plain HTTP", "'', closed the connection"})
     void onlyAStatusFrom200To399Passes(String answer, String result) throws Exception {
-        var checked = new CompletableFuture<String>();
-        Thread.ofPlatform().start(() -> {
-            String problem = problem("/healthz?full", PATIENCE_MILLIS);
-            checked.complete(problem == null ? "passes" : problem);
-        });
+        var checked = new FutureTask<>(
+                () -> Objects.requireNonNullElse(problem("/healthz?full", PATIENCE_MILLIS), "passes"));
+        Thread.ofPlatform().start(checked);
         try (Socket socket = server.accept()) {
-            socket.getOutputStream().write(answer.getBytes(US_ASCII));
+            socket.getOutputStream().write((answer + "\r\n\r\n").getBytes(US_ASCII));
             socket.shutdownOutput();
             assertThat(new String(socket.getInputStream().readAllBytes(), US_ASCII))
                     .startsWith("GET /healthz?full HTTP/1.1\r\nHost: 127.0.0.1:" + address.getPort());
@@ -63,13 +66,13 @@ final class ApplicationCheckTest {
     }
 
     @Test
-    void anApplicationThatHangsFailsOnlyACheckWithAPath() {
+    void anApplicationThatHangsFailsOnlyACheckWithAPath() throws Exception {
         assertThat(problem("", PATIENCE_MILLIS)).isNull();
         assertThat(problem("/healthz", 50)).contains("does not answer");
     }
 
     @Test
-    void aClosedPortFails() throws IOException {
+    void aClosedPortFails() throws Exception {
         server.close();
 
         assertThat(problem("", PATIENCE_MILLIS)).contains(":" + address.getPort() + " does not answer");

@@ -4,13 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.synod.node.socket.Sockets;
 import dev.synod.node.testing.PortBlock;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.SocketTimeoutException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.awaitility.core.ConditionFactory;
@@ -27,6 +29,8 @@ final class ApplicationSocketsTest {
     private static final InetAddress POD = InetAddress.ofLiteral("127.0.0.2");
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
+    @AutoClose("shutdownGracefully") private final EventLoopGroup loop =
+            new MultiThreadIoEventLoopGroup(1, Sockets.NIO.handlers());
     @AutoClose private PortBlock block;
     private List<InetSocketAddress> application;
     private ServerSockets sockets;
@@ -35,7 +39,7 @@ final class ApplicationSocketsTest {
     void reserve() throws IOException {
         block = PortBlock.reserve();
         application = block.ports().stream().limit(2).map(port -> new InetSocketAddress(POD, port)).toList();
-        sockets = new ServerSockets(Path.of("/proc/net"), application);
+        sockets = new ServerSockets(ListeningSockets::read, application);
     }
 
     private static ConditionFactory soon() {
@@ -48,8 +52,9 @@ final class ApplicationSocketsTest {
         return server;
     }
 
-    private @Nullable String problem() {
-        return new ApplicationCheck(application, sockets, "").problem(System.nanoTime() + PATIENCE.toNanos());
+    private @Nullable String problem() throws InterruptedException {
+        return new ApplicationCheck(loop, application, sockets, "")
+                .problem(System.nanoTime() + PATIENCE.toNanos());
     }
 
     @Test
@@ -58,7 +63,7 @@ final class ApplicationSocketsTest {
             assertThat(problem()).contains(":" + application.get(1).getPort() + " does not answer");
             try (ServerSocket second = listen(1, "127.0.0.2")) {
                 soon().until(() -> !sockets.look().inodes().get(1).isEmpty());
-                var check = new ApplicationCheck(application, sockets, "");
+                var check = new ApplicationCheck(loop, application, sockets, "");
 
                 for (int i = 0; i < 3; i++) {
                     assertThat(check.problem(System.nanoTime() + PATIENCE.toNanos())).isNull();
@@ -90,9 +95,18 @@ final class ApplicationSocketsTest {
 
     @Test
     void withoutTheTablesTheCheckConnects() throws Exception {
-        sockets = new ServerSockets(Path.of("no such folder"), application);
+        sockets = new ServerSockets(List::of, application);
         try (ServerSocket _ = listen(0, "127.0.0.2"); ServerSocket _ = listen(1, "127.0.0.2")) {
             assertThat(problem()).isNull();
+        }
+    }
+
+    @Test
+    void bothSourcesListTheSameSocket() throws Exception {
+        try (ServerSocket _ = listen(0, "127.0.0.2")) {
+            soon().untilAsserted(() -> assertThat(ListeningSockets.read())
+                    .filteredOn(it -> it.address().equals(application.getFirst())).hasSize(1)
+                    .isSubsetOf(ListeningSockets.readTables()));
         }
     }
 }

@@ -1,5 +1,11 @@
 package dev.synod.node.leader;
 
+import static dev.synod.node.leader.TestPod.ANSWER;
+import static dev.synod.node.leader.TestPod.LAST_ANSWER;
+import static dev.synod.node.leader.TestPod.REQUEST;
+import static dev.synod.node.leader.TestPod.expect;
+import static dev.synod.node.leader.TestPod.pass;
+import static dev.synod.node.leader.TestPod.send;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -16,6 +22,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
 final class RouteTest {
@@ -49,8 +57,10 @@ final class RouteTest {
     void clientsWaitForALeaderAndReachTheirOwnPorts() throws Exception {
         Socket first = request(0, 10);
         await().dontCatchUncaughtExceptions().atMost(Duration.ofMinutes(1)).until(() -> CompletableFuture
-                .supplyAsync(standby.route::connections, standby.loop).get() == 1);
+                .supplyAsync(standby.route::waiting, standby.loop).get() == 1);
         Socket second = request(1, 20);
+        Socket third = request(1, 30); // more than the gate has places
+        request(1, 40);
         assertThatThrownBy(() -> standby.connectToRoute(1).getInputStream().read()).as("one too many")
                 .isInstanceOf(SocketException.class);
 
@@ -58,6 +68,9 @@ final class RouteTest {
 
         answer(leader.accept(0), 10, first);
         answer(leader.accept(1), 20, second);
+        first.setSoLinger(true, 0);
+        first.close();
+        answer(leader.accept(1), 30, third);
     }
 
     @Test
@@ -144,17 +157,56 @@ final class RouteTest {
     }
 
     @Test
-    void aStandbyThatStopsLetsItsRequestsEnd() throws Exception {
+    void aStandbyThatStopsTellsAClientSoInItsNextAnswer() throws Exception {
         standby.follow(leader.announcement(1));
-        Socket client = request(0, 10);
+        Socket client = standby.connectToRoute(0);
         Socket server = leader.accept(0);
-        assertThat(server.getInputStream().read()).isEqualTo(10);
+        pass(client, REQUEST, server);
+        pass(server, ANSWER, client);
         var drained = new CompletableFuture<Void>();
 
-        standby.loop.execute(() -> standby.route.drain(TestPod.LONG, drained));
+        standby.run(() -> standby.route.drain(TestPod.LONG, drained));
 
-        server.getOutputStream().write(11);
-        assertThat(client.getInputStream().readAllBytes()).containsExactly(11);
+        pass(client, REQUEST, server);
+        send(server, ANSWER);
+        assertThat(client.getInputStream().readAllBytes()).asString().isEqualTo(LAST_ANSWER);
+        client.close();
         drained.get();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aClientKeepsItsConnectionAndItsNextRequestGoesToTheNextLeader(boolean isAtLeader) throws Exception {
+        standby.follow(leader.announcement(1));
+        Socket client = (isAtLeader ? leader : standby).connectToRoute(0);
+        Socket server = leader.accept(0);
+        pass(client, REQUEST, server);
+
+        CompletableFuture<Void> drained = leader.drain(TestPod.LONG);
+        standby.run(standby.route::leaveLeader);
+        send(client, REQUEST);
+        pass(server, ANSWER, client);
+
+        assertThat(server.getInputStream().read()).isEqualTo(-1);
+        drained.get(); // although the server has not closed its side
+        standby.token = 2;
+        leader.follow(standby.announcement(2));
+        Socket next = standby.accept(0);
+        expect(next, REQUEST);
+        pass(next, ANSWER, client);
+    }
+
+    @Test
+    void aClientThatHasMovedAndStaysSilentIsClosed() throws Exception {
+        leader.close();
+        leader = new TestPod(2, Duration.ofMillis(1), TestPod.LONG);
+        Socket client = leader.connectToRoute(0);
+        Socket server = leader.accept(0);
+        pass(client, REQUEST, server);
+        pass(server, ANSWER, client);
+
+        leader.drain(TestPod.LONG).get();
+
+        assertThat(client.getInputStream().read()).isEqualTo(-1);
     }
 }

@@ -1,5 +1,10 @@
 package dev.synod.node.leader;
 
+import static dev.synod.node.leader.TestPod.ANSWER;
+import static dev.synod.node.leader.TestPod.LAST_ANSWER;
+import static dev.synod.node.leader.TestPod.REQUEST;
+import static dev.synod.node.leader.TestPod.pass;
+import static dev.synod.node.leader.TestPod.send;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -31,12 +36,6 @@ final class TcpGateTest {
 
     private Socket accept() throws IOException {
         return pod.accept(0);
-    }
-
-    /** As the campaign does it. */
-    private CompletableFuture<Void> drain(Duration within) {
-        pod.token = 0;
-        return pod.gate.drain(within);
     }
 
     private static void exchange(Socket client, Socket server) throws IOException {
@@ -163,7 +162,7 @@ final class TcpGateTest {
 
         exchange(client, server);
 
-        drain(Duration.ZERO).get();
+        pod.gate.reset().get();
 
         assertReset(client);
         assertReset(server);
@@ -173,42 +172,49 @@ final class TcpGateTest {
     void aDrainWaitsForAnAnswerAndThenClosesInTheOrdinaryWay() throws Exception {
         Socket client = connect();
         Socket server = accept();
-        for (int i = 0; i < 5; i++) {
-            exchange(client, server);
-        }
-        client.getOutputStream().write(3);
-        assertThat(server.getInputStream().read()).isEqualTo(3);
+        pass(client, REQUEST, server);
         Socket idle = connect();
-        exchange(idle, accept());
+        Socket idleServer = accept();
+        pass(idle, REQUEST, idleServer);
+        pass(idleServer, ANSWER, idle);
 
-        CompletableFuture<Void> drained = drain(TestPod.LONG);
+        CompletableFuture<Void> drained = pod.drain(TestPod.LONG);
 
         assertRefused();
         assertThat(idle.getInputStream().read()).isEqualTo(-1);
         assertThat(drained).isNotDone();
-        server.getOutputStream().write(new byte[3]);
-        assertThat(client.getInputStream().readAllBytes()).hasSize(3);
+        send(server, ANSWER);
+        assertThat(client.getInputStream().readAllBytes()).asString().isEqualTo(LAST_ANSWER);
         assertThat(server.getInputStream().read()).isEqualTo(-1);
         drained.get();
     }
 
     @Test
-    void anAnswerOfSeveralReadsInADrainArrivesWhole() throws Exception {
+    void anUnknownProtocolContinuesInADrainAndAStreamEndsAfterIt() throws Exception {
         Socket client = connect();
         Socket server = accept();
-        for (int i = 0; i < 5; i++) {
-            exchange(client, server);
-        }
-        client.getOutputStream().write(3);
-        assertThat(server.getInputStream().read()).isEqualTo(3);
+        exchange(client, server);
+        Socket listener = connect();
+        Socket events = accept();
+        pass(listener, REQUEST, events);
+        pass(events, "HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\n\r\n", listener);
 
-        CompletableFuture<Void> drained = drain(TestPod.LONG);
+        CompletableFuture<Void> drained = pod.drain(TestPod.LONG);
 
-        byte[] bytes = new byte[24 << 10];
-        new Random(1).nextBytes(bytes);
-        server.getOutputStream().write(bytes);
-        assertThat(client.getInputStream().readAllBytes()).isEqualTo(bytes);
+        exchange(client, server);
+        pass(events, "data: 1\n\n", listener);
+        assertPasses(server, client);
+        assertReset(listener);
         drained.get();
+        assertThat(pod.loop.cuts.total(Cuts.Reason.STREAM)).isOne();
+    }
+
+    @Test
+    void anUploadReturnsItsMemoryAndAlsoArrivesWithoutAny() throws Exception {
+        assertPasses(connect(), accept());
+        assertThat(pod.loop.spareMemory().drainPermits()).isEqualTo(GateLoop.SPARE_BYTES);
+
+        assertPasses(connect(), accept());
     }
 
     @Test
@@ -220,7 +226,7 @@ final class TcpGateTest {
             client.getOutputStream().write(1);
             assertThat(server.getInputStream().read()).isEqualTo(1);
 
-            CompletableFuture<Void> drained = drain(within);
+            CompletableFuture<Void> drained = pod.drain(within);
             pod.hasGuarantee = !within.equals(TestPod.LONG);
 
             assertReset(client);

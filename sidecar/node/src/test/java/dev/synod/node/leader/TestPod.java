@@ -1,5 +1,8 @@
 package dev.synod.node.leader;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -8,10 +11,14 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** A gate and a route in front of two ports. The test is the campaign, the application and the clients. */
 final class TestPod implements TcpGate.Leadership, AutoCloseable {
     static final Duration LONG = Duration.ofHours(1);
+    static final String REQUEST = "POST / HTTP/1.1\r\nContent-Length: 2\r\n\r\nhi";
+    static final String ANSWER = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok";
+    static final String LAST_ANSWER = ANSWER.replace("OK\r\n", "OK\r\nConnection: close\r\n");
 
     private static final int PATIENCE_MILLIS = 60_000;
     private static final InetSocketAddress ANY = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
@@ -36,11 +43,11 @@ final class TestPod implements TcpGate.Leadership, AutoCloseable {
             application.add(new ServerSocket(0, 100, ANY.getAddress()));
             application.getLast().setSoTimeout(PATIENCE_MILLIS);
         }
-        loop = new GateLoop(connectionsMax);
+        loop = new GateLoop(connectionsMax, true);
         gate = new TcpGate(loop,
                 application.stream().map(port -> (InetSocketAddress) port.getLocalSocketAddress()).toList(),
                 sweep, this);
-        route = new Route(loop, gate, link, wait, sweep);
+        route = new Route(loop, gate, link, 2 * connectionsMax, wait, sweep);
         loop.add(gate);
         loop.add(route);
         gateAddress = loop.listen(ANY, client -> gate.accept(client, 0));
@@ -87,6 +94,32 @@ final class TestPod implements TcpGate.Leadership, AutoCloseable {
         socket.setSoTimeout(PATIENCE_MILLIS);
         socket.setTcpNoDelay(true);
         return socket;
+    }
+
+    /** As the campaign does it. Returns when the gate has begun to drain. */
+    CompletableFuture<Void> drain(Duration within) {
+        token = 0;
+        CompletableFuture<Void> drained = gate.drain(within);
+        run(() -> {});
+        return drained;
+    }
+
+    /** Waits for a task on the thread of the gate. */
+    void run(Runnable task) {
+        CompletableFuture.runAsync(task, loop).join();
+    }
+
+    static void send(Socket from, String text) throws IOException {
+        from.getOutputStream().write(text.getBytes(US_ASCII));
+    }
+
+    static void expect(Socket at, String text) throws IOException {
+        assertThat(at.getInputStream().readNBytes(text.length())).asString(US_ASCII).isEqualTo(text);
+    }
+
+    static void pass(Socket from, String text, Socket to) throws IOException {
+        send(from, text);
+        expect(to, text);
     }
 
     void follow(Announcement leader) {

@@ -15,8 +15,8 @@ final class AgentContainer {
     private static final String TLS_FOLDER = "/etc/synod/tls";
     private static final String LIVE = "/healthz/live";
     /**
-     * Passes when the agent has reached a member, or an earlier agent of its pod has. Agents before release 0.3.0 pass /healthz/started at once,
-     * but they ignore this query, and so wait until they are ready.
+     * Passes when the agent has reached a member, or an earlier agent of its pod has. Agents before release
+     * 0.3.0 pass /healthz/started at once, but they ignore this query, and so wait until they are ready.
      */
     private static final String REACHED = "/healthz/ready?or=started";
     /** The user of the image. */
@@ -39,7 +39,8 @@ final class AgentContainer {
         int probes = agent.ports().probes();
         container.putAll(Fields.of("name", NAME, "image", agent.image(), "restartPolicy", "Always"));
         container.put("args", arguments(agent, Fields.list(container, "args")));
-        Fields.put(Fields.createdList(container, "env"), Fields.variable("SYNOD_MEMBER_NAME", "metadata.name"));
+        Fields.put(Fields.createdList(container, "env"),
+                Fields.variable("SYNOD_MEMBER_NAME", "metadata.name"));
         // The containers of a pod share this folder. An emptyDir would make kubectl drain refuse the pod.
         Fields.put(Fields.createdList(container, "env"),
                 Fields.of("name", "SYNOD_STARTED_FILE", "value", "/dev/shm/synod-$(SYNOD_MEMBER_NAME)"));

@@ -170,7 +170,8 @@ public final class AgentPod {
             Fields.put(variables, Fields.of("name", PodProbe.VARIABLE, "value", probes));
             Fields.put(variables, Fields.variable(PROBED_ADDRESS, "status.podIP"));
         } else {
-            variables.removeIf(it -> Set.of(PodProbe.VARIABLE, PROBED_ADDRESS).contains(Fields.text(it, "name")));
+            variables.removeIf(
+                    it -> Set.of(PodProbe.VARIABLE, PROBED_ADDRESS).contains(Fields.text(it, "name")));
         }
     }
 

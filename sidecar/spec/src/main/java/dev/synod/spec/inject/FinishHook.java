@@ -26,16 +26,19 @@ public final class FinishHook {
         return sleep.find() ? Integer.parseInt(sleep.group(1)) : 0;
     }
 
-    /** Gives a container the hook, and returns false if it keeps its own. */
-    static boolean add(Object container, String agentImage) {
+    /**
+     * Gives a container the hook, and returns false if it keeps its own.
+     *
+     * @param canSleep false for an agent of release 0.5, which would answer without the sleep
+     */
+    static boolean add(Object container, boolean canSleep) {
         Map<String, Object> lifecycle = Fields.createdObject(Fields.object(container), "lifecycle");
         Map<String, Object> own = Fields.object(lifecycle, "preStop");
         Matcher sleep = SLEEP_COMMAND.matcher(own.containsKey("sleep")
                 ? "sleep " + Fields.text(own.get("sleep"), "seconds")
                 : Fields.list(own.get("exec"), "command").stream().map(String::valueOf)
                         .collect(Collectors.joining(" ")));
-        // An agent of release 0.5 would answer without the sleep.
-        if (!own.isEmpty() && (!sleep.matches() || agentImage.matches(".*:v?0\\.5\\.[^/]*"))) {
+        if (!own.isEmpty() && (!sleep.matches() || !canSleep)) {
             return false;
         }
         lifecycle.put("preStop", Fields.of("httpGet",

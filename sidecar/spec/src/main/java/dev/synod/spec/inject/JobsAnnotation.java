@@ -34,7 +34,8 @@ final class JobsAnnotation {
      * @param agent the container, with all its other fields
      * @param isRepeated whether other webhooks may have changed the result of an earlier call
      */
-    JobsAnnotation(Map<String, Object> pod, Map<String, Object> agent, Agent.Ports ports, boolean isRepeated) {
+    JobsAnnotation(Map<String, Object> pod, Map<String, Object> agent, Agent.Ports ports,
+            boolean isRepeated) {
         this.isRepeated = isRepeated;
         this.annotations = Fields.object(pod, "metadata", "annotations");
         this.spec = Fields.object(pod, "spec");
@@ -88,7 +89,7 @@ final class JobsAnnotation {
             if (job.settings().hasSignal() && settings.timeLimitMillis() > 0 && settings.retries() > 0) {
                 warnings.add("""
                         after its time limit, the job %s is retried while its handler may still work; add \
-                        signal=none, unless the handler ends when its connection is closed"""
+                        signal=none, which needs agents of release 0.6"""
                         .formatted(job.name()));
             }
         }
@@ -126,7 +127,8 @@ final class JobsAnnotation {
     private List<HttpJob> parse() throws InjectionException {
         Map<String, String> named = new HashMap<>();
         applications.stream().flatMap(container -> Fields.list(container, "ports").stream())
-                .forEach(port -> named.putIfAbsent(Fields.text(port, "name"), Fields.text(port, "containerPort")));
+                .forEach(port -> named.putIfAbsent(Fields.text(port, "name"),
+                        Fields.text(port, "containerPort")));
         named.remove("");
         try {
             return HttpJob.parseAll(Fields.text(annotations, JOBS), named);
@@ -138,7 +140,19 @@ final class JobsAnnotation {
         }
     }
 
+    /** Admission cannot ask an image for its release. */
+    private boolean hasOldAgent() {
+        return Fields.text(agent, "image").matches(".*:v?0\\.5\\.[^/]*");
+    }
+
     private void check(HttpJob job) throws InjectionException {
+        if (hasOldAgent() && job.line().matches("(?s).* (signal|method|header|replica)=.*")) {
+            throw new InjectionException(
+                    """
+                            the job %s has signal, method, header or replica, with which an agent of \
+                            release 0.5 would not start; upgrade the cluster first"""
+                            .formatted(job.name()));
+        }
         if (ports.includes(job.port())) {
             throw new InjectionException(
                     "the job %s has the port %s, which the agent uses; name the port of the application"
@@ -185,7 +199,7 @@ final class JobsAnnotation {
         }
         for (Object container : applications) {
             // A mesh may have redirected the hook of the earlier call.
-            if (!FinishHook.add(container, Fields.text(agent, "image")) && !isRepeated) {
+            if (!FinishHook.add(container, !hasOldAgent()) && !isRepeated) {
                 warnings.add("""
                         the container %s keeps its own preStop hook, so it gets TERM during a run; \
                         finish-within works only if it then completes its requests"""

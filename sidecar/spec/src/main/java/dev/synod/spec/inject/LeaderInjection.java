@@ -20,19 +20,22 @@ public final class LeaderInjection {
     public static final String LEADER = "synod.dev/leader";
     /** Changing this annotation makes a leader with a gate hand over. */
     public static final String HANDOVER = "synod.dev/handover";
+    /** The operator gives this annotation to a standby that is not ready, while another pod is. */
+    public static final String NOT_READY = "synod.dev/not-ready";
     /** The annotation with the ports of the application, which gives the agent a gate. */
     public static final String PORT = "synod.dev/leader-port";
     /** The annotation that gives the agent a route, if it is {@code true}. */
     public static final String ROUTE = "synod.dev/leader-route";
-    /** The volume in which the agent sees {@link #CANDIDATE} and {@link #HANDOVER}. */
+    /** The volume in which the agent sees {@link #CANDIDATE}, {@link #HANDOVER} and {@link #NOT_READY}. */
     public static final String VOLUME = "synod-pod";
 
     private static final String CHECK = "synod.dev/leader-check";
     private static final String TTL = "synod.dev/leader-ttl";
     private static final String DRAIN = "synod.dev/leader-drain";
     private static final String CONNECTIONS = "synod.dev/leader-connections";
+    private static final String PROTOCOL = "synod.dev/leader-protocol";
     private static final List<String> ANNOTATIONS =
-            List.of(ELECTION, NAMESPACE, PORT, CHECK, TTL, ROUTE, DRAIN, CONNECTIONS);
+            List.of(ELECTION, NAMESPACE, PORT, CHECK, TTL, ROUTE, DRAIN, CONNECTIONS, PROTOCOL);
     private static final String PREFIX = "synod.dev/";
 
     private static final String POD_FILES = "SYNOD_POD_FILES";
@@ -128,7 +131,8 @@ public final class LeaderInjection {
         Fields.put(Fields.createdList(spec, "volumes"),
                 Fields.of("name", VOLUME, "downwardAPI", Fields.of("items",
                         List.of(file("candidate", "labels", CANDIDATE),
-                                file("handover", "annotations", HANDOVER)))));
+                                file("handover", "annotations", HANDOVER),
+                                file("not-ready", "annotations", NOT_READY)))));
         for (Map.Entry<String, Integer> own : ownPorts().entrySet()) {
             boolean taken = ports.includes(own.getValue()) || applications.stream()
                     .flatMap(container -> Fields.list(container, "ports").stream())
@@ -246,6 +250,7 @@ public final class LeaderInjection {
         require(TTL, millis(TTL) >= 2_000 && millis(TTL) <= TIME_MILLIS_MAX,
                 "2s to 5m, such as 2500ms, 10s or 1m30s");
         require(ROUTE, value(ROUTE).matches("true|false"), "true or false");
+        require(PROTOCOL, value(PROTOCOL).matches("auto|opaque"), "auto or opaque");
         require(DRAIN, millis(DRAIN) >= 0 && millis(DRAIN) <= TIME_MILLIS_MAX,
                 "0s to 5m, such as 2500ms, 10s or 1m30s");
         require(CONNECTIONS, connections() >= 1 && connections() <= CONNECTIONS_MAX,

@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A probe of the application with plain HTTP, which its agent repeats because it cannot see the results of the
- * kubelet. The agent gets the probes in a variable, which earlier releases ignore.
+ * A probe of the application with plain HTTP, which its agent repeats because it cannot see the results of
+ * the kubelet. The agent gets the probes in a variable, which earlier releases ignore.
  *
  * @param isLiveness false for a readiness probe
  * @param headers those of the manifest
@@ -51,7 +51,8 @@ public record PodProbe(boolean isLiveness, int port, String path, int timeoutSec
                 probe.getOrDefault("periodSeconds", 10), probe.getOrDefault("failureThreshold", 3)));
         for (Object header : Fields.list(get, "httpHeaders")) {
             text.append(' ').append(
-                    URLEncoder.encode(Fields.text(header, "name") + ":" + Fields.text(header, "value"), UTF_8));
+                    URLEncoder.encode(Fields.text(header, "name") + ":" + Fields.text(header, "value"),
+                            UTF_8));
         }
         return text.toString();
     }

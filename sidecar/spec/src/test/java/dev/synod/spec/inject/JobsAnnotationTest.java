@@ -124,8 +124,10 @@ final class JobsAnnotationTest {
 
         assertThat(Fields.list(sidecar(), "args")).contains(
                 "--jobs=a schedule=@daily port=80 path=/#top header=\"A: b;  #$${secret:jobs/token}\"");
-        assertThat(pod.toString()).contains("{name=jobs, optional=true, items=[{key=token, path=jobs/token}]}");
-        assertThat(Fields.object(sidecar(), "startupProbe", "httpGet")).containsEntry("path", "/healthz/live");
+        assertThat(pod.toString())
+                .contains("{name=jobs, optional=true, items=[{key=token, path=jobs/token}]}");
+        assertThat(Fields.object(sidecar(), "startupProbe", "httpGet")).containsEntry("path",
+                "/healthz/live");
         admit(JOB);
         assertThat(pod.toString()).doesNotContain("/etc/synod/jobs", "projected");
     }
@@ -137,10 +139,10 @@ final class JobsAnnotationTest {
         app.put("lifecycle", Fields.of("preStop", command.isEmpty()
                 ? sleep
                 : Fields.of("exec", Fields.of("command", List.of(command.split(",", -1))))));
-        assertThat(FinishHook.add(app, "synod/sidecar:0.5.0")).isFalse();
 
         assertThat(admit(JOB + " finish-within=20s")).isEmpty();
-        assertThat(Fields.object(app, "lifecycle", "preStop", "httpGet")).containsEntry("path", "/synod/finish/7");
+        assertThat(Fields.object(app, "lifecycle", "preStop", "httpGet")).containsEntry("path",
+                "/synod/finish/7");
         admit(JOB);
 
         assertThat(Fields.object(app, "lifecycle", "preStop")).isEqualTo(sleep);
@@ -157,6 +159,19 @@ final class JobsAnnotationTest {
 
         Object variable = Fields.named(Fields.list(sidecar(), "env"), PodProbe.VARIABLE);
         assertThat(PodProbe.parseAll(Fields.text(variable, "value")))
-                .containsExactly(new PodProbe(false, 80, "/", 1, 2, 3, List.of(new HttpHeader("Host", "a; $b"))));
+                .containsExactly(
+                        new PodProbe(false, 80, "/", 1, 2, 3, List.of(new HttpHeader("Host", "a; $b"))));
+    }
+
+    @Test
+    void anAgentOfThePreviousReleaseGetsNothingThatItCannotDo() throws InjectionException {
+        Agent old = AGENT.withImage("synod/sidecar:0.5.0");
+        app.put("lifecycle", Fields.of("preStop", Fields.of("sleep", Fields.of("seconds", 7))));
+        annotations.put("synod.dev/jobs", JOB + " finish-within=20s");
+        assertThat(AgentPod.in(pod).orElseThrow().admit(old).orElseThrow()).contains("keeps its own");
+
+        annotations.put("synod.dev/jobs", JOB + " signal=none");
+
+        assertThatThrownBy(() -> AgentPod.in(pod).orElseThrow().admit(old)).hasMessageContaining("upgrade");
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -82,6 +83,12 @@ public abstract class InstalledScenario extends Scenario {
     protected void assertNoFaultOfTheOperator() {
         assertThat(type("kubectl -n synod-system logs -l app.kubernetes.io/component=operator --tail=-1")
                 .lines()).noneMatch(LocalOperator::isFault);
+    }
+
+    /** The process of a container in the namespace of the cluster, if it runs. */
+    protected Optional<ProcessHandle> process(String pod, String container) {
+        return stage().access().process(client().pods().inNamespace(PLATFORM).withName(pod).require(),
+                container);
     }
 
     /** The definition of CoordinationCluster. */

@@ -109,6 +109,7 @@ public final class WebTraffic implements AutoCloseable {
     private static final class Connection implements AutoCloseable {
         private final SocketChannel channel = SocketChannel.open();
         private final Socket socket = channel.socket();
+        private boolean isLast;
 
         Connection() throws IOException {}
 
@@ -120,7 +121,7 @@ public final class WebTraffic implements AutoCloseable {
         /** What a pool checks before it uses a connection. A reset counts as a failure. */
         boolean isOpen() throws IOException {
             channel.configureBlocking(false);
-            boolean isOpen = channel.read(ByteBuffer.allocate(1)) == 0;
+            boolean isOpen = !isLast && channel.read(ByteBuffer.allocate(1)) == 0;
             channel.configureBlocking(true);
             return isOpen;
         }
@@ -138,6 +139,7 @@ public final class WebTraffic implements AutoCloseable {
                 }
                 text += new String(buffer, 0, length, US_ASCII);
             }
+            isLast = text.contains("Connection: close");
             return text.substring(text.indexOf("\r\n\r\n")).strip();
         }
 

@@ -165,7 +165,8 @@ final class StoredJobs {
             if (settings.timeLimitMillis() != 0) {
                 view.getSpecBuilder().setTimeLimit(Durations.fromMillis(settings.timeLimitMillis()));
             }
-            view.setNext(Timestamps.fromSeconds(record.next())).setProblem(record.problem(entry.nowSeconds()));
+            view.setNext(Timestamps.fromSeconds(record.next()))
+                    .setProblem(record.problem(entry.nowSeconds()));
             record.runs().forEach(run -> view.addRuns(view(run)));
             JobRecord.Requests asked = record.requests();
             if (asked.isPaused()) {
