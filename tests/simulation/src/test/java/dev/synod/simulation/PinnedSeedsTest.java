@@ -37,6 +37,13 @@ final class PinnedSeedsTest {
                     0xf4389, safety=40s offered=96 windowBytes=1048576 frameBytes=262144 chunkBytes=131072 \
                     segmentBytes=1048576 snapshotEvery=100 historyRevisions=50, coordination, \
                     a request was given up before its new sidecar had proposed it
+                    0xa9024, clients=1 safety=70s offered=2 electionTimeout=1s heartbeat=100ms \
+                    clientTimeout=5s windowEntries=32 windowBytes=4194304 delayTail=0 duplication=0 \
+                    corruption=0 clockDrift=0 crashes=0 pauses=0 partitions=0 clogs=0 closes=0 clocks=0 \
+                    slowDisks=0 fullDisks=0 diskErrors=0 rots=0 volumes=0 identities=0 operators=0 \
+                    memberships=0 transfers=0 overloads=0 lastingFaults=1 rho=10 margin=20ms sessionTtl=10s \
+                    renewal=1s appSilence=20s waiting=4096 podFaults=0 jobs=0 failpoints=0, minority, \
+                    the simulated check of a stale token failed instead of answering
                     """)
     void passes(String seed, String knobs, String subject, String fault) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();

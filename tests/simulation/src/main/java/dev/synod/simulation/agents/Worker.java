@@ -155,7 +155,10 @@ final class Worker implements ClaimOwner {
         }
         long checked = call.token();
         return application.call(command(call, domain, name, claimant), call.waitNanos(), frame -> {
-            if (frame instanceof Frame.End end) {
+            if (frame instanceof Frame.End end && call.step() == Claim.Step.CHECK
+                    && end.error().reason().equals("FENCING_TOKEN_STALE")) {
+                call.answered(0); // the real check is a read, which answers that the token is not current
+            } else if (frame instanceof Frame.End end) {
                 call.failed(end.error()); // the claim ignores the end of a call that was answered
             } else if (frame instanceof Frame.Answer answer) {
                 switch (answer.reply()) {

@@ -101,7 +101,13 @@ public final class ConsensusOracle implements Oracle {
     /** Registers a new process: after its start, or earlier if it sends a frame during its start. */
     private void meet(MemberTrack track, ProgramView view) {
         track.restart(++runs, view);
-        if (facts().damaged(track.machine) || !Objects.equals(view.member(), track.durableMember)) {
+        if (facts().rolledBack(track.machine) || !Objects.equals(view.member(), track.durableMember)) {
+            track.forgetDurable();
+        } else if (facts().damaged(track.machine)) {
+            if (view.role() != Role.FAULTY && view.promised().isBelow(track.durablePromised)) {
+                throw new Violation("I17", "%s has lost its promise of %s, and has not noticed the damage"
+                        .formatted(track.who, track.durablePromised));
+            }
             track.forgetDurable();
         } else if (view.role() != Role.FAULTY) {
             checkRecovered(track, view);

@@ -10,7 +10,9 @@ import dev.synod.simulation.port.ProgramView;
 import dev.synod.simulation.port.WorldFacts;
 import dev.synod.storage.VolumeState;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +28,11 @@ public final class FrameOracle implements Oracle {
     private final ConsensusOracle consensus;
     /** The newest round of each ballot that reached a machine before it had a higher durable promise. */
     private final Map<Listener, Long> confirmable = new HashMap<>();
+    /** The voters that have sent their promise to each process that campaigned. */
+    private final Map<Campaign, Set<UUID>> promisers = new HashMap<>();
     private @Nullable WorldFacts facts;
+
+    private record Campaign(Ballot ballot, long nonce) {}
 
     private record Listener(int machine, Ballot ballot) {}
 
@@ -58,7 +64,10 @@ public final class FrameOracle implements Oracle {
         }
         switch (envelope.message()) {
             case Message.Prepare m -> prepare(track, view, m);
-            case Message.Promise m -> promise(track, view, m);
+            case Message.Promise m -> {
+                promise(track, view, m);
+                promisers(m.ballot(), envelope.addressee()).add(envelope.from());
+            }
             case Message.Accepted m -> accepted(track, view, m);
             case Message.HeartbeatAck m -> heartbeatAck(track, view, envelope, m);
             case Message.ProbeReply m -> {
@@ -71,7 +80,10 @@ public final class FrameOracle implements Oracle {
                     servesRead(track, view, m.index());
                 }
             }
-            case Message.Sync m -> leads(track, view, m.ballot());
+            case Message.Sync m -> {
+                leads(track, view, m.ballot());
+                hasOwnQuorum(track, view, m.ballot(), envelope.nonce());
+            }
             case Message.Accept m -> leads(track, view, m.ballot());
             case Message.Heartbeat m -> leads(track, view, m.ballot());
             case Message.Transfer m -> leads(track, view, m.ballot());
@@ -182,6 +194,19 @@ public final class FrameOracle implements Oracle {
         actsInDurableEpoch(track, view, ballot);
         promisedDurably(track, view, ballot, "a message of the leader");
         consensus.own(track, consensus.ledger().record(ballot, view.base()));
+    }
+
+    private Set<UUID> promisers(Ballot ballot, long nonce) {
+        return promisers.computeIfAbsent(new Campaign(ballot, nonce), _ -> new HashSet<>());
+    }
+
+    /** I3: several processes of a member may campaign with one ballot, so each needs its own promises. */
+    private void hasOwnQuorum(MemberTrack track, ProgramView view, Ballot ballot, long nonce) {
+        int quorum = consensus.ledger().record(ballot, view.base()).voters.quorums().prepare();
+        if (promisers(ballot, nonce).size() + 1 < quorum) {
+            throw new Violation("I3",
+                    "%s leads at %s by promises that were for another process".formatted(track.who, ballot));
+        }
     }
 
     private static void mayVote(MemberTrack track, ProgramView view, String what) {

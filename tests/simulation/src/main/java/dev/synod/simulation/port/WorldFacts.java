@@ -38,6 +38,9 @@ public interface WorldFacts {
      */
     boolean damaged(int machine);
 
+    /** Whether that damage is an old copy of the volume, which the member cannot notice by itself. */
+    boolean rolledBack(int machine);
+
     /** Whether another process has taken over the identity of this machine while this one still runs. */
     boolean superseded(int machine);
 

@@ -55,6 +55,7 @@ final class SimMachine {
     private @Nullable String damage;
     /** Whether this damage has already happened; null means yes. */
     private @Nullable BooleanSupplier struck;
+    private boolean rolledBack;
     private boolean superseded;
     private boolean condemnAtNextCrash;
     private long forgottenNanos = -1;
@@ -403,6 +404,16 @@ final class SimMachine {
     void setDamage(String what) {
         damage = what;
         struck = null;
+    }
+
+    void rollBack(SimDisk image) {
+        disk().replaceBy(image);
+        setDamage("rolled back");
+        rolledBack = true;
+    }
+
+    boolean isRolledBack() {
+        return rolledBack;
     }
 
     /** Damage is planned. Nothing else may damage this machine, but its volume is intact until then. */

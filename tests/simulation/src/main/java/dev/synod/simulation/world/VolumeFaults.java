@@ -340,8 +340,7 @@ final class VolumeFaults {
             return;
         }
         world.lifecycle().stop(machine, "an old image was mounted");
-        machine.disk().replaceBy(image);
-        machine.setDamage("rolled back");
+        machine.rollBack(image);
         machine.forgetFrames(world.nowNanos());
         world.quarantine().guard(machine, witness, vouches.mustBeRefused());
         world.count(Consequence.ROLLED_BACK);

@@ -575,6 +575,11 @@ final class World implements WorldFacts {
     }
 
     @Override
+    public boolean rolledBack(int machine) {
+        return machines.get(machine).isRolledBack();
+    }
+
+    @Override
     public boolean superseded(int machine) {
         return machines.get(machine).isSuperseded();
     }

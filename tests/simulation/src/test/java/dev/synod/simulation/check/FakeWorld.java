@@ -148,6 +148,11 @@ final class FakeWorld implements WorldFacts {
     }
 
     @Override
+    public boolean rolledBack(int machine) {
+        return damaged(machine);
+    }
+
+    @Override
     public boolean superseded(int machine) {
         return superseded.contains(machine);
     }
