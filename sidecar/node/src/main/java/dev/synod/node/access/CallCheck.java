@@ -49,7 +49,7 @@ public final class CallCheck {
 
     /** Whether the last call that {@link #denial} allowed must be written to the audit log. */
     public boolean isAudited() {
-        return needs.include(Verb.BREAK) || needs.include(Verb.ADMINISTER) && !isRead;
+        return needs.isAudited() || needs.include(Verb.BREAK) || needs.include(Verb.ADMINISTER) && !isRead;
     }
 
     /** The names that a call uses. */

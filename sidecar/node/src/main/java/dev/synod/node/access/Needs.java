@@ -18,6 +18,7 @@ public final class Needs {
 
     private Rights rights = Rights.NONE;
     private int verbs;
+    private boolean audited;
     private @Nullable Verb denied;
     private String deniedNames = "";
     private @Nullable List<String> names;
@@ -26,6 +27,7 @@ public final class Needs {
     public void begin(Rights given) {
         rights = given;
         verbs = 0;
+        audited = false;
         denied = null;
         names = null;
     }
@@ -76,6 +78,12 @@ public final class Needs {
         }
     }
 
+    /** The call deletes a job. Its record then no longer shows who acted, so the audit log must. */
+    public void jobDeletion(String namespace, String name) {
+        name(Verb.WRITE, namespace, name);
+        audited = true;
+    }
+
     /** The call checks a fencing token, which needs the right to hold or to read the lock or election. */
     public void fence(String namespace, Fence fence) {
         String stored = namespace.isEmpty() ? DEFAULT : namespace;
@@ -124,6 +132,11 @@ public final class Needs {
     /** Whether the call needs the verb. */
     public boolean include(Verb verb) {
         return (verbs & 1 << verb.ordinal()) != 0;
+    }
+
+    /** Whether the call belongs in the audit log, whatever its verbs. */
+    boolean isAudited() {
+        return audited;
     }
 
     /** The first verb that is not allowed; null if the call is allowed. */

@@ -205,7 +205,7 @@ public final class Methods {
             method(JobServiceGrpc.getDeleteJobMethod(), DeleteJobRequest.class,
                     COMMAND, NEVER,
                     "`write` for the job",
-                    (request, needs) -> needs.name(WRITE, request.getNamespace(), request.getName())));
+                    (request, needs) -> needs.jobDeletion(request.getNamespace(), request.getName())));
 
     private static final List<Method> VALUES = List.of(
             method(ValueServiceGrpc.getGetValueMethod(), GetValueRequest.class,

@@ -3,6 +3,8 @@ package dev.synod.node.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.coordination.v1.BreakLockRequest;
+import dev.synod.coordination.v1.DeleteJobRequest;
+import dev.synod.coordination.v1.JobServiceGrpc;
 import dev.synod.coordination.v1.LockServiceGrpc;
 import dev.synod.coordination.v1.ReleaseLockRequest;
 import dev.synod.node.access.Access;
@@ -68,5 +70,16 @@ final class AuthorizationTest {
 
         assertThat(lines.all()).containsExactly("INFO done client=agent:default"
                 + " method=LockService/BreakLock names=default/a outcome=OK");
+    }
+
+    @Test
+    void theDeletionOfAJobIsLogged() {
+        Authorization deletion = to(JobServiceGrpc.getDeleteJobMethod());
+
+        assertThat(deletion.denial(DeleteJobRequest.newBuilder().setName("a").build())).isNull();
+        deletion.ended(Status.OK);
+
+        assertThat(lines.all()).containsExactly(
+                "INFO done client=agent:default method=JobService/DeleteJob names=default/a outcome=OK");
     }
 }
