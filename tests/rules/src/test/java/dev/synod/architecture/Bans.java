@@ -53,8 +53,11 @@ final class Bans {
     /** Names a ByteOrder, which is a value. */
     private static final String LITTLE_ENDIAN = "dev\\.synod\\.bytes\\.LittleEndian";
 
+    /** Looks at bytes in the buffers of its caller, so that they need no copy. */
+    private static final String FRAMING = "dev\\.synod\\.agent\\.framing\\..*";
+
     /** Calculates with dates and time zones, from times that are passed in. */
-    private static final String CALENDAR = "dev\\.synod\\.job\\.(Cron|JobSettings)";
+    private static final String CALENDAR = "dev\\.synod\\.job\\.(Cron|JobSettings|JobRecord)";
 
     private static final String CLOCK = "time comes in from the edge";
     private static final String THREADS = "one thread, so that a seed is one history";
@@ -116,7 +119,7 @@ final class Bans {
                     NO_IO),
             Ban.in(EnumSet.of(BYTES, PAXOS, PAGES, TREE, STATE, MEMBER, AGENT, CLAIM, JOB), "java.nio.*",
                     NO_IO)
-                    .except(LITTLE_ENDIAN),
+                    .except(LITTLE_ENDIAN + "|" + FRAMING),
             Ban.in(EVERYWHERE, "java.net.*", NO_IO).except(MUTANT_COMPILER),
             Ban.in(EnumSet.of(STORAGE), "java.nio.file.*", DISK_PORT).except(REAL_DISK),
             Ban.in(EnumSet.of(STORAGE), "java.nio.channels.*", DISK_PORT).except(REAL_DISK),

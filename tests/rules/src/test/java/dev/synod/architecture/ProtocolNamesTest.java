@@ -42,7 +42,7 @@ final class ProtocolNamesTest {
         assertThat(module.allowed()).allSatisfy(allowed -> assertThat(root.resolve(allowed)).exists());
 
         List<String> found = new ArrayList<>();
-        for (Path source : CommentFiller.sources(root)) {
+        for (Path source : SourceTreeTest.sources(root)) {
             Path file = root.relativize(source);
             if (module.allowed().stream().noneMatch(file::startsWith)) {
                 Files.readAllLines(source).stream().filter(ZOOKEEPER.asPredicate())

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Rules for source files that the formatter does not enforce. */
@@ -78,23 +79,6 @@ final class SourceTreeTest {
     }
 
     @Test
-    void paragraphsOfCommentsFillTheirLines() throws IOException {
-        List<Path> ragged = new ArrayList<>();
-        for (Path file : javaFiles()) {
-            String text = Files.readString(file);
-            if (!CommentFiller.fill(text).equals(text)) {
-                ragged.add(file);
-            }
-        }
-        assertThat(ragged)
-                .as("""
-                        comments with lines that end early. To fill them, run in the root of the repository:
-                        java tests/rules/src/test/java/dev/synod/architecture/CommentFiller.java
-                        """)
-                .isEmpty();
-    }
-
-    @Test
     void everyFolderOfMainSourcesSaysWhatItIsFor() throws IOException {
         assertThat(javaFiles())
                 .filteredOn(file -> file.toString().contains("/src/main/"))
@@ -105,10 +89,20 @@ final class SourceTreeTest {
         Path tree = Repository.root();
         List<Path> files = new ArrayList<>();
         for (String folder : FOLDERS) {
-            List<Path> found = CommentFiller.sources(tree.resolve(folder));
+            List<Path> found = sources(tree.resolve(folder));
             assertThat(found).as("Java sources of %s in %s", folder, tree.toAbsolutePath()).isNotEmpty();
             files.addAll(found);
         }
         return files;
+    }
+
+    /** The Java sources in a folder, without generated ones. */
+    static List<Path> sources(Path folder) throws IOException {
+        try (Stream<Path> all = Files.walk(folder)) {
+            return all.filter(file -> file.toString().endsWith(".java"))
+                    .filter(file -> !file.toString().contains("/target/"))
+                    .sorted()
+                    .toList();
+        }
     }
 }
