@@ -175,7 +175,8 @@ final class OutageScenario extends InstalledScenario {
         assertNoRequestFails("shop", "go-visitors", () -> {
             var wait = CompletableFuture.supplyAsync(
                     () -> type(
-                            "kubectl synod job trigger report --wait --pod " + pods("app=shop").getFirst()));
+                            "kubectl synod job trigger report --wait --pod " + pods("app=shop").getFirst()),
+                    Thread::startVirtualThread); // the client of the API server needs the common pool
             awaitSuccess("kubectl synod job show report | grep running");
             rollOut("shop");
             assertThat(wait.join()).contains("succeeded");
@@ -186,6 +187,7 @@ final class OutageScenario extends InstalledScenario {
     @Order(5)
     void aServerWithAJobLosesNoRequestWhileMembersAgentsAndOperatorFail() throws Exception {
         assertNoRequestFails("shop", "go-visitors", () -> {
+            List.of("shared-0", "shared-1", "shared-2").forEach(shared()::announceDeletion);
             type(HIBERNATE);
             type("kubectl wait --for=delete --timeout=3m pod shared-0 shared-1 shared-2");
             rollOut("shop");
