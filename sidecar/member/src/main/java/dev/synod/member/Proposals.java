@@ -138,9 +138,7 @@ final class Proposals implements Part {
                 extendOrFail(late);
             }
         }
-        if (!forwarded.isEmpty() && !context.replica.leaderBallot().equals(forwardTerm)) {
-            leaderLost();
-        }
+        noteTerm();
         if (context.replica.lags()) { // it will not learn what became of its proposals as a leader
             unanswered(takeProposed(proposal -> true));
         }
@@ -295,7 +293,7 @@ final class Proposals implements Part {
     }
 
     private void forward() {
-        Ballot term = context.replica.leaderBallot();
+        Ballot term = term();
         UUID leader = leaderAt(term);
         int space = 4 * context.options.paxos().windowEntries() - forwarded.size();
         if (leader == null || context.nowNanos() < forwardFromNanos || space <= 0) {
@@ -314,6 +312,17 @@ final class Proposals implements Part {
             }
             space -= commands.size();
             context.send(leader, new PeerMessage.Forward(context.nonce, firstId, term, commands));
+        }
+    }
+
+    /** The ballot of the leader. Either its heartbeats or its entries may arrive first. */
+    private Ballot term() {
+        return Ballot.max(context.replica.leaderBallot(), appliedBallot);
+    }
+
+    private void noteTerm() {
+        if (!forwarded.isEmpty() && !term().equals(forwardTerm)) {
+            leaderLost();
         }
     }
 
@@ -336,6 +345,7 @@ final class Proposals implements Part {
         if (!proposedAt.equals(appliedBallot)) {
             // No entry of an earlier leader can follow, and an idle log would never reach their indexes.
             appliedBallot = proposedAt;
+            noteTerm();
             takeProposed(proposal -> proposal.ballot.isBelow(proposedAt)).reversed().forEach(this::replaced);
         }
         if (proposed.isEmpty() || proposed.firstKey() > index) {
