@@ -25,11 +25,6 @@ final class Endpoint {
         this.sendBuffer = new SendBuffer(socket, spareBytes);
     }
 
-    /** How much to read at once from a client. */
-    int readBytes() {
-        return SendBuffer.readBytes(borrowedBytes);
-    }
-
     /** The socket may collect more bytes than the gate reads. */
     void fallBehind() throws IOException {
         // Linux doubles this option, and the JDK halves it again.

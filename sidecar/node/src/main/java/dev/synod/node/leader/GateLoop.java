@@ -47,7 +47,7 @@ final class GateLoop implements Executor {
     private static final int FEW_CONNECTIONS = 64;
     private static final int LARGE_SOCKET_BYTES = 64 << 10;
     /** From this number on, a new client cannot upload fast, because a buffer that can grow begins larger. */
-    private static final int MANY_CONNECTIONS = 256;
+    private static final int MANY_CONNECTIONS = 128;
     private static final int BACKLOG = 1_024;
     private static final int KEEP_ALIVE_SECONDS = 60;
     /** How long connections without traffic may outlast a guarantee. */
@@ -223,6 +223,10 @@ final class GateLoop implements Executor {
         try {
             if (clients() >= MANY_CONNECTIONS) {
                 client.setOption(StandardSocketOptions.SO_RCVBUF, SOCKET_BYTES);
+                // For the next clients, because a handshake already promises a part of the buffer.
+                port.setOption(StandardSocketOptions.SO_RCVBUF, SOCKET_BYTES);
+            } else if (port.getOption(StandardSocketOptions.SO_RCVBUF) == SOCKET_BYTES) {
+                port.setOption(StandardSocketOptions.SO_RCVBUF, LARGE_SOCKET_BYTES); // it cannot grow again
             }
             register(prepare(client), 0, key -> {}); // so that it is closed when the loop stops
         } catch (IOException e) {

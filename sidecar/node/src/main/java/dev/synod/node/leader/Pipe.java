@@ -114,7 +114,8 @@ final class Pipe implements GateLoop.Ready {
         if (!reads(from)) {
             return;
         }
-        int bytesMax = from == client ? client.end.readBytes() : client.end.sendBuffer.readBytes();
+        // One write that fills the small buffer to the server would wait for a delayed acknowledgement.
+        int bytesMax = from == client ? SendBuffer.READ_BYTES : client.end.sendBuffer.readBytes();
         ByteBuffer bytes = loop.buffer().clear().limit(bytesMax);
         int count = from.end.socket.read(bytes);
         from.hasEnded = count < 0;

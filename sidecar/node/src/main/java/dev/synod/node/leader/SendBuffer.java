@@ -33,10 +33,6 @@ final class SendBuffer {
     }
 
     int readBytes() {
-        return readBytes(borrowedBytes);
-    }
-
-    static int readBytes(int borrowedBytes) {
         return borrowedBytes >= 2 * READ_BYTES_MAX ? READ_BYTES_MAX : READ_BYTES;
     }
 
