@@ -2,12 +2,17 @@ package dev.synod.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.bytes.Bytes;
 import dev.synod.member.MemberEffects.WatchNotice;
 import dev.synod.state.Command;
 import dev.synod.state.KeyRange;
 import dev.synod.state.LockMode;
+import dev.synod.state.Operation;
 import dev.synod.state.Reply;
 import dev.synod.state.Request;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -105,5 +110,22 @@ final class LaggingMemberTest {
         cluster.pass(TTL_MILLIS);
 
         assertThat(behind.watched).endsWith(new WatchNotice.Ended(watch, Failure.UNAVAILABLE, 0));
+    }
+
+    @Test
+    void aMemberThatMissedTheHeartbeatsOfANewBallotForwardsToItAsSoonAsItHasItsEntries() {
+        var four = new Cluster(4);
+        Cluster.Node leader = four.leader();
+        Cluster.Node follower = four.follower();
+        List<UUID> voters = Stream.of(leader, follower, four.node(1), four.node(2), four.node(3))
+                .map(node -> node.uuid).distinct().limit(3).toList();
+        four.cut(follower);
+        leader.step(new MemberEvent.Reconfigure(four.nextId(), 0, voters));
+        four.await(() -> leader.member.state().term().epoch() == 1);
+        four.heal(follower);
+        four.await(() -> follower.member.state().term().epoch() == 1);
+
+        Command put = Command.Commit.of(Request.NONE, new Operation.Put("k", Bytes.EMPTY));
+        assertThat(follower.reply(put)).isInstanceOf(Reply.Committed.class);
     }
 }

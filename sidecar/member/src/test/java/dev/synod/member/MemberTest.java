@@ -24,7 +24,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The decisions of a member outside the consensus protocol, as its clients see them. */
@@ -109,22 +108,6 @@ final class MemberTest {
         cluster.cut(leader);
         follower.step(new MemberEvent.LinkClosed(leader.uuid));
         assertThat(follower.failureOf(id)).isEqualTo(new Answer.Failed(Failure.NO_LEADER, true));
-    }
-
-    @Test
-    void aMemberThatMissedTheHeartbeatsOfANewBallotForwardsToItAsSoonAsItHasItsEntries() {
-        cluster = new Cluster(4);
-        Cluster.Node leader = cluster.leader();
-        Cluster.Node follower = cluster.follower();
-        List<UUID> voters = Stream.of(leader, follower, cluster.node(1), cluster.node(2), cluster.node(3))
-                .map(node -> node.uuid).distinct().limit(3).toList();
-        cluster.cut(follower);
-        leader.step(new MemberEvent.Reconfigure(cluster.nextId(), 0, voters));
-        cluster.await(() -> leader.member.state().term().epoch() == 1);
-        cluster.heal(follower);
-        cluster.await(() -> follower.member.state().term().epoch() == 1);
-
-        assertThat(follower.reply(put("k"))).isInstanceOf(Reply.Committed.class);
     }
 
     @Test
