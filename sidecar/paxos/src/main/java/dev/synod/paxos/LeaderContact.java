@@ -7,6 +7,8 @@ import java.util.UUID;
  * still gets entries decided, and whether this member keeps up with it.
  */
 final class LeaderContact {
+    /** In real time, because the clock of the protocol hardly moves in a process that is starved. */
+    private static final int LAG_TIMEOUTS_MAX = 5;
     /** While the leader is silent, a timer is due at this interval, so that an own pause is noticed. */
     private static final int LOOK_HEARTBEATS = 3;
 
@@ -21,9 +23,10 @@ final class LeaderContact {
     private long leaderLast;
     /** The ballot of the last heartbeat that came from a leader, and not from a candidate. */
     private Ballot leaderBallot = Ballot.BOTTOM;
-    /** A decided index that this member has to reach, and when a heartbeat reported it. */
+    /** A decided index that this member has to reach, and when a heartbeat reported it, by both clocks. */
     private long awaitedIndex;
     private long awaitedSinceNanos;
+    private long awaitedSinceMonotonicNanos;
     private boolean lags;
     /** When this member last saw a decision or a new ballot, or had nothing to wait for. */
     private long progressNanos;
@@ -43,6 +46,7 @@ final class LeaderContact {
         copy.leaderBallot = leaderBallot;
         copy.awaitedIndex = awaitedIndex;
         copy.awaitedSinceNanos = awaitedSinceNanos;
+        copy.awaitedSinceMonotonicNanos = awaitedSinceMonotonicNanos;
         copy.lags = lags;
         copy.progressNanos = progressNanos;
         return copy;
@@ -134,13 +138,17 @@ final class LeaderContact {
             leaderBallot = heartbeat.ballot();
         }
         // The entries of this heartbeat may still be on their way, so an earlier one counts.
-        boolean isLate = core.nowNanos - awaitedSinceNanos >= core.patienceNanos();
+        long monotonicNanos = core.time.monotonic(core.nowNanos);
+        boolean isLate = core.nowNanos - awaitedSinceNanos >= core.patienceNanos()
+                || monotonicNanos - awaitedSinceMonotonicNanos
+                        >= LAG_TIMEOUTS_MAX * core.options.electionTimeoutNanos();
         if (core.decided < awaitedIndex) {
             lags |= isLate;
         } else {
             lags &= isLate && core.decided < leaderDecided;
             awaitedIndex = leaderDecided;
             awaitedSinceNanos = core.nowNanos;
+            awaitedSinceMonotonicNanos = monotonicNanos;
         }
     }
 

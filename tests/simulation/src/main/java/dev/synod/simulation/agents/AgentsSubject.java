@@ -54,7 +54,7 @@ public final class AgentsSubject implements Subject {
         if (hasBadMinority) {
             Knobs calm = new SlownessSubject().draw(seed).with("""
                     slowEpisodes=0 lastingFaults=1 safety=70s clients=1 offered=2 clientTimeout=5s podFaults=0
-                    jobs=0 waiting=4096 failpoints=0 windowEntries=32""");
+                    waiting=4096 failpoints=0 windowEntries=32""");
             return calm.with(Knob.MEMBERS, Math.clamp(calm.get(Knob.MEMBERS), 3, 5));
         }
         Knobs knobs = Knobs.draw(seed)

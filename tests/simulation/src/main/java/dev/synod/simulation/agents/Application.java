@@ -97,6 +97,10 @@ final class Application implements ClaimSession {
         return isUndisturbed;
     }
 
+    boolean runsJob() {
+        return job != null && job.isRunning();
+    }
+
     void deny() {
         isDenied = true;
     }
@@ -272,7 +276,9 @@ final class Application implements ClaimSession {
                     workers.add(new Worker(pods, this, oracle, domain, "worker-" + workers.size()));
                 }
             }
-            job = pods.knobs().isOn(Knob.JOBS) ? new JobWorker(pods, this, oracle.job()) : null;
+            job = pods.knobs().isOn(Knob.JOBS) && !isUndisturbed
+                    ? new JobWorker(pods, this, oracle.job())
+                    : null;
             return;
         }
         if (session == 0) {

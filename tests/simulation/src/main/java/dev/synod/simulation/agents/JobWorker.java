@@ -44,6 +44,8 @@ final class JobWorker implements JobOwner {
     private static final long MILLISECOND_NANOS = 1_000_000;
     private static final long EPOCH_MILLIS = 1_900_000_000_000L;
     private static final long TIME_LIMIT_MILLIS = 1_500;
+    private static final long LONG_TIME_LIMIT_MILLIS = 600_000;
+    private static final Operation READ = new Operation.Range(KeyRange.of(JobOracle.KEY), 1, false);
     private static final CallError MISMATCH = new CallError("ABORTED", "REVISION_MISMATCH", "", false, null);
 
     private final Pods pods;
@@ -103,11 +105,14 @@ final class JobWorker implements JobOwner {
         if (pods.random().chance(0.06)) {
             read(this::control, error -> {});
         }
+        // With a bad minority, a run lasts until it is stopped, so that it can miss that.
+        boolean mayEnd = run != null && (isSignalled || !pods.hasBadMinority());
         if (claim == null) {
             hold();
-        } else if (run != null && (!isRunning() || pods.random().chance(isSignalled ? 0.5 : 0.02))) {
+        } else if (run != null
+                && (!isRunning() || mayEnd && pods.random().chance(isSignalled ? 0.5 : 0.02))) {
             drop(Run.Outcome.LOST);
-        } else if (run != null && pods.random().chance(0.25)) {
+        } else if (mayEnd && pods.random().chance(0.25)) {
             drop(pods.random().chance(0.7) ? Run.Outcome.SUCCEEDED : Run.Outcome.FAILED);
         } else {
             claim.pinged(1);
@@ -125,7 +130,8 @@ final class JobWorker implements JobOwner {
             isSignalled = false;
             claim = new JobClaim(application, this,
                     JobSettings.of("@every " + JobOracle.PERIOD_SECONDS + "s", "", 10, JobOracle.ATTEMPTS)
-                            .with(TIME_LIMIT_MILLIS, JobOracle.RETRIES),
+                            .with(pods.hasBadMinority() ? LONG_TIME_LIMIT_MILLIS : TIME_LIMIT_MILLIS,
+                                    JobOracle.RETRIES),
                     application.pod().toString(),
                     pods.random().chance(0.8) ? Claim.UNLIMITED : pods.random().below(3) * 1_000_000_000L);
             claim.begin();
@@ -190,11 +196,16 @@ final class JobWorker implements JobOwner {
                 new Claimant(application.session(), "job-" + holds));
     }
 
+    /** Whether a command stands for a linearizable read, which a member that lags cannot answer. */
+    static boolean isRead(Command command) {
+        return command instanceof Command.Commit commit
+                && commit.equals(Command.Commit.of(commit.request(), READ));
+    }
+
     /** The model has no reads of values, so a transaction reads. */
     @Override
     public Runnable read(Consumer<Value> answered, Consumer<CallError> failed) {
-        var range = new Operation.Range(KeyRange.of(JobOracle.KEY), 1, false);
-        return commit(Command.Commit.of(Request.unremembered(application.session()), range), committed -> {
+        return commit(Command.Commit.of(Request.unremembered(application.session()), READ), committed -> {
             List<KeyValue> values = ((Outcome.Found) committed.outcomes().getFirst()).values();
             answered.accept(values.isEmpty()
                     ? new Value("", 0)

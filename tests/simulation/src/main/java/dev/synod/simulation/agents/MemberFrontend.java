@@ -9,8 +9,10 @@ import dev.synod.member.Failure;
 import dev.synod.member.Member;
 import dev.synod.member.MemberEffects.ClaimNotice;
 import dev.synod.member.MemberEffects.SessionNotice;
+import dev.synod.member.MemberEffects.WatchNotice;
 import dev.synod.member.MemberEvent;
 import dev.synod.member.SessionStatus;
+import dev.synod.member.tree.TreeOutput;
 import dev.synod.simulation.coordination.CoordinationMember;
 import dev.synod.simulation.coordination.Frontend;
 import dev.synod.simulation.port.Knob;
@@ -37,12 +39,18 @@ final class MemberFrontend implements Frontend, Sidecar, Host {
     private final TreeMap<Long, Consumer<Answer>> asked = new TreeMap<>();
     private final TreeMap<Long, Stream> bySession = new TreeMap<>();
     private final TreeMap<Long, Consumer<ClaimNotice>> campaigns = new TreeMap<>();
+    private final QuietClients quiet;
     private int index = -1;
 
     MemberFrontend(Outside outside, Machine machine, CoordinationMember process) {
         this.outside = outside;
         this.machine = machine;
         this.process = process;
+        this.quiet = new QuietClients(this, process);
+    }
+
+    QuietClients quiet() {
+        return quiet;
     }
 
     /** Whether this process runs on that machine. A process does not know the index of its machine before. */
@@ -105,6 +113,16 @@ final class MemberFrontend implements Frontend, Sidecar, Host {
     }
 
     @Override
+    public void heard(WatchNotice notice) {
+        quiet.heard(notice);
+    }
+
+    @Override
+    public void heard(TreeOutput output) {
+        quiet.heard(output);
+    }
+
+    @Override
     public String toString() {
         return "m" + index;
     }
@@ -124,7 +142,7 @@ final class MemberFrontend implements Frontend, Sidecar, Host {
     }
 
     /** Passes a request to the member under a new id. */
-    private void ask(LongFunction<MemberEvent> event, Consumer<Answer> receiver) {
+    void ask(LongFunction<MemberEvent> event, Consumer<Answer> receiver) {
         long id = process.newId();
         if (process.member() == null) {
             receiver.accept(new Answer.Failed(Failure.UNAVAILABLE, false, null, 0));
@@ -189,6 +207,8 @@ final class MemberFrontend implements Frontend, Sidecar, Host {
                 case Frame.ReadGeneration f -> ask(
                         id -> new MemberEvent.Read(id, Consistency.linearizable(), timeoutNanos()),
                         answer -> read(f, answer));
+                case Frame.Call f when outside.facts().knobs().isOn(Knob.LASTING_FAULTS)
+                        && JobWorker.isRead(f.command()) -> callAfterRead(f);
                 case Frame.Call f -> call(f);
                 case Frame.Cancel f -> cancel(f.id());
                 case Frame.Closed f -> {
@@ -224,6 +244,17 @@ final class MemberFrontend implements Frontend, Sidecar, Host {
             socket.send(session == null
                     ? new Frame.End(read.id(), Ending.SESSION_GONE, false)
                     : new Frame.Generation(read.id(), session.attachGeneration()));
+        }
+
+        /** A read that fails must do so before the application stops waiting for it. */
+        void callAfterRead(Frame.Call call) {
+            ask(id -> new MemberEvent.Read(id, Consistency.linearizable(), timeoutNanos() / 2), answer -> {
+                if (answer instanceof Answer.MayRead) {
+                    call(call);
+                } else {
+                    socket.send(error(call.id(), answer));
+                }
+            });
         }
 
         void call(Frame.Call call) {

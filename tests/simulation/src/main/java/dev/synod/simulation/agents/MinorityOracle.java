@@ -4,6 +4,7 @@ import dev.synod.member.Member;
 import dev.synod.simulation.check.Violation;
 import dev.synod.simulation.port.Fault;
 import dev.synod.simulation.port.FaultKind;
+import dev.synod.simulation.port.Knob;
 import dev.synod.simulation.port.Oracle;
 import dev.synod.simulation.port.ProgramView;
 import dev.synod.state.StateMachine;
@@ -22,6 +23,8 @@ import java.util.function.Supplier;
  *   <li><em>frees</em>: within two TTLs, a claim that was released or cancelled is gone, or the guarantee
  *   ends. A claim that no worker uses is gone within three.
  *   <li><em>unready</em>: a member that stays behind is not ready.
+ *   <li><em>silence</em>: no watch, client of ZooKeeper or run of a job goes on at a member that has been
+ *   behind for two TTLs.
  *   <li><em>keeps</em>: bad disks end no guarantee of a session whose claims do not change, also if its agent
  *   moves.
  * </ul>
@@ -99,8 +102,23 @@ final class MinorityOracle implements Oracle {
             throw new Violation("unready", frontend + " is ready, but has lacked the entry " + entry.value
                     + " since " + entry.sinceNanos + " ns");
         }
+        if (nowNanos - entry.sinceNanos > 2 * pods.get().knobs().get(Knob.SESSION_TTL)) {
+            checkSilence(frontend, entry);
+        }
         pods.get().count(BEHIND);
         return true;
+    }
+
+    private void checkSilence(MemberFrontend frontend, Unknown entry) {
+        boolean runsJob =
+                pods.get().applications().stream().anyMatch(it -> it.uses(frontend) && it.runsJob());
+        QuietClients quiet = frontend.quiet();
+        if (runsJob || quiet.isWatching() || quiet.isConnected()) {
+            throw new Violation("silence",
+                    "%s has lacked the entry %s since %s ns, but still serves %s".formatted(
+                            frontend, entry.value, entry.sinceNanos,
+                            runsJob ? "a run" : quiet.isWatching() ? "a watch" : "a client of ZooKeeper"));
+        }
     }
 
     private void checkGuarantee(Application application, boolean someAreBehind) {

@@ -66,6 +66,15 @@ final class Pods {
             startApplication();
         }
         planFault();
+        if (hasBadMinority()) {
+            tickQuietClients();
+        }
+    }
+
+    private void tickQuietClients() {
+        members.stream().filter(member -> member.running() != null).toList()
+                .forEach(member -> member.run(() -> member.quiet().tick(knobs().get(Knob.SESSION_TTL))));
+        outside.at(outside.facts().nowNanos() + 1_000 * MILLISECOND_NANOS, this::tickQuietClients);
     }
 
     Outside outside() {

@@ -384,6 +384,8 @@ public final class CoordinationMember
         if (frontend != null) {
             effects.claimNotices().forEach(frontend::heard);
             effects.sessionNotices().forEach(frontend::heard);
+            effects.watchNotices().forEach(frontend::heard);
+            effects.partOutput().forEach(output -> frontend.heard((TreeOutput) output));
         }
         effects.partOutput().forEach(output -> applications.trees().heard((TreeOutput) output));
     }
