@@ -27,8 +27,8 @@ final class Application implements AutoCloseable {
     private final Coordination coordination;
 
     Application(String endpoint) {
-        coordination =
-                Coordination.builder().endpoint(endpoint).connectTimeout(WAIT).callTimeout(WAIT).connect();
+        coordination = Coordination.builder().endpoint(endpoint).connectTimeout(WAIT).callTimeout(WAIT)
+                .ttl(WAIT).connect();
     }
 
     /** Uses each part of the API at least once. */

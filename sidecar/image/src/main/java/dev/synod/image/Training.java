@@ -22,7 +22,8 @@ import java.util.concurrent.TimeUnit;
  *   <li>This member is started again for the training. It reads its volume, follows, becomes the leader,
  *   serves each part of the API, takes snapshots, transfers the leadership, and serves again as a follower.
  *   Then its leader is killed, and it takes part in the election.
- *   <li>An agent of the members serves each part of the API, and ends. This is the training of its cache.
+ *   <li>An agent moves a session from that leader to this member, serves each part of the API, and ends. This
+ *   is the training of its cache.
  *   <li>synodctl acquires a lock through the member. This is the training of its cache.
  *   <li>After SIGTERM, the member shuts down, exits with 0, and its JVM writes the cache.
  * </ol>
@@ -64,7 +65,7 @@ public final class Training {
                 SidecarProcess third =
                         new SidecarProcess(distribution, work.resolve("third"), credentials, FLAGS);
                 SidecarProcess agent = new SidecarProcess(distribution, work.resolve("agent"), credentials,
-                        SidecarProcess.agentFlags(List.of(first, second, third)))) {
+                        SidecarProcess.agentFlags(List.of(first, second)))) {
             List<SidecarProcess> members = List.of(first, second, third);
             for (SidecarProcess member : members) {
                 member.start(new Start.Uncached());
@@ -75,6 +76,8 @@ public final class Training {
                 application.write(WRITES);
             }
             first.end();
+            agent.start(new Start.Training(agentCache));
+            agent.awaitReady(); // with the second member
 
             say("the sidecar: it follows, leads, serves, and ends");
             first.start(new Start.Training(sidecarCache));
@@ -87,14 +90,19 @@ public final class Training {
                 application.useEverything();
                 application.write(WRITES / 4);
             }
-            second.handle().destroyForcibly(); // or the first failure of a leader would load classes
-            Await.until("another leader; see the logs in " + work, () -> first.leads() || third.leads());
-            first.awaitReady();
+            say("an agent: it moves, serves, and ends");
+            try (Application application = new Application(agent.endpoint())) {
+                application.useEverything();
+                second.handle().destroyForcibly(); // or the first failure of a leader would load classes
+                Await.until("another leader; see the logs in " + work, () -> first.leads() || third.leads());
+                first.awaitReady();
+                application.useEverything();
+                application.write(WRITES / 20);
+            }
+            agent.handle().destroy(); // it writes its cache while the training continues
             if (!first.scrape()) {
                 throw new IllegalStateException("the member returned no metrics");
             }
-            say("an agent: it serves, and ends");
-            trainAgent(agent, agentCache);
             say("synodctl: it acquires a lock");
             trainSynodctl(first, synodctlCache);
             say("writing the cache of the sidecar");
@@ -108,18 +116,6 @@ public final class Training {
                 }
             }
         }
-    }
-
-    /** The agent writes its cache while the training continues. */
-    private static void trainAgent(SidecarProcess agent, Path cache)
-            throws IOException, InterruptedException {
-        agent.start(new Start.Training(cache));
-        agent.awaitReady();
-        try (Application application = new Application(agent.endpoint())) {
-            application.useEverything();
-            application.write(WRITES / 20);
-        }
-        agent.handle().destroy();
     }
 
     private void trainSynodctl(SidecarProcess through, Path cache) throws IOException, InterruptedException {

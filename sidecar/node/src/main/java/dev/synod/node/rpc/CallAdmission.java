@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  */
 final class CallAdmission {
     /** How often a stopping process checks whether it may exit. */
-    private static final int DRAIN_CHECK_MILLIS = 10;
+    private static final int DRAIN_CHECK_MILLIS = 50;
 
     private static final Logger LOG = LoggerFactory.getLogger(CallAdmission.class);
 

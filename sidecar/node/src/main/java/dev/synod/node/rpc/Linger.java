@@ -1,6 +1,7 @@
 package dev.synod.node.rpc;
 
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 
 /**
  * How long a stopping process waits for its sessions and long calls. Their clients use the time to move to
@@ -13,8 +14,14 @@ public final class Linger {
     private static final Duration GRACE_MAX = Duration.ofSeconds(5);
 
     private long untilNanos = System.nanoTime();
+    private BooleanSupplier isNeeded = () -> false;
 
     Linger() {}
+
+    /** Sets the condition during which the process waits beyond these times. It is checked regularly. */
+    public void waitWhile(BooleanSupplier condition) {
+        isNeeded = condition;
+    }
 
     /** Allows a short time after a grace time that begins now, so that the session can end. */
     public void outlast(Duration grace) {
@@ -25,6 +32,6 @@ public final class Linger {
     }
 
     boolean isOver() {
-        return System.nanoTime() - untilNanos >= 0;
+        return !isNeeded.getAsBoolean() && System.nanoTime() - untilNanos >= 0;
     }
 }

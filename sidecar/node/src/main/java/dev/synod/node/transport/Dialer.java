@@ -33,7 +33,8 @@ public final class Dialer implements AutoCloseable {
 
     private static final int CONNECT_MILLIS = 2_000;
     private static final int KEEP_ALIVE_SECONDS = 5;
-    private static final int KEEP_ALIVE_ANSWER_SECONDS = 2;
+    /** A starved peer answers seconds late, and would need longer than a TTL for a new connection. */
+    private static final int KEEP_ALIVE_ANSWER_SECONDS = 5;
     private static final int LOOK_UPS_MAX = 256;
 
     private final EventLoopGroup eventLoops;

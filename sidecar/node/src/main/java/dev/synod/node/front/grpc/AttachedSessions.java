@@ -36,6 +36,8 @@ final class AttachedSessions implements LocalSessions {
     private static final Duration ATTACH_LIMIT = Duration.ofMinutes(1);
     /** A timer that is later than this shows that the process was paused. */
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    /** How long a stopping member still waits for agents after it has lost its leader. */
+    private static final long ELECTION_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final Coordinator coordinator;
     private final UnaryCalls calls;
@@ -44,6 +46,7 @@ final class AttachedSessions implements LocalSessions {
     private final Map<Long, Attachment> bySession = new HashMap<>();
     /** The same sessions by {@link Attachment#id}. */
     private final Map<Long, Attachment> byId = new HashMap<>();
+    private long ledUntilNanos = System.nanoTime();
     private boolean ending;
 
     AttachedSessions(Coordinator coordinator, UnaryCalls calls, Linger linger,
@@ -246,8 +249,23 @@ final class AttachedSessions implements LocalSessions {
         }
     }
 
+    /**
+     * Whether an agent has yet to move a session, and another member leads. A move to a slow member may need
+     * more time than the guarantee lasts.
+     */
+    private boolean awaitsAgents() {
+        Member member = coordinator.member();
+        if (member != null && member.leader() != null && !member.self().equals(member.leader())) {
+            ledUntilNanos = System.nanoTime() + ELECTION_NANOS;
+        }
+        return ledUntilNanos - System.nanoTime() > 0
+                && bySession.values().stream()
+                        .anyMatch(it -> it.hasStream() && SessionKeyFilter.isBehindAgent(it.application));
+    }
+
     /** Notifies every application that the process will stop soon. */
     void drain(Duration stopsWithin) {
+        linger.waitWhile(this::awaitsAgents);
         List<Attachment> present = new ArrayList<>(bySession.values());
         for (Attachment attachment : present) {
             SessionStream stream = attachment.stream();
