@@ -7,8 +7,9 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Measures how long the locks and leaderships of one session are guaranteed. The Java client uses it, and so
- * does an agent for the jobs of its pod. For the sessions of their clients, members and agents use
- * {@code dev.synod.member.Guarantee}. Both are tested with {@code tests/clients/guarantee-cases.txt}.
+ * does an agent for the jobs and the campaign of its pod. For the sessions of their clients, members and
+ * agents use {@code dev.synod.member.Guarantee}. Both are tested with
+ * {@code tests/clients/guarantee-cases.txt}.
  *
  * <ol>
  *   <li>A guarantee counts from when the answered heartbeat was <em>sent</em>, and not from when the answer

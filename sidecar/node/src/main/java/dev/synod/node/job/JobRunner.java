@@ -10,6 +10,7 @@ import dev.synod.job.JobSettings;
 import dev.synod.node.http.Exchange;
 import dev.synod.node.leader.LeadingRoute;
 import dev.synod.node.rpc.LocalClient;
+import dev.synod.node.rpc.LocalHold;
 import dev.synod.node.rpc.Uncaught;
 import dev.synod.node.settings.Settings;
 import io.netty.channel.EventLoopGroup;
@@ -40,8 +41,14 @@ import org.slf4j.event.Level;
  * </ol>
  */
 final class JobRunner {
+    static final long TTL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private static final Logger LOG = LoggerFactory.getLogger(JobRunner.class);
     private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** The time for a run to stop before its guarantee ends. */
+    private static final long MARGIN_NANOS = TTL_NANOS / 20;
+    /** How long a stopping pod tries to close the session, which holds nothing by then. */
+    private static final long RETIRE_NANOS_MAX = 3 * SECOND_NANOS;
 
     private enum Phase {
         IDLE,
@@ -71,7 +78,7 @@ final class JobRunner {
     private String obstacle = "";
     /** The end of the pause in IDLE, or of SETTLING. */
     private long untilNanos = System.nanoTime();
-    private @Nullable JobSession session;
+    private @Nullable LocalHold session;
     private @Nullable Exchange exchange;
     /** The id of the hold that has not ended; otherwise 0. */
     private long hold;
@@ -129,7 +136,7 @@ final class JobRunner {
     }
 
     /** Runs a task on the event loop, unless the job is closed before. */
-    void after(long nanos, Runnable task) {
+    private void after(long nanos, Runnable task) {
         try {
             var _ = loops.next().schedule(() -> {
                 try {
@@ -169,10 +176,10 @@ final class JobRunner {
     }
 
     private long leftNanos() {
-        return session == null || hold == 0 ? 0 : session.leftNanos();
+        return session == null || hold == 0 ? 0 : session.leftNanos() - MARGIN_NANOS;
     }
 
-    void advance() {
+    private void advance() {
         boolean hasWaited = System.nanoTime() - untilNanos >= 0;
         boolean hasSignal = job.settings().hasSignal();
         if (isFinishing && phase != Phase.RUNNING) {
@@ -181,6 +188,7 @@ final class JobRunner {
         if (phase == Phase.IDLE && isFinishing) {
             phase = Phase.RETIRED;
             closeSession(() -> retired.complete(null));
+            after(RETIRE_NANOS_MAX, () -> retired.complete(null));
         } else if (phase == Phase.IDLE && hasWaited) {
             if (obstacle.isEmpty()) {
                 ask();
@@ -210,12 +218,12 @@ final class JobRunner {
     }
 
     private void ask() {
-        JobSession current = session;
+        LocalHold current = session;
         if (current == null || current.isOver()) {
             closeSession(() -> {});
-            current = new JobSession(this, client, open);
+            current = new LocalHold(client, open,
+                    new LocalHold.Holder(this::after, this::advance, this::heard));
             session = current;
-            current.start();
         }
         JobSettings.Stored settings = job.settings().stored();
         JobSpec.Builder spec = JobSpec.newBuilder().setName(job.name()).setSchedule(settings.schedule())
@@ -232,7 +240,7 @@ final class JobRunner {
                 .setHold(HoldRequest.Hold.newBuilder().setId(hold).setJob(spec).setJobControl(true)));
     }
 
-    void heard(HoldResponse message) {
+    private void heard(HoldResponse message) {
         switch (message.getMessageCase()) {
             case GRANTED -> grant = message.getGranted();
             case STOP -> {
@@ -246,11 +254,10 @@ final class JobRunner {
             case ENDED -> holdEnded(message.getEnded().getReason(), message.getEnded().getMessage());
             case OPENED, PONG, MESSAGE_NOT_SET -> {}
         }
-        advance();
     }
 
     /** The hold has ended, perhaps with its session. */
-    void holdEnded(String reason, String message) {
+    private void holdEnded(String reason, String message) {
         hold = 0;
         grant = null;
         boolean isDropped = reason.equals("DROPPED");
@@ -354,7 +361,7 @@ final class JobRunner {
             interruption = HoldRequest.Drop.newBuilder().setOutcome(JobOutcome.JOB_OUTCOME_LOST).setError(why)
                     .setGraceful(isGraceful);
             phase = Phase.SETTLING;
-            untilNanos = System.nanoTime() + JobSession.TTL_NANOS;
+            untilNanos = System.nanoTime() + TTL_NANOS;
             advance();
         }
     }

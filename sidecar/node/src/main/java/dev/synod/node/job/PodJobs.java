@@ -101,7 +101,7 @@ public final class PodJobs implements AutoCloseable {
         HookPort hooks = finishWithin.isZero() ? null : new HookPort(address);
         LocalClient client = LocalClient.ofThisProcess(api);
         HoldRequest.Open open =
-                HoldRequest.Open.newBuilder().setTtl(Durations.fromNanos(JobSession.TTL_NANOS))
+                HoldRequest.Open.newBuilder().setTtl(Durations.fromNanos(JobRunner.TTL_NANOS))
                         .setIdentity(settings.memberName())
                         .setNamespace(settings.text(Setting.JOBS_NAMESPACE)).build();
         var started = new PodJobs(

@@ -1,11 +1,15 @@
 package dev.synod.node.leader;
 
+import com.google.protobuf.util.Durations;
 import dev.synod.agent.CampaignRules;
 import dev.synod.agent.CampaignRules.Permit;
 import dev.synod.agent.CampaignRules.Status;
+import dev.synod.coordination.v1.HoldRequest;
+import dev.synod.coordination.v1.HoldResponse;
 import dev.synod.member.Moment;
 import dev.synod.node.core.StartException;
 import dev.synod.node.rpc.LocalClient;
+import dev.synod.node.rpc.LocalHold;
 import dev.synod.node.rpc.ServedApi;
 import dev.synod.node.rpc.Uncaught;
 import dev.synod.node.settings.Setting;
@@ -65,7 +69,9 @@ public final class Campaign implements AutoCloseable {
     /** The generation of the application's sockets that the candidate knows. */
     private volatile long server;
     private volatile boolean isClosed;
-    private @Nullable CampaignStream stream;
+    private @Nullable LocalHold stream;
+    /** The fencing token of the stream; 0 until it is elected. */
+    private long grantedToken;
     private @Nullable PodFiles pod;
     // Only changes are logged.
     private boolean wasLeading;
@@ -293,7 +299,23 @@ public final class Campaign implements AutoCloseable {
         advance();
     }
 
-    void lost(String reason, String message) {
+    private void heard(HoldResponse message) {
+        if (stream == null) {
+            return; // it is being closed
+        }
+        switch (message.getMessageCase()) {
+            // The time is read first, so that a pause between the two only shortens the guarantee.
+            case PONG -> candidate.guaranteed(now(), stream.leftNanos(), now());
+            case GRANTED -> {
+                grantedToken = message.getGranted().getFencingToken();
+                candidate.granted();
+            }
+            case ENDED -> lost(message.getEnded().getReason(), message.getEnded().getMessage());
+            default -> {} // about other kinds of holds
+        }
+    }
+
+    private void lost(String reason, String message) {
         if (!reason.equals(lastLoss) && !isClosed) {
             LOG.warn("the campaign for {} has ended with {}, and will be repeated: {}",
                     settings.text(Setting.ELECTION), reason, message);
@@ -308,7 +330,7 @@ public final class Campaign implements AutoCloseable {
         candidate.ready(pod != null && pod.isReady() && failingProbes.isEmpty());
         CampaignRules.Step step = candidate.advance(now());
         permit = candidate.permit();
-        admittingToken = stream != null && candidate.admits() ? stream.token() : 0;
+        admittingToken = candidate.admits() ? grantedToken : 0;
         report(status());
         switch (step) {
             case JOIN -> join();
@@ -321,7 +343,7 @@ public final class Campaign implements AutoCloseable {
             case NONE -> {}
         }
         if (watch != null) {
-            watch.advance(stream, candidate.isDraining());
+            watch.advance(stream == null ? 0 : stream.session(), grantedToken, candidate.isDraining());
         }
     }
 
@@ -341,12 +363,17 @@ public final class Campaign implements AutoCloseable {
     }
 
     private void join() {
-        stream = new CampaignStream(this, candidate, client);
-        stream.begin(settings);
+        HoldRequest.Open open = HoldRequest.Open.newBuilder()
+                .setTtl(Durations.fromNanos(settings.duration(Setting.LEADER_TTL).toNanos()))
+                .setIdentity(settings.memberName()).setNamespace(LeaderSettings.namespace(settings)).build();
+        stream = new LocalHold(client, open, new LocalHold.Holder(this::after, this::advance, this::heard));
+        stream.send(HoldRequest.newBuilder().setHold(
+                HoldRequest.Hold.newBuilder().setId(1).setElection(settings.text(Setting.ELECTION))));
     }
 
-    private void leave(CampaignStream ending) {
+    private void leave(LocalHold ending) {
         stream = null;
+        grantedToken = 0;
         Uncaught.then(ports.gate().reset(), reset -> after(0, () -> ending.close(() -> {
             candidate.left();
             advance();

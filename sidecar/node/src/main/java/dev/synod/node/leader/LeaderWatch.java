@@ -103,18 +103,17 @@ final class LeaderWatch implements LocalStream.Receiver<ObserveElectionResponse>
     /**
      * Acts on a new leader. Call it after each event, and regularly, which repeats what has failed.
      *
-     * @param stream the session of this agent, if it has one
+     * @param ownToken the fencing token of the session of this agent; 0 unless it is elected
      */
-    void advance(@Nullable CampaignStream stream, boolean isDraining) {
+    void advance(long session, long ownToken, boolean isDraining) {
         long token = leader.getFencingToken();
-        boolean isOwn = stream != null && token != 0 && stream.token() == token;
+        boolean isOwn = token != 0 && ownToken == token;
         var wanted = new Handled(isOwn ? leader.toBuilder().clearValue().build() : leader,
                 isOwn ? security.chain() : List.of(), isOwn && isDraining);
         if (isWorking || wanted.equals(handled)) {
             return;
         }
         isWorking = true;
-        long session = stream == null ? 0 : stream.session();
         ports.loop().execute(() -> {
             try {
                 if (isOwn) {
