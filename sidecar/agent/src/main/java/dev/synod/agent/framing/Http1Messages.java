@@ -30,6 +30,8 @@ final class Http1Messages {
     }
 
     private final char[] line = new char[LINE_LENGTH_MAX];
+    /** Without the optimizing compiler, single bytes of a direct buffer are slow to read. */
+    private final byte[] copy = new byte[LINE_LENGTH_MAX];
     private Part part = Part.START_LINE;
     /** Of the current line, but at most one more than is kept. */
     private int length;
@@ -71,10 +73,42 @@ final class Http1Messages {
                     part = part == Part.BODY ? Part.START_LINE : Part.CHUNK_END;
                 }
             } else {
-                event = read(Byte.toUnsignedInt(bytes.get()));
+                event = readText(bytes);
             }
         }
         return event;
+    }
+
+    /** Consumes bytes up to the next event, and none after the end of the line. */
+    private Event readText(ByteBuffer bytes) {
+        int copied = Math.min(bytes.remaining(), copy.length);
+        bytes.get(bytes.position(), copy, 0, copied);
+        int count = 0;
+        Event event;
+        do {
+            count = keepPlain(count, copied - 1);
+            event = read(Byte.toUnsignedInt(copy[count]));
+        } while (copy[count++] != '\n' && event == Event.NONE && count < copied);
+        bytes.position(bytes.position() + count);
+        return event;
+    }
+
+    /** Keeps copied bytes of a header that need no decision, as most do. Returns the index after them. */
+    private int keepPlain(int from, int to) {
+        if (part != Part.HEADERS || sawReturn) {
+            return from;
+        }
+        int at = from;
+        int kept = length;
+        for (int end = Math.min(to, from + LINE_LENGTH_MAX - kept); at < end; at++) {
+            int next = copy[at];
+            if (next < ' ' || next == ':') {
+                break;
+            }
+            line[kept++] = (char) (next >= 'A' && next <= 'Z' ? next | ' ' : next);
+        }
+        length = kept;
+        return at;
     }
 
     private Event read(int next) {
@@ -93,9 +127,10 @@ final class Http1Messages {
             line[length] = (char) (part != Part.START_LINE && next >= 'A' && next <= 'Z' ? next | ' ' : next);
         }
         length = Math.min(length, LINE_LENGTH_MAX) + 1;
-        return length == "connection:".length() && part == Part.HEADERS && begins("connection:")
-                ? Event.CONNECTION
-                : Event.NONE;
+        return next == ':' && length == "connection:".length()
+                && part == Part.HEADERS && begins("connection:")
+                        ? Event.CONNECTION
+                        : Event.NONE;
     }
 
     private Event endLine() {
@@ -154,25 +189,25 @@ final class Http1Messages {
         if (end == kept || line[end] != ':') {
             return false;
         }
-        if (begins("content-length:")) {
+        if (isNamed("content-length", end)) {
             boolean isFirst = contentLength < 0;
             contentLength = number(text(end + 1), 10);
             return isFirst && contentLength >= 0 && kept == length;
         }
-        if (begins("transfer-encoding:")) {
+        if (isNamed("transfer-encoding", end)) {
             isChunked = !isChunked && text(end + 1).equals("chunked");
             return isChunked && kept == length;
         }
-        if (begins("connection:")) {
+        if (isNamed("connection", end)) {
             for (String option : text(end + 1).split(",", -1)) {
                 saysClose |= option.strip().equals("close");
                 saysKeepAlive |= option.strip().equals("keep-alive");
             }
             return kept == length;
         }
-        expectsContinue |= begins("expect:");
-        isEventStream |= begins("content-type:") && text(end + 1).startsWith("text/event-stream");
-        isWebSocket |= begins("upgrade:") && text(end + 1).equals("websocket");
+        expectsContinue |= isNamed("expect", end);
+        isEventStream |= isNamed("content-type", end) && text(end + 1).startsWith("text/event-stream");
+        isWebSocket |= isNamed("upgrade", end) && text(end + 1).equals("websocket");
         return true;
     }
 
@@ -185,6 +220,10 @@ final class Http1Messages {
         } else if (bodyBytesLeft > 0) {
             part = Part.BODY;
         }
+    }
+
+    private boolean isNamed(String name, int nameLength) {
+        return name.length() == nameLength && begins(name);
     }
 
     private boolean begins(String text) {

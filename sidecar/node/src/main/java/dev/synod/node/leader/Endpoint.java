@@ -8,11 +8,14 @@ import java.util.concurrent.Semaphore;
 /**
  * A socket of the gate or the route, and its memory in the kernel.
  *
- * <p>A fast upload needs a receive buffer of several MiB, which only the kernel can choose. The buffer fills
+ * <p>A fast upload needs a receive buffer of several MiB, which the kernel usually chooses. The buffer fills
  * only while the gate falls behind, so it borrows {@linkplain GateLoop#spareMemory spare memory} for that
- * time. If there is none, its size is fixed.
+ * time. If there is too little, its size is fixed.
  */
 final class Endpoint {
+    /** Enough for 100 MB/s with a round trip of 20 ms. Linux limits it to net.core.rmem_max. */
+    private static final int UPLOAD_BYTES = 2 << 20;
+
     final SocketChannel socket;
     final SendBuffer sendBuffer;
 
@@ -27,14 +30,25 @@ final class Endpoint {
 
     /** The socket may collect more bytes than the gate reads. */
     void fallBehind() throws IOException {
+        // Linux may choose a size beyond all the spare memory, of which an upload needs only a part.
+        if (!borrow()) {
+            int affordableBytes =
+                    GateLoop.SOCKET_BYTES + (borrowedBytes + spareBytes.availablePermits() / 2) / 2;
+            socket.setOption(StandardSocketOptions.SO_RCVBUF, Math.min(affordableBytes, UPLOAD_BYTES));
+            borrow();
+        }
+    }
+
+    /** Returns whether the spare memory is enough for the present size of the buffer. */
+    private boolean borrow() throws IOException {
         // Linux doubles this option, and the JDK halves it again.
         int moreBytes = 2 * (socket.getOption(StandardSocketOptions.SO_RCVBUF) - GateLoop.SOCKET_BYTES)
                 - borrowedBytes;
         if (moreBytes > 0 && spareBytes.tryAcquire(moreBytes)) {
             borrowedBytes += moreBytes;
-        } else if (moreBytes > 0) {
-            socket.setOption(StandardSocketOptions.SO_RCVBUF, GateLoop.SOCKET_BYTES + borrowedBytes / 2);
+            return true;
         }
+        return moreBytes <= 0;
     }
 
     /** The gate has read everything, and continues to read. */

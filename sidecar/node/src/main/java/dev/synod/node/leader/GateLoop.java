@@ -260,6 +260,14 @@ final class GateLoop implements Executor {
         return connections() < FEW_CONNECTIONS ? LARGE_SOCKET_BYTES : SOCKET_BYTES;
     }
 
+    /**
+     * The send buffer of a new socket to the application, which is near. Only a few get a large one, because
+     * connections of a pool never return it.
+     */
+    int sendBytes() {
+        return connections() < FEW_CONNECTIONS / 4 ? 2 * SendBuffer.READ_BYTES_MAX : SOCKET_BYTES;
+    }
+
     /** Shared by all connections. */
     ByteBuffer buffer() {
         return buffer;

@@ -114,8 +114,7 @@ final class Pipe implements GateLoop.Ready {
         if (!reads(from)) {
             return;
         }
-        // One write that fills the small buffer to the server would wait for a delayed acknowledgement.
-        int bytesMax = from == client ? SendBuffer.READ_BYTES : client.end.sendBuffer.readBytes();
+        int bytesMax = (from == client ? server : client).end.sendBuffer.readBytes();
         ByteBuffer bytes = loop.buffer().clear().limit(bytesMax);
         int count = from.end.socket.read(bytes);
         from.hasEnded = count < 0;
@@ -133,6 +132,7 @@ final class Pipe implements GateLoop.Ready {
         }
         if (client.hasEnded) {
             checkGuarantee(); // in some protocols, the end of the output completes a request
+            server.end.sendBuffer.release(); // GateLoop.sendBytes limits what is still queued
             server.end.socket.shutdownOutput();
             conversation.clientEnded();
         }

@@ -32,6 +32,7 @@ final class SendBuffer {
         this.spareBytes = spareBytes;
     }
 
+    /** One write that fills the buffer would wait for a delayed acknowledgement. */
     int readBytes() {
         return borrowedBytes >= 2 * READ_BYTES_MAX ? READ_BYTES_MAX : READ_BYTES;
     }

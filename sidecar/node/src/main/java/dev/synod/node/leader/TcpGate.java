@@ -90,7 +90,7 @@ final class TcpGate implements GateLoop.Part {
 
     /** Begins to forward, over a socket from {@link #connect}. */
     void add(Endpoint client, Origin origin, SocketChannel server) throws IOException {
-        pipes.add(client, origin, server.setOption(StandardSocketOptions.SO_SNDBUF, GateLoop.SOCKET_BYTES));
+        pipes.add(client, origin, server.setOption(StandardSocketOptions.SO_SNDBUF, loop.sendBytes()));
     }
 
     /** Connects to the application while the gate is open. */
