@@ -11,7 +11,7 @@
 
     <artifactId>synod-image</artifactId>
     <name>Synod image</name>
-    <description>Gathers the jars of the folder distribution, trains its AOT caches, and measures it; see build.</description>
+    <description>Gathers the jars of the folder distribution, and trains its AOT caches; see build.</description>
 
     <properties>
         <!-- Only for this tree: installed, but not part of a release. -->
@@ -68,7 +68,7 @@
             <artifactId>synod-launcher</artifactId>
             <scope>provided</scope>
         </dependency>
-        <!-- The client for the training and the measurement, which synodctl also contains. -->
+        <!-- The client for the training, which synodctl also contains. -->
         <dependency>
             <groupId>dev.synod</groupId>
             <artifactId>synod-client</artifactId>

@@ -24,7 +24,7 @@ import (
 	"unsafe"
 )
 
-// From linux/prctl.h and linux/seccomp.h.
+// From linux/prctl.h, linux/seccomp.h and poll.h.
 const (
 	setNoNewPrivileges = 38
 	setModeFilter      = 1
@@ -35,6 +35,7 @@ const (
 	receive            = 0xc0502100
 	send               = 0xc0182101
 	flagContinue       = 1
+	pollIn             = 1
 )
 
 var seccomp = map[string]uintptr{"amd64": 317, "arm64": 277}
@@ -42,6 +43,11 @@ var seccomp = map[string]uintptr{"amd64": 317, "arm64": 277}
 type notification struct {
 	id uint64
 	_  [72]byte
+}
+
+type waitingSync struct {
+	id    uint64
+	began time.Time
 }
 
 type response struct {
@@ -86,6 +92,8 @@ func run(file string, command []string) error {
 		return fmt.Errorf("syncs cannot be filtered, which needs Linux 5.19 or later: %w", err)
 	}
 	child := exec.Command("/proc/self/exe", childArgument, file)
+	// The child has one goroutine with raw system calls, because changes of threads would distort short delays.
+	child.Env = []string{"GOMAXPROCS=1", "GODEBUG=asyncpreemptoff=1"}
 	child.Stderr = os.Stderr
 	child.ExtraFiles = []*os.File{listener}
 	child.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
@@ -122,22 +130,41 @@ func filterSyncs() (*os.File, error) {
 
 // delaySyncs returns only if it fails. ENOENT means that the caller of a sync was interrupted or has ended.
 func delaySyncs(file string) error {
+	var waiting []waitingSync
 	for {
-		var sync notification
-		switch errno := ioctl(receive, unsafe.Pointer(&sync)); errno {
-		case 0:
-			go resumeLater(sync.id, file)
-		case syscall.EINTR, syscall.ENOENT:
-		default:
-			return errno
+		pause := time.Hour
+		if len(waiting) > 0 {
+			pause = min(delay(file)-time.Since(waiting[0].began), pollInterval)
+		}
+		if pause <= 0 {
+			resume(waiting[0].id)
+			waiting = waiting[1:]
+		} else if awaitSync(pause) {
+			var sync notification
+			switch errno := ioctl(receive, unsafe.Pointer(&sync)); errno {
+			case 0:
+				waiting = append(waiting, waitingSync{sync.id, time.Now()})
+			case syscall.EINTR, syscall.ENOENT:
+			default:
+				return errno
+			}
 		}
 	}
 }
 
-func resumeLater(id uint64, file string) {
-	for began := time.Now(); time.Since(began) < delay(file); {
-		time.Sleep(pollInterval)
-	}
+// awaitSync returns whether a sync has begun within this time.
+func awaitSync(limit time.Duration) bool {
+	polled := struct {
+		file          int32
+		wanted, found int16
+	}{childListener, pollIn, 0}
+	timeout := syscall.NsecToTimespec(int64(limit))
+	_, _, errno := syscall.RawSyscall6(syscall.SYS_PPOLL, uintptr(unsafe.Pointer(&polled)), 1,
+		uintptr(unsafe.Pointer(&timeout)), 0, 0, 0)
+	return errno == 0 && polled.found&pollIn != 0
+}
+
+func resume(id uint64) {
 	errno := syscall.EINTR
 	for errno == syscall.EINTR {
 		errno = ioctl(send, unsafe.Pointer(&response{id: id, flags: flagContinue}))
@@ -160,6 +187,6 @@ func delay(file string) time.Duration {
 }
 
 func ioctl(request uintptr, argument unsafe.Pointer) syscall.Errno {
-	_, _, errno := syscall.Syscall(syscall.SYS_IOCTL, childListener, request, uintptr(argument))
+	_, _, errno := syscall.RawSyscall(syscall.SYS_IOCTL, childListener, request, uintptr(argument))
 	return errno
 }

@@ -29,8 +29,6 @@ final class Benchmark {
     private static final Duration REST = Duration.ofSeconds(1);
     /** A peer needs up to 15 s for each fault, and only its median is compared. */
     private static final int FAULTS_OF_PEERS = 3;
-    /** What a sync takes longer on the volume of a cloud than on a local disk. */
-    private static final Duration NETWORK_SYNC = Duration.ofMillis(3);
     private static final int KEY_VALUE_BYTES = 10;
     private static final int NODE_BYTES = 300;
 
@@ -206,7 +204,7 @@ final class Benchmark {
 
     private void onNewCluster(Scenario scenario, Cluster cluster) throws Exception {
         for (SlowDisk disk : systems.disksOf(cluster)) {
-            disk.delay(NETWORK_SYNC);
+            disk.delay(CloudBenchmark.SYNC);
         }
         switch (scenario) {
             case COLD, COLD_3MS -> ColdRun.measure(cluster, longTime, scenario, figures);

@@ -51,7 +51,7 @@ public final class BusyNodeBenchmark implements AutoCloseable {
         SortedMap<Integer, Result> results = new ConcurrentSkipListMap<>();
         try (var cluster = new SynodCluster(Report.SYNOD, Path.of(arguments[1]), work,
                 Collections.nCopies(MEMBERS, List.of()),
-                new SynodCluster.Settings(Certificate.make(work), false, false, 0, 0));
+                new SynodCluster.Settings(Certificate.make(work), 0));
                 var node = new BusyNodeBenchmark()) {
             cluster.create();
             node.fill();
@@ -103,7 +103,7 @@ public final class BusyNodeBenchmark implements AutoCloseable {
         long began = System.nanoTime();
         int cycles = 0;
         for (; secondsSince(began) < BURST.toSeconds(); cycles++) {
-            client.lockAndUnlock(lock);
+            client.lock(lock).release();
         }
         return cycles / secondsSince(began);
     }

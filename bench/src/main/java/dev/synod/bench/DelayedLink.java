@@ -5,6 +5,7 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
+import dev.synod.launcher.Certificate;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
@@ -13,9 +14,8 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.net.InetAddress;
 import java.time.Duration;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.locks.LockSupport;
+import java.util.ArrayDeque;
+import java.util.Deque;
 
 /**
  * A distant host inside this network namespace. A TUN device returns each packet late, with its two addresses
@@ -23,14 +23,15 @@ import java.util.concurrent.locks.LockSupport;
  * lack, and lasts until the process ends.
  */
 final class DelayedLink {
-    /** The address of this host, which is reached without a delay. */
-    static final InetAddress NEAR = InetAddress.ofLiteral("192.0.2.1");
-    static final InetAddress FAR = InetAddress.ofLiteral("192.0.2.2");
+    static final InetAddress FAR = InetAddress.ofLiteral(Certificate.ADDRESS);
 
     private static final String DEVICE = "delay";
-    private static final int PACKET_BYTES = 65_000;
-    private static final int PACKETS_MAX = 1_024;
+    /** As in clouds. With much larger packets, Linux often fails to enlarge the window of a receiver. */
+    private static final int PACKET_BYTES = 9_000;
+    private static final int PACKETS_MAX = 4_096;
     private static final int READ_WRITE = 2;
+    private static final short POLLIN = 1;
+    private static final int PRIORITY_HIGHEST = -20;
     private static final long TUNSETIFF = 0x400454caL;
     private static final short TUN_WITHOUT_HEADER = 0x1001;
     private static final int REQUEST_BYTES = 40;
@@ -38,11 +39,6 @@ final class DelayedLink {
     private static final int ADDRESSES_AT = 12;
 
     private record Packet(MemorySegment memory, long bytes, long dueNanos) {}
-
-    /** The work of a thread. */
-    private interface Step {
-        void run() throws Throwable;
-    }
 
     private DelayedLink() {}
 
@@ -64,53 +60,63 @@ final class DelayedLink {
         int status = (int) function("ioctl", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, ADDRESS))
                 .invokeExact(device, TUNSETIFF, request);
         if (status != 0 || new ProcessBuilder("sh", "-c",
-                "ip address add 192.0.2.1/30 dev %1$s && ip link set %1$s mtu %2$s up".formatted(DEVICE,
-                        PACKET_BYTES))
+                "ip address add 192.0.2.1/30 dev %1$s && ip link set %1$s mtu %2$s txqueuelen %3$s up"
+                        .formatted(DEVICE, PACKET_BYTES, PACKETS_MAX))
                 .inheritIO().start().waitFor() != 0) {
             throw new IOException("a TUN device cannot be created; this needs access to /dev/net/tun");
         }
+        Thread.ofPlatform().name("link").daemon().start(() -> {
+            try {
+                reflect(device, roundTrip.toNanos() / 2);
+            } catch (Throwable e) {
+                throw new IllegalStateException("the delayed link has failed", e);
+            }
+        });
+    }
+
+    /** One thread does everything, because each change of threads would take time from the systems. */
+    private static void reflect(int device, long delayNanos) throws Throwable {
+        // A real network does not wait for the processors. Without root, this has no effect.
+        int _ = (int) function("nice", FunctionDescriptor.of(JAVA_INT, JAVA_INT))
+                .invokeExact(PRIORITY_HIGHEST);
         var transfer = FunctionDescriptor.of(JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG);
         MethodHandle read = function("read", transfer);
         MethodHandle write = function("write", transfer);
-        BlockingQueue<MemorySegment> free = new ArrayBlockingQueue<>(PACKETS_MAX);
-        BlockingQueue<Packet> flying = new ArrayBlockingQueue<>(PACKETS_MAX);
-        while (free.remainingCapacity() > 0) {
-            free.add(arena.allocate(PACKET_BYTES, Long.BYTES));
-        }
-        repeat(() -> {
-            MemorySegment memory = free.take();
-            long bytes = (long) read.invokeExact(device, memory, (long) PACKET_BYTES);
-            // The checksums stay right, because they are sums.
-            int source = memory.get(JAVA_INT, ADDRESSES_AT);
-            memory.set(JAVA_INT, ADDRESSES_AT, memory.get(JAVA_INT, ADDRESSES_AT + Integer.BYTES));
-            memory.set(JAVA_INT, ADDRESSES_AT + Integer.BYTES, source);
-            flying.put(new Packet(memory, bytes, System.nanoTime() + roundTrip.toNanos() / 2));
-        });
-        repeat(() -> {
-            Packet packet = flying.take();
-            while (packet.dueNanos - System.nanoTime() > 0) {
-                LockSupport.parkNanos(packet.dueNanos - System.nanoTime());
+        MethodHandle poll =
+                function("ppoll", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_LONG, ADDRESS, ADDRESS));
+        Arena arena = Arena.global();
+        MemorySegment polled = arena.allocateFrom(JAVA_INT, device, 0);
+        polled.set(JAVA_SHORT, Integer.BYTES, POLLIN);
+        MemorySegment timeout = arena.allocate(JAVA_LONG, 2);
+        Deque<MemorySegment> free = new ArrayDeque<>();
+        Deque<Packet> flying = new ArrayDeque<>();
+        while (true) {
+            Packet next = flying.peek();
+            long waitNanos = next == null ? 0 : next.dueNanos - System.nanoTime();
+            if (next != null && waitNanos <= 0) {
+                long _ = (long) write.invokeExact(device, next.memory, next.bytes); // TCP repeats a lost one
+                free.push(flying.remove().memory);
+                continue;
             }
-            long _ = (long) write.invokeExact(device, packet.memory, packet.bytes); // TCP repeats a lost one
-            free.put(packet.memory);
-        });
+            timeout.setAtIndex(JAVA_LONG, 1, waitNanos);
+            MemorySegment limit = next == null ? MemorySegment.NULL : timeout;
+            long devices = flying.size() < PACKETS_MAX ? 1 : 0;
+            if ((int) poll.invokeExact(polled, devices, limit, MemorySegment.NULL) > 0) {
+                long dueNanos = System.nanoTime() + delayNanos;
+                MemorySegment memory = free.isEmpty() ? arena.allocate(PACKET_BYTES, Long.BYTES) : free.pop();
+                long bytes = (long) read.invokeExact(device, memory, (long) PACKET_BYTES);
+                // The checksums stay right, because they are sums.
+                int source = memory.get(JAVA_INT, ADDRESSES_AT);
+                memory.set(JAVA_INT, ADDRESSES_AT, memory.get(JAVA_INT, ADDRESSES_AT + Integer.BYTES));
+                memory.set(JAVA_INT, ADDRESSES_AT + Integer.BYTES, source);
+                flying.add(new Packet(memory, bytes, dueNanos));
+            }
+        }
     }
 
     @SuppressWarnings("restricted") // Java has no other way to open a TUN device
     private static MethodHandle function(String name, FunctionDescriptor type) {
         Linker linker = Linker.nativeLinker();
         return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), type);
-    }
-
-    private static void repeat(Step step) {
-        Thread.ofPlatform().daemon().start(() -> {
-            try {
-                while (true) {
-                    step.run();
-                }
-            } catch (Throwable e) {
-                throw new IllegalStateException("the delayed link has failed", e);
-            }
-        });
     }
 }

@@ -51,6 +51,7 @@ public final class GateBenchmark {
     private static final int EXCHANGES = 5_000;
     private static final int MESSAGE_BYTES = 256;
     private static final int CONNECTIONS = 1_000;
+    private static final int BURST = 200;
     private static final int SOCKET_BYTES = 8 << 10;
     private static final double RATIO_MAX = 2;
     /** The default memory limit of an injected agent. */
@@ -79,7 +80,7 @@ public final class GateBenchmark {
     private static int run(Path work, Distribution synod, String program) throws Exception {
         Process haproxy = startHaproxy(work, program);
         try (var application = new ServerSocket();
-                var source = new ServerSocket(DIRECT + DOWNLOAD_OFFSET);
+                var source = new ServerSocket(DIRECT + DOWNLOAD_OFFSET, CONNECTIONS);
                 var member =
                         new SidecarProcess(synod, work.resolve("member"), new Credentials.None(), List.of());
                 var agent = new SidecarProcess(synod, work.resolve("agent"), new Credentials.None(),
@@ -96,10 +97,10 @@ public final class GateBenchmark {
             Await.until("the gate and HAProxy to forward", Duration.ofMillis(100),
                     () -> answers(GATE) && answers(HAPROXY));
             DelayedLink.start(ROUND_TRIP);
-            return Collections
-                    .frequency(List.of(latency(), transfer(LOOPBACK, false), transfer(LOOPBACK, true),
-                            transfer(DelayedLink.FAR, false), transfer(DelayedLink.FAR, true),
-                            memory(agent)), false);
+            List<Boolean> met = List.of(latency(), transfer(LOOPBACK, false), transfer(LOOPBACK, true),
+                    transfer(DelayedLink.FAR, false), transfer(DelayedLink.FAR, true), memory(agent));
+            uploadAfterBurst();
+            return Collections.frequency(met, false);
         } finally {
             haproxy.destroyForcibly();
         }
@@ -147,7 +148,7 @@ public final class GateBenchmark {
 
     private static void pour(Socket socket) throws IOException {
         byte[] bytes = new byte[128 << 10];
-        if (socket.getInputStream().read() == 1) {
+        if (socket.getInputStream().read() != 0) {
             socket.getInputStream().transferTo(OutputStream.nullOutputStream());
             return;
         }
@@ -243,6 +244,24 @@ public final class GateBenchmark {
                 Ratio.median(haproxy.values()),
                 Ratio.median(gate.values()), ratio, RATE_RATIO_MIN);
         return ratio.median() >= RATE_RATIO_MIN;
+    }
+
+    /** Shows a known limit: once a port has had many clients, its buffers no longer grow. */
+    private static void uploadAfterBurst() throws IOException {
+        List<Socket> clients = new ArrayList<>();
+        while (clients.size() < BURST) {
+            clients.add(new Socket(LOOPBACK, GATE + DOWNLOAD_OFFSET));
+        }
+        megabytesPerSecond(LOOPBACK, GATE, true); // the gate has accepted the others by then
+        for (Socket client : clients) {
+            client.close();
+        }
+        List<Double> rates = new ArrayList<>();
+        while (rates.size() < DOWNLOAD_ROUNDS) {
+            rates.add(megabytesPerSecond(DelayedLink.FAR, GATE, true));
+        }
+        System.out.printf(Locale.ROOT, "After %d clients at once, a distant upload has %.0f MB/s.%n", BURST,
+                Ratio.median(rates));
     }
 
     private static double megabytesPerSecond(InetAddress host, int port, boolean isUpload)

@@ -33,7 +33,7 @@ final class IdleAgent {
                     long began = System.nanoTime();
                     client.write("agent", LoadRun.VALUE).join();
                     client.read("agent").join();
-                    client.lockAndUnlock("agent");
+                    client.lock("agent").release();
                     millis.add((System.nanoTime() - began) / 1e6);
                 }
                 figures.add(Scenario.AGENT, Quantity.P50, cluster.name(), Ratio.median(millis));

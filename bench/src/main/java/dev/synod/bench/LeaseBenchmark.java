@@ -82,8 +82,7 @@ public final class LeaseBenchmark {
                     new LeaseBenchmark(work, Distribution.in(arguments[1]), Path.of(arguments[2]), options)
                             .run();
             List<String> conditions = List.of("Everything on one machine: " + machine + ".",
-                    "Rounds: %d, each with %d faults of each kind.".formatted(options.rounds(), ELECTIONS),
-                    "In brackets the lowest and the highest ratio of several rounds.");
+                    "Rounds: %d, each with %d faults of each kind.".formatted(options.rounds(), ELECTIONS));
             System.out.print(Text.plain(List.of(table), conditions));
             if (options.docs().isPresent()) {
                 Document.LEASE.replace(options.docs().get(), Text.markdown(List.of(table), conditions));

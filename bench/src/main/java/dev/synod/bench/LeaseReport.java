@@ -1,7 +1,6 @@
 package dev.synod.bench;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
@@ -45,7 +44,7 @@ final class LeaseReport {
         values.computeIfAbsent(row, wanted -> new ArrayList<>()).add(new Value(system, round, number));
     }
 
-    /** The median and the highest value of all rounds, and the ratio of the medians in each round. */
+    /** The median of all rounds, and that of the ratios of the rounds. */
     synchronized Report.Table table() {
         List<String> header = new ArrayList<>(List.of(""));
         header.addAll(systems);
@@ -55,14 +54,13 @@ final class LeaseReport {
             List<String> cells = new ArrayList<>(List.of(row.title));
             for (String system : systems) {
                 List<Double> all = byRound(row, system).values().stream().flatMap(List::stream).toList();
-                cells.add("%s (%s)".formatted(number(Ratio.median(all)), number(Collections.max(all))));
+                cells.add(number(Ratio.median(all)));
             }
             Map<Integer, Double> ours = medians(row, systems.get(0));
-            cells.add(Ratio.of(ours, medians(row, systems.get(1)), false).toString());
+            cells.add(Ratio.text(Ratio.of(ours, medians(row, systems.get(1)), false).median()));
             rows.add(cells);
         }
-        return new Report.Table("Time without a working leader, and costs: the median, and the highest value",
-                header, rows);
+        return new Report.Table("Time without a working leader, and costs: medians", header, rows);
     }
 
     private Map<Integer, List<Double>> byRound(Row row, String system) {

@@ -112,7 +112,7 @@ final class LoadRun {
                 // Curator's locks belong to threads, like most locks in applications.
                 case LOCK -> repeat(() -> {
                     long began = System.nanoTime();
-                    client.lockAndUnlock(lock);
+                    client.lock(lock).release();
                     count(began);
                 }, ended);
                 case LEAD -> repeat(() -> leadOnce(client), ended);
@@ -169,7 +169,7 @@ final class LoadRun {
                 CompletableFuture<Boolean> released = new CompletableFuture<>();
                 Thread.ofVirtual().start(() -> {
                     try {
-                        client.lockAndUnlock("lock-" + name);
+                        client.lock("lock-" + name).release();
                         released.complete(true);
                     } catch (Exception e) {
                         released.completeExceptionally(e);
@@ -202,12 +202,12 @@ final class LoadRun {
 
     /** One candidate leads, and two wait. */
     private void leadOnce(Client client) throws Exception {
-        Client.Leadership leadership = client.lead("election");
+        Client.Held leadership = client.lead("election");
         if (resignedAt != 0) {
             count(resignedAt);
         }
         resignedAt = System.nanoTime();
-        leadership.resign();
+        leadership.release();
     }
 
     /** Each answer starts the next operation, on the same thread. */

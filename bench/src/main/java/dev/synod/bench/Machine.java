@@ -20,14 +20,15 @@ import java.util.List;
 record Machine(
         String processor, int processors, long memoryGib, String kernel, String fileSystem, double syncMicros,
         double roundTripMicros) {
-    private static final int ROUND_TRIPS = 3_000;
+    private static final int ROUND_TRIPS = 1_000;
 
     /** Measures this machine. The disk is that of an existing folder. */
     static Machine look(Path folder, int members) throws IOException, InterruptedException {
         return new Machine(line("/proc/cpuinfo", "model name"), Runtime.getRuntime().availableProcessors(),
                 Long.parseLong(line("/proc/meminfo", "MemTotal").replaceAll("\\D", "")) >> 20,
                 System.getProperty("os.name") + " " + System.getProperty("os.version"),
-                Files.getFileStore(folder).type(), Syncs.majorityMicros(folder, members), roundTripOnce());
+                Files.getFileStore(folder).type(), Syncs.majorityMicros(folder, members),
+                measureRoundTrip(InetAddress.getLoopbackAddress()));
     }
 
     private static String line(String file, String name) throws IOException {
@@ -35,10 +36,11 @@ record Machine(
                 .map(line -> line.substring(line.indexOf(':') + 1).strip()).findFirst().orElse("unknown");
     }
 
-    private static double roundTripOnce() throws IOException, InterruptedException {
+    /** The median time in microseconds, to an address that leads back to this network namespace. */
+    static double measureRoundTrip(InetAddress host) throws IOException, InterruptedException {
         List<Double> seen = new ArrayList<>();
-        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                Socket near = new Socket(server.getInetAddress(), server.getLocalPort());
+        try (ServerSocket server = new ServerSocket(0);
+                Socket near = new Socket(host, server.getLocalPort());
                 Socket far = server.accept()) {
             near.setTcpNoDelay(true);
             far.setTcpNoDelay(true);

@@ -1,5 +1,6 @@
 package dev.synod.bench;
 
+import dev.synod.launcher.SlowDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,6 +53,10 @@ public final class Main {
         Systems systems = new Systems(options, work, Path.of(arguments[1]), Path.of(arguments[2]),
                 Path.of(arguments[3]));
         boolean terminal = Boolean.getBoolean("synod.bench.terminal");
+        if (options.cloud()) {
+            SlowDisk probe = new SlowDisk(Path.of(arguments[3]), work.resolve("probe"));
+            return new CloudBenchmark(systems, options, terminal).run(machine, probe, work);
+        }
         if (!options.slowScenarios().isEmpty()) {
             return new SlowBenchmark(systems, options, terminal).run(machine);
         }

@@ -20,6 +20,7 @@ import picocli.CommandLine.ParseResult;
  * The options of the command line, as described in {@code bench/run --help}.
  *
  * @param slowScenarios the scenarios of {@code --slow}, which replace the others
+ * @param cloud whether the load of {@code --cloud} replaces the scenarios
  * @param seconds the time for each load in each round
  * @param longSeconds the time for each load with a fixed rate, and for each slow scenario
  * @param faults how often the leader of Synod is killed and stopped
@@ -28,14 +29,15 @@ import picocli.CommandLine.ParseResult;
  * @param tls whether members use TLS between each other
  * @param rules whether Synod is also measured with access rules
  * @param optimizingCompiler whether Synod is also measured with the optimizing compiler
+ * @param uncached whether Synod is also measured without its AOT cache
  * @param against a folder distribution of another build of Synod
  * @param docs the page whose results are replaced
  */
 record Options(
-        Set<Scenario> scenarios, Set<Slowness> slowScenarios, Set<String> systems, int rounds, int seconds,
-        int longSeconds, int faults, int warmUpSeconds, int members, boolean tls, boolean rules,
-        boolean optimizingCompiler, Optional<Path> json, Optional<Path> html, Optional<Path> against,
-        Optional<Path> docs) {
+        Set<Scenario> scenarios, Set<Slowness> slowScenarios, boolean cloud, Set<String> systems, int rounds,
+        int seconds, int longSeconds, int faults, int warmUpSeconds, int members, boolean tls, boolean rules,
+        boolean optimizingCompiler, boolean uncached, Optional<Path> json, Optional<Path> html,
+        Optional<Path> against, Optional<Path> docs) {
     /** All systems, in the order of the report. */
     static final List<String> SYSTEMS = List.of("synod", "etcd", "zookeeper");
 
@@ -46,6 +48,8 @@ record Options(
     private static final int COLD_SECONDS = 45;
     private static final List<String> WITH_SLOW =
             List.of("--slow", "--scenario", "--system", "--seconds", "--against", "--docs");
+    private static final List<String> WITH_CLOUD = List.of("--cloud", "--system", "--rounds", "--seconds",
+            "--warm-up", "--quick", "--optimizing-compiler", "--against", "--docs");
     private static final int WARM_UP_SECONDS = 25;
     private static final int QUICK_SECONDS = 1;
     private static final int MOST = 1_000;
@@ -60,6 +64,8 @@ record Options(
         @Option(names = "--members") String members = "3";
         @Option(names = "--quick") boolean quick;
         @Option(names = "--slow") boolean slow;
+        @Option(names = "--cloud") boolean cloud;
+        @Option(names = "--uncached") boolean uncached;
         @Option(names = "--cold") boolean cold;
         @Option(names = "--faults") Optional<String> faults = Optional.empty();
         @Option(names = "--tls") boolean tls;
@@ -77,11 +83,8 @@ record Options(
         try {
             ParseResult parsed = new CommandLine(given).setOverwrittenOptionsAllowed(true)
                     .setExpandAtFiles(false).parseArgs(arguments.toArray(String[]::new));
-            if (given.slow && !parsed.matchedOptions().stream()
-                    .allMatch(option -> WITH_SLOW.contains(option.longestName()))) {
-                throw new UsageException(
-                        "--slow takes only --scenario, --system, --seconds, --against and --write-docs");
-            }
+            checkMode(parsed, WITH_SLOW);
+            checkMode(parsed, WITH_CLOUD);
         } catch (ParameterException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
         }
@@ -100,15 +103,26 @@ record Options(
         if (given.cold) {
             Stream.of(Scenario.values()).filter(Scenario::isCold).forEach(it -> given.scenarios.add(it.id));
         }
-        Set<Scenario> scenarios = given.slow ? Set.of() : scenarios(given.scenarios, members, quick);
-        int longSeconds = given.slow ? SLOW_SECONDS : areCold(scenarios) ? COLD_SECONDS : LONG_SECONDS;
+        Set<Scenario> scenarios =
+                given.slow || given.cloud ? Set.of() : scenarios(given.scenarios, members, quick);
+        int longSeconds =
+                given.slow || given.cloud ? SLOW_SECONDS : areCold(scenarios) ? COLD_SECONDS : LONG_SECONDS;
         return new Options(scenarios,
-                given.slow ? slowScenarios(given.scenarios) : Set.of(),
+                given.slow ? slowScenarios(given.scenarios) : Set.of(), given.cloud,
                 new LinkedHashSet<>(systems.isEmpty() ? SYSTEMS : systems),
                 rounds, seconds.orElse(SECONDS), seconds.orElse(longSeconds), faults, warmUp, members,
-                !given.noTls, given.rules, given.optimizingCompiler,
+                !given.noTls, given.rules, given.optimizingCompiler, given.uncached,
                 given.json.map(name -> file("--json", name)), given.html.map(name -> file("--html", name)),
                 given.against, given.docs.map(name -> file("--docs", name)));
+    }
+
+    /** @param allowed the option that selects a mode, its other options, and {@code --docs} */
+    private static void checkMode(ParseResult parsed, List<String> allowed) {
+        if (parsed.hasMatchedOption(allowed.getFirst()) && !parsed.matchedOptions().stream()
+                .allMatch(option -> allowed.contains(option.longestName()))) {
+            throw new UsageException("%s takes only %s and --write-docs".formatted(allowed.getFirst(),
+                    String.join(", ", allowed.subList(1, allowed.size() - 1))));
+        }
     }
 
     /** Whether all scenarios are those of {@code --cold}. */

@@ -36,8 +36,8 @@ public final class Profile {
             try (Cluster cluster =
                     new SynodCluster(Report.SYNOD, Path.of(arguments[1]), work.resolve("synod"),
                             Collections.nCopies(options.members(), List.of()),
-                            new SynodCluster.Settings(Certificate.make(work), false, false,
-                                    Systems.zooKeeperPort(options, 0), 0))) {
+                            new SynodCluster.Settings(Certificate.make(work),
+                                    Systems.zooKeeperPort(options, 0)))) {
                 Runtime.getRuntime().addShutdownHook(new Thread(cluster::close));
                 Path recording = work.resolve("member.jfr");
                 record(cluster, load, scenario.protocol, options,

@@ -50,11 +50,11 @@ record Ratio(double median, double least, double most) {
      */
     @Override
     public String toString() {
-        if (Double.isNaN(median)) {
-            return "–";
-        }
-        return least == most
-                ? String.format(Locale.ROOT, "%.2f×", median)
-                : String.format(Locale.ROOT, "%.2f× (%.2f–%.2f)", median, least, most);
+        return text(median) + (least < most ? String.format(Locale.ROOT, " (%.2f–%.2f)", least, most) : "");
+    }
+
+    /** {@code 1.93×}, or a dash for NaN. */
+    static String text(double ratio) {
+        return Double.isNaN(ratio) ? "–" : String.format(Locale.ROOT, "%.2f×", ratio);
     }
 }

@@ -1,5 +1,6 @@
 package dev.synod.bench;
 
+import dev.synod.bench.cluster.Cluster;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -7,6 +8,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -23,6 +26,8 @@ record Report(Machine machine, Map<String, String> systems, Options options, Fig
     static final String WITH_RULES = "cluster with access rules";
     /** The same build, with {@code --optimizing-compiler}. */
     static final String OPTIMIZING = "optimizing compiler";
+    /** The same build, started without its AOT cache. */
+    static final String UNCACHED = "cluster without AOT cache";
     /** If other processes use more of the processors, they may have changed the results. */
     private static final double OTHERS_MOST_PERCENT = 10;
     /** The writes with a fixed rate follow those at full speed, so this is the memory after both. */
@@ -133,10 +138,10 @@ record Report(Machine machine, Map<String, String> systems, Options options, Fig
 
     /** The sections with medians, and ratios to the better peer and to another build. */
     List<Table> tables() {
-        return tables(sections(), false);
+        return tables(sections(), Ratio::toString);
     }
 
-    /** The figures with which the documentation begins; none if none of them was measured. */
+    /** The figures for the documentation, one in each cell; none if none of them was measured. */
     List<Table> summary() {
         List<Row> rows = new ArrayList<>(rows(Scenario.atFixedRate(), Quantity.P50,
                 Quantity.P99, Quantity.MEMBERS_TIME));
@@ -146,10 +151,11 @@ record Report(Machine machine, Map<String, String> systems, Options options, Fig
         rows.add(LOADED_MEMORY);
         Section summary =
                 measured(Options.areCold(options.scenarios()) ? cold() : new Section("Summary", false, rows));
-        return tables(summary.rows().isEmpty() ? List.of() : List.of(summary), true);
+        return tables(summary.rows().isEmpty() ? List.of() : List.of(summary),
+                ratio -> Ratio.text(ratio.median()));
     }
 
-    private List<Table> tables(List<Section> sections, boolean ranges) {
+    private List<Table> tables(List<Section> sections, Function<Ratio, String> text) {
         List<Table> tables = new ArrayList<>();
         boolean compared = systems.containsKey(SYNOD);
         for (Section section : sections) {
@@ -162,7 +168,7 @@ record Report(Machine machine, Map<String, String> systems, Options options, Fig
                 comparedVariants().forEach(name -> header.add("against the " + name));
             }
             tables.add(new Table(section.title(), header,
-                    section.rows().stream().map(row -> cells(row, ranges)).toList()));
+                    section.rows().stream().map(row -> cells(row, text)).toList()));
         }
         return tables;
     }
@@ -174,7 +180,7 @@ record Report(Machine machine, Map<String, String> systems, Options options, Fig
 
     /** The measured variants of Synod. */
     private List<String> variants() {
-        return Stream.of(OTHER_BUILD, WITH_RULES, OPTIMIZING).filter(systems::containsKey).toList();
+        return Stream.of(OTHER_BUILD, WITH_RULES, OPTIMIZING, UNCACHED).filter(systems::containsKey).toList();
     }
 
     /** The optimizing compiler is a choice that users have, so its column needs no ratio. */
@@ -182,26 +188,18 @@ record Report(Machine machine, Map<String, String> systems, Options options, Fig
         return variants().stream().filter(name -> !name.equals(OPTIMIZING)).toList();
     }
 
-    private List<String> cells(Row row, boolean ranges) {
+    private List<String> cells(Row row, Function<Ratio, String> text) {
         List<String> cells = new ArrayList<>();
         cells.add(row.heading());
         systems.keySet().forEach(name -> cells.add(number(
-                figures.median(row.scenario(), row.quantity(), name), row.quantity())
-                + (ranges ? range(row, name) : "")));
+                figures.median(row.scenario(), row.quantity(), name), row.quantity())));
         if (systems.containsKey(SYNOD)) {
             if (!peers().isEmpty()) {
-                cells.add(betterPeer(row).map(peer -> ratio(row, peer).toString()).orElse("–"));
+                cells.add(betterPeer(row).map(peer -> ratio(row, peer)).map(text).orElse("–"));
             }
-            comparedVariants().forEach(name -> cells.add(ratio(row, name).toString()));
+            comparedVariants().forEach(name -> cells.add(text.apply(ratio(row, name))));
         }
         return cells;
-    }
-
-    /** The lowest and the highest value in brackets; nothing if they are equal. */
-    private String range(Row row, String system) {
-        List<String> values = figures.of(row.scenario(), row.quantity(), system).values().stream().sorted()
-                .map(value -> number(value, row.quantity())).distinct().toList();
-        return values.size() < 2 ? "" : " (" + values.getFirst() + "–" + values.getLast() + ")";
     }
 
     /** The peer with the better median; empty if none was measured. */
@@ -246,6 +244,12 @@ record Report(Machine machine, Map<String, String> systems, Options options, Fig
         return othersPercent() > OTHERS_MOST_PERCENT;
     }
 
+    /** The sentence that names the systems. */
+    static String measured(List<Cluster> clusters) {
+        return clusters.stream().map(cluster -> cluster.name() + " " + cluster.version())
+                .collect(Collectors.joining(", ", "Measured: ", "."));
+    }
+
     /** Describes the run and the machine. */
     List<String> conditions() {
         Map<String, String> versions = new LinkedHashMap<>(systems);
@@ -260,7 +264,7 @@ record Report(Machine machine, Map<String, String> systems, Options options, Fig
                         .formatted(options.rounds(), options.longSeconds())
                 : "Rounds: %d, with loads of %d s, and of %d s at a fixed rate."
                         .formatted(options.rounds(), options.seconds(), options.longSeconds()));
-        sentences.add("Figures are medians; in brackets the lowest and the highest of several rounds.");
+        sentences.add("Figures and ratios are the medians of the rounds.");
         if (!Double.isNaN(othersPercent())) {
             sentences.add("Other processes, idle members among them, took %.0f %% of the processors%s."
                     .formatted(othersPercent(), disturbed() ? ": too much for figures to rely on" : ""));

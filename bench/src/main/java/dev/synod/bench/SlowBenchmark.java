@@ -6,10 +6,12 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Collectors;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Runs the scenarios of {@code bench/run --slow}. The systems mostly wait, so each scenario runs on all of
@@ -60,7 +62,7 @@ final class SlowBenchmark {
                     system.measure(scenario, length(scenario))));
             progress.did((double) length(scenario).toSeconds() + EXTRA_SECONDS);
             progress.end();
-            System.err.println("       " + String.join(" | ", row(scenario)));
+            System.err.println("       locks lost: " + String.join(" | ", row(scenario, Result::lost)));
         }
         return report(machine);
     }
@@ -81,35 +83,37 @@ final class SlowBenchmark {
     }
 
     private int report(Machine machine) throws IOException {
-        List<String> header = new ArrayList<>(List.of(""));
-        clusters.forEach(cluster -> header.add(cluster.name()));
-        header.add("sessions of Synod that stayed ACTIVE");
-        List<Report.Table> tables = List.of(new Report.Table(
-                "Locks lost; elections; writes that succeed; longest time without a write", header,
-                options.slowScenarios().stream().map(this::row).toList()));
-        List<String> conditions = List.of(
-                clusters.stream().map(cluster -> cluster.name() + " " + cluster.version())
-                        .collect(Collectors.joining(", ", "Measured: ", ".")),
+        List<Report.Table> tables = List.of(table("Locks lost, of six", Result::lost),
+                table("Longest time without a write, s",
+                        result -> String.format(Locale.ROOT, "%.1f", result.gapSeconds())),
+                table("Writes that succeed, %", result -> Math.round(100 * result.writtenShare())),
+                table("Elections", Result::elections),
+                table("Sessions whose clients reported no doubt, of six", Result::steady));
+        List<String> conditions = List.of(Report.measured(clusters),
                 "All systems at the same time on one machine: " + machine + ".",
                 "Each scenario ran once, for %d s unless it names a longer stall."
                         .formatted(options.longSeconds()));
         System.out.print(Text.plain(tables, conditions));
         if (options.docs().isPresent()) {
-            Document.SLOW.replace(options.docs().get(), Text.markdown(tables, conditions));
+            Document.SLOW.replace(options.docs().get(), Text.markdown(tables.subList(0, 2), conditions));
         }
         int failed = options.slowScenarios().size() * clusters.size() - results.size();
         System.out.printf("%n%d passed, %d failed%n", results.size(), failed);
         return failed == 0 ? 0 : 1;
     }
 
-    private List<String> row(Slowness scenario) {
+    private Report.Table table(String title, Function<Result, Object> figure) {
+        return new Report.Table(title,
+                Stream.concat(Stream.of(""), clusters.stream().map(Cluster::name)).toList(),
+                options.slowScenarios().stream().map(scenario -> row(scenario, figure)).toList());
+    }
+
+    private List<String> row(Slowness scenario, Function<Result, Object> figure) {
         List<String> cells = new ArrayList<>(List.of(scenario.title));
         for (Cluster cluster : clusters) {
             Result result = results.get(new Cell(scenario, cluster.name()));
-            cells.add(result == null ? "failed" : result.toString());
+            cells.add(result == null ? "failed" : figure.apply(result).toString());
         }
-        Result synod = results.get(new Cell(scenario, Report.SYNOD));
-        cells.add(synod == null ? "–" : synod.steady() + " of " + SlowRun.HOLDERS);
         return cells;
     }
 }

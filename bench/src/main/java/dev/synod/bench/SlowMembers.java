@@ -1,26 +1,21 @@
 package dev.synod.bench;
 
 import dev.synod.bench.cluster.Cluster;
-import dev.synod.launcher.Await;
 import dev.synod.launcher.SlowDisk;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * Makes the three members of a cluster slow. They are named by their distance from the member that led at the
  * beginning, so 0 is that leader. Not thread-safe.
  */
 final class SlowMembers implements AutoCloseable {
-    private static final Duration LOOK_EVERY = Duration.ofMillis(100);
-
     private final Cluster cluster;
     private final List<SlowDisk> disks;
     private final int leader;
     private final List<Quota> quotas = new ArrayList<>();
-    private String election = "";
 
     SlowMembers(Cluster cluster, List<SlowDisk> disks) {
         this.cluster = cluster;
@@ -61,25 +56,6 @@ final class SlowMembers implements AutoCloseable {
 
     void kill(int distance) {
         cluster.process(member(distance)).destroyForcibly();
-    }
-
-    /** Kills the leader, and waits for the next one, but no longer than {@code limit}. */
-    void replaceLeader(Duration limit) {
-        long killed = System.nanoTime();
-        kill(0);
-        Await.until("the end of the election", LOOK_EVERY, () -> {
-            Duration waited = Duration.ofNanos(System.nanoTime() - killed);
-            boolean leads = cluster.leads(member(1)) || cluster.leads(member(2));
-            election = leads
-                    ? String.format(Locale.ROOT, "; a leader after %.1f s", waited.toMillis() / 1e3)
-                    : "; no leader";
-            return leads || waited.compareTo(limit) > 0;
-        });
-    }
-
-    /** The outcome of {@link #replaceLeader} for the table; empty without it. */
-    String election() {
-        return election;
     }
 
     void limit(int millicores, int... distances) throws IOException {

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
@@ -36,18 +35,7 @@ final class SlowRun {
     record Write(long beganNanos, long endedNanos) {}
 
     /** @param steady the holders whose sessions were never in doubt */
-    record Result(long lost, long steady, long elections, double writtenShare, double gapSeconds,
-            String remark) {
-        Result with(String newRemark) {
-            return new Result(lost, steady, elections, writtenShare, gapSeconds, newRemark);
-        }
-
-        @Override
-        public String toString() {
-            return String.format(Locale.ROOT, "%d; %d; %.0f %%; %.1f s", lost, elections, 100 * writtenShare,
-                    gapSeconds) + remark;
-        }
-    }
+    record Result(long lost, long steady, long elections, double writtenShare, double gapSeconds) {}
 
     final Cluster cluster;
     private final List<SlowDisk> disks;
@@ -109,8 +97,7 @@ final class SlowRun {
                     () -> writes.stream().anyMatch(write -> write.beganNanos() > ended));
             Thread.sleep(AFTER);
             List<SessionHealth> standings = holders.stream().map(Client::worstHealth).toList();
-            return result(standings, term(survivors) - term, List.copyOf(writes), began, length)
-                    .with(members.election());
+            return result(standings, term(survivors) - term, List.copyOf(writes), began, length);
         } finally {
             holders.forEach(Client::close);
             writers.forEach(Client::close);
@@ -150,6 +137,6 @@ final class SlowRun {
         return new Result(standings.stream().filter(SessionHealth.LOST::equals).count(),
                 standings.stream().filter(SessionHealth.STEADY::equals).count(), elections,
                 Math.min(1, (double) written / length.dividedBy(WRITE_INTERVAL)),
-                Outage.longestGap(answers, fromNanos) / 1e9, "");
+                Outage.longestGap(answers, fromNanos) / 1e9);
     }
 }

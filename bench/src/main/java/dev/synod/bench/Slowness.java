@@ -79,7 +79,7 @@ enum Slowness {
             case KILLED_LEADER -> {
                 members.delaySyncs(Duration.ofMillis(1_500), 0, 1, 2);
                 Thread.sleep(BEFORE_THE_KILL);
-                members.replaceLeader(length.minus(BEFORE_THE_KILL));
+                members.kill(0);
             }
             case STARVED_ALL -> members.limit(30, 0, 1, 2);
             case STARVED_LEADER -> members.limit(20, 0);

@@ -1,5 +1,8 @@
 package dev.synod.bench;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.synod.launcher.SlowDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -25,6 +28,21 @@ final class Syncs {
     private static final int BLOCK_BYTES = 4_096;
 
     private Syncs() {}
+
+    /** Prints {@link #majorityMicros} of a folder and a number of members. */
+    public static void main(String[] arguments) throws IOException, InterruptedException {
+        System.out.print(majorityMicros(Path.of(arguments[0]), Integer.parseInt(arguments[1])));
+    }
+
+    /** Measures {@link #majorityMicros} in a process with a slow disk. */
+    static double delayedMicros(SlowDisk disk, Path folder, int members) throws IOException {
+        List<String> command = new ArrayList<>(disk.prefix());
+        command.addAll(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-cp",
+                System.getProperty("java.class.path"), Syncs.class.getName(), folder.toString(),
+                String.valueOf(members)));
+        Process probe = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+        return Double.parseDouble(new String(probe.getInputStream().readAllBytes(), UTF_8));
+    }
 
     /** The median time until a majority of {@code members} threads has written and synced a block. */
     static double majorityMicros(Path folder, int members) throws IOException, InterruptedException {

@@ -2,6 +2,7 @@ package dev.synod.bench;
 
 import dev.synod.bench.cluster.Cluster;
 import dev.synod.bench.cluster.EtcdCluster;
+import dev.synod.bench.cluster.Network;
 import dev.synod.bench.cluster.SynodCluster;
 import dev.synod.bench.cluster.ZooKeeperCluster;
 import dev.synod.launcher.Certificate;
@@ -31,6 +32,7 @@ final class Systems {
     private final Path slowDisk;
     private final Map<Cluster, List<SlowDisk>> disks = new HashMap<>();
     private final Credentials credentials;
+    private final Network network;
     private final List<Cluster> created = new CopyOnWriteArrayList<>();
 
     /**
@@ -47,6 +49,7 @@ final class Systems {
         this.synod = synod;
         this.etcd = etcd;
         this.slowDisk = slowDisk;
+        network = options.cloud() ? Network.DISTANT : Network.LOOPBACK;
         credentials = options.tls() ? Certificate.make(work) : new Credentials.None();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> created.forEach(Cluster::close)));
     }
@@ -76,13 +79,18 @@ final class Systems {
             clusters.add(
                     synod(Report.OPTIMIZING, synod, folder.resolve("optimizing"), 3, stateMib, slowDisks));
         }
+        if (options.uncached()) {
+            clusters.add(synod(Report.UNCACHED, synod, folder.resolve("uncached"), 4, stateMib, slowDisks));
+        }
         if (options.systems().contains("etcd")) {
             clusters.add(onDisks(folder.resolve("etcd"), slowDisks,
-                    prefixes -> new EtcdCluster(etcd, folder.resolve("etcd"), prefixes, credentials)));
+                    prefixes -> new EtcdCluster(etcd, folder.resolve("etcd"), prefixes, credentials,
+                            network)));
         }
         if (options.systems().contains("zookeeper")) {
             clusters.add(onDisks(folder.resolve("zookeeper"), slowDisks,
-                    prefixes -> new ZooKeeperCluster(folder.resolve("zookeeper"), prefixes, credentials)));
+                    prefixes -> new ZooKeeperCluster(folder.resolve("zookeeper"), prefixes, credentials,
+                            network)));
         }
         created.addAll(clusters);
         return clusters;
@@ -92,9 +100,10 @@ final class Systems {
             throws Exception {
         boolean rules = name.equals(Report.WITH_RULES);
         int port = rules ? 0 : zooKeeperPort(options, number);
-        return onDisks(folder, slowDisks, prefixes -> new SynodCluster(name, home, folder, prefixes,
-                new SynodCluster.Settings(credentials, rules, name.equals(Report.OPTIMIZING), port,
-                        stateMib)));
+        var settings = new SynodCluster.Settings(credentials, rules, name.equals(Report.OPTIMIZING),
+                name.equals(Report.UNCACHED), port, stateMib, network);
+        return onDisks(folder, slowDisks,
+                prefixes -> new SynodCluster(name, home, folder, prefixes, settings));
     }
 
     private Cluster onDisks(Path folder, boolean slowDisks, Creation creation) throws IOException {

@@ -130,17 +130,12 @@ final class FixedRateTest {
         }
 
         @Override
-        public void lockAndUnlock(String name) {
+        public Held lock(String name) {
             throw new UnsupportedOperationException();
         }
 
         @Override
-        public void hold(String name) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Leadership lead(String election) {
+        public Held lead(String election) {
             throw new UnsupportedOperationException();
         }
 

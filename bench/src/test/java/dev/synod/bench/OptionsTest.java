@@ -107,4 +107,11 @@ final class OptionsTest {
         assertThatThrownBy(() -> Options.parse(List.of(arguments)))
                 .isInstanceOf(UsageException.class).hasMessageStartingWith(message);
     }
+
+    @Test
+    void theCloudRefusesOptionsThatItWouldIgnore() {
+        assertThat(Options.parse(List.of("--cloud", "--rounds", "1")).scenarios()).isEmpty();
+        assertThatThrownBy(() -> Options.parse(List.of("--cloud", "--no-tls")))
+                .hasMessageContaining("--cloud takes only --system");
+    }
 }

@@ -66,14 +66,14 @@ final class ReportTest {
     }
 
     @Test
-    void theSummaryHasTheRangeOfEachFigure() {
+    void theSummaryHasOneFigureInEachCell() {
         for (int round = 0; round < 3; round++) {
             figures.beginRound(round);
             figures.add(Scenario.WRITES_AT_20, Quantity.P50, Report.SYNOD, 4 - round);
             figures.add(Scenario.WRITES_AT_20, Quantity.P50, "etcd", 6);
         }
         assertThat(report().summary().getFirst().rows().getFirst()).containsExactly(
-                "20 writes/s: median, ms", "3.00 (2.00–4.00)", "6.00", "–", "2.00× (1.50–3.00)");
+                "20 writes/s: median, ms", "3.00", "6.00", "–", "2.00×");
     }
 
     @Test

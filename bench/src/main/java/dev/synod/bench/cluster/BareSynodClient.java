@@ -1,6 +1,7 @@
 package dev.synod.bench.cluster;
 
 import com.google.protobuf.ByteString;
+import dev.synod.coordination.v1.GetValueRequest;
 import dev.synod.coordination.v1.KeyRange;
 import dev.synod.coordination.v1.PutValueRequest;
 import dev.synod.coordination.v1.ValueServiceGrpc;
@@ -12,11 +13,13 @@ import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/** Writes and watches values with gRPC alone, as {@link EtcdClient} does. It has no session. */
+/** Uses gRPC alone, as {@link EtcdClient} does. Its first lock opens a stream {@code Hold}. */
 final class BareSynodClient implements Client {
     private final ManagedChannel connection;
     private final Channel channel;
+    private @Nullable HoldLocks locks;
 
     /** @param token the token of the client; empty for none */
     BareSynodClient(String endpoint, String token) {
@@ -55,26 +58,28 @@ final class BareSynodClient implements Client {
 
     @Override
     public CompletableFuture<?> read(String key) {
-        throw unsupported();
+        CompletableFuture<Boolean> read = new CompletableFuture<>();
+        ValueServiceGrpc.newStub(channel).withDeadlineAfter(1, TimeUnit.MINUTES).getValue(
+                GetValueRequest.newBuilder().setNamespace(SynodSessions.NAMESPACE).setKey(key).build(),
+                new Answers<>(read, answer -> {}));
+        return read;
     }
 
     @Override
-    public void lockAndUnlock(String name) {
-        throw unsupported();
+    public Held lock(String name) throws Exception {
+        return locks().lock(name);
+    }
+
+    private synchronized HoldLocks locks() {
+        if (locks == null) {
+            locks = new HoldLocks(channel);
+        }
+        return locks;
     }
 
     @Override
-    public void hold(String name) {
-        throw unsupported();
-    }
-
-    @Override
-    public Leadership lead(String election) {
-        throw unsupported();
-    }
-
-    private static UnsupportedOperationException unsupported() {
-        return new UnsupportedOperationException("this client only writes and watches");
+    public Held lead(String election) {
+        throw new UnsupportedOperationException("this client joins no election");
     }
 
     @Override

@@ -29,11 +29,13 @@ public interface Client extends AutoCloseable {
     /** Reads a value. The answer includes all writes that were acknowledged before the call. */
     CompletableFuture<?> read(String key);
 
-    /** Waits for a lock and releases it at once. Parallel calls must have different locks. */
-    void lockAndUnlock(String name) throws Exception;
+    /** Waits for a lock. Parallel calls must have different locks, and the same thread must release it. */
+    Held lock(String name) throws Exception;
 
-    /** Waits for a lock and holds it until the client is closed. */
-    void hold(String name) throws Exception;
+    /** Waits for a lock and holds it until the client is closed. A loss counts for {@link #worstHealth}. */
+    default void hold(String name) throws Exception {
+        lock(name);
+    }
 
     /** The worst state of its session so far. */
     default SessionHealth worstHealth() {
@@ -41,14 +43,14 @@ public interface Client extends AutoCloseable {
     }
 
     /** Enters an election and waits to lead it. */
-    Leadership lead(String election) throws Exception;
+    Held lead(String election) throws Exception;
 
     /** From now on, runs a task after each change of a value, on any thread. */
     void watch(String key, Runnable changed) throws Exception;
 
-    /** The leadership in an election, until it resigns. */
-    interface Leadership {
-        void resign() throws Exception;
+    /** A lock or a leadership. */
+    interface Held {
+        void release() throws Exception;
     }
 
     @Override

@@ -4,8 +4,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.UnknownFieldSet.Field;
 import io.grpc.CallOptions;
-import io.grpc.Grpc;
-import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.lite.ProtoLiteUtils;
@@ -45,10 +43,6 @@ final class EtcdClient implements Client {
         this.channel = channel;
         leases = new EtcdLeases(channel);
         lease = leases.grant();
-    }
-
-    static ManagedChannel channel(String address) {
-        return Grpc.newChannelBuilder(address, InsecureChannelCredentials.create()).build();
     }
 
     static MethodDescriptor<UnknownFieldSet, UnknownFieldSet> method(String name) {
@@ -118,31 +112,22 @@ final class EtcdClient implements Client {
         return call(RANGE, bytes(1, ByteString.copyFromUtf8(key)));
     }
 
-    /** LockRequest: name 1, lease 2. */
-    private UnknownFieldSet lock(String name) {
-        return call(LOCK, bytes(1, ByteString.copyFromUtf8(name)).mergeFrom(number(2, lease).build())).join();
-    }
-
-    @Override
-    public void hold(String name) {
-        lock(name);
-    }
-
     @Override
     public SessionHealth worstHealth() {
         return leases.hasLostOne() ? SessionHealth.LOST : SessionHealth.STEADY;
     }
 
-    /** LockResponse: key 2, which UnlockRequest takes as 1. */
+    /** LockRequest: name 1, lease 2; LockResponse: key 2, which UnlockRequest takes as 1. */
     @Override
-    public void lockAndUnlock(String name) {
-        UnknownFieldSet held = lock(name);
-        call(UNLOCK, bytes(1, held.getField(2).getLengthDelimitedList().getFirst())).join();
+    public Held lock(String name) {
+        UnknownFieldSet held = call(LOCK, bytes(1, ByteString.copyFromUtf8(name))
+                .mergeFrom(number(2, lease).build())).join();
+        return () -> call(UNLOCK, bytes(1, held.getField(2).getLengthDelimitedList().getFirst())).join();
     }
 
     /** CampaignRequest: name 1, lease 2; CampaignResponse: leader 2, which ResignRequest takes as 1. */
     @Override
-    public Leadership lead(String election) {
+    public Held lead(String election) {
         UnknownFieldSet leading = call(CAMPAIGN, bytes(1, ByteString.copyFromUtf8(election))
                 .mergeFrom(number(2, lease).build())).join();
         return () -> call(RESIGN, bytes(1, leading.getField(2).getLengthDelimitedList().getFirst())).join();

@@ -2,7 +2,11 @@ package dev.synod.bench.cluster;
 
 import dev.synod.launcher.Certificate;
 import dev.synod.launcher.Credentials;
+import io.grpc.ChannelCredentials;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.grpc.TlsChannelCredentials;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -20,7 +24,8 @@ public final class EtcdCluster extends ProcessCluster {
     private static final int HTTP_PORT = 12_579;
 
     private final String version;
-    private final String scheme;
+    private final Network network;
+    private final ChannelCredentials security;
 
     /**
      * Does not start the members yet.
@@ -30,35 +35,45 @@ public final class EtcdCluster extends ProcessCluster {
      * @param prefixes for each member, the words before its command
      * @param credentials the credentials that members use between each other
      */
-    public EtcdCluster(Path program, Path work, List<List<String>> prefixes, Credentials credentials)
-            throws IOException {
+    public EtcdCluster(Path program, Path work, List<List<String>> prefixes, Credentials credentials,
+            Network network) throws IOException {
         int members = prefixes.size();
-        scheme = credentials instanceof Certificate ? "https" : "http";
+        this.network = network;
+        Credentials ofClients = network.ofClients(credentials);
+        security = ofClients instanceof Certificate own
+                ? TlsChannelCredentials.newBuilder().trustManager(own.certificate().toFile()).build()
+                : InsecureChannelCredentials.create();
         version = versionOf(program);
-        String cluster = IntStream.range(0, members).mapToObj(i -> "member-" + i + "=" + peerAddress(i))
+        String cluster = IntStream.range(0, members)
+                .mapToObj(i -> "member-" + i + "=" + url(credentials, network.dialled, PEER_PORT + i))
                 .collect(Collectors.joining(","));
         for (int i = 0; i < members; i++) {
             List<String> command = new ArrayList<>(List.of(program.toString(),
                     "--name", "member-" + i, "--data-dir", "data", "--log-level", "warn",
-                    "--listen-client-urls", clientAddress(i), "--advertise-client-urls", clientAddress(i),
+                    "--listen-client-urls", url(ofClients, network.listened, CLIENT_PORT + i),
+                    "--advertise-client-urls", url(ofClients, network.dialled, CLIENT_PORT + i),
                     "--listen-client-http-urls", "http://127.0.0.1:" + (HTTP_PORT + i),
-                    "--listen-peer-urls", peerAddress(i), "--initial-advertise-peer-urls", peerAddress(i),
+                    "--listen-peer-urls", url(credentials, network.listened, PEER_PORT + i),
+                    "--initial-advertise-peer-urls", url(credentials, network.dialled, PEER_PORT + i),
                     "--initial-cluster", cluster));
             if (credentials instanceof Certificate(Path certificate, Path key)) {
                 command.addAll(List.of("--peer-cert-file", certificate.toString(), "--peer-key-file",
                         key.toString(), "--peer-trusted-ca-file", certificate.toString(),
                         "--peer-client-cert-auth"));
             }
+            if (ofClients instanceof Certificate(Path certificate, Path key)) {
+                command.addAll(List.of("--cert-file", certificate.toString(), "--key-file", key.toString()));
+            }
             servers.add(new ServerProcess(work.resolve("member-" + i), prefixes.get(i), command));
         }
     }
 
-    private static String clientAddress(int member) {
-        return "http://127.0.0.1:" + (CLIENT_PORT + member);
+    private static String url(Credentials credentials, String host, int port) {
+        return "%s://%s:%s".formatted(credentials instanceof Certificate ? "https" : "http", host, port);
     }
 
-    private String peerAddress(int member) {
-        return scheme + "://127.0.0.1:" + (PEER_PORT + member);
+    private ManagedChannel channel(int member) {
+        return Grpc.newChannelBuilderForAddress(network.dialled, CLIENT_PORT + member, security).build();
     }
 
     private static String versionOf(Path program) throws IOException {
@@ -109,7 +124,7 @@ public final class EtcdCluster extends ProcessCluster {
 
     @Override
     public long term(int member) {
-        ManagedChannel channel = EtcdClient.channel("127.0.0.1:" + (CLIENT_PORT + member));
+        ManagedChannel channel = channel(member);
         try {
             return EtcdClient.term(channel);
         } finally {
@@ -124,12 +139,12 @@ public final class EtcdCluster extends ProcessCluster {
 
     @Override
     public Client connect(int member) {
-        return new EtcdClient(EtcdClient.channel("127.0.0.1:" + (CLIENT_PORT + member)));
+        return new EtcdClient(channel(member));
     }
 
     @Override
     public AutoCloseable openSessions(int member, int count) {
-        ManagedChannel channel = EtcdClient.channel("127.0.0.1:" + (CLIENT_PORT + member));
+        ManagedChannel channel = channel(member);
         EtcdLeases leases = new EtcdLeases(channel);
         for (int i = 0; i < count; i++) {
             leases.grant();
@@ -142,7 +157,7 @@ public final class EtcdCluster extends ProcessCluster {
 
     @Override
     public void leaveSessions(int member, int count) {
-        ManagedChannel channel = EtcdClient.channel("127.0.0.1:" + (CLIENT_PORT + member));
+        ManagedChannel channel = channel(member);
         for (int i = 0; i < count; i++) {
             EtcdLeases.grant(channel, TimeUnit.HOURS.toSeconds(1));
         }

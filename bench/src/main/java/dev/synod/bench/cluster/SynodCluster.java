@@ -50,13 +50,19 @@ public final class SynodCluster implements Cluster {
      * @param credentials the credentials that members use between each other
      * @param rules whether the members have access rules, so that clients must send a token
      * @param optimizingCompiler whether the members use the optimizing compiler
+     * @param uncached whether the members start without their AOT cache
      * @param zooKeeperPort the port of the first member for clients of ZooKeeper, and the others have the
      *     next ones; 0 for none. An earlier release without such a port ignores it
      * @param stateMib the size of the state; 0 for the default
      */
     public record Settings(
-            Credentials credentials, boolean rules, boolean optimizingCompiler, int zooKeeperPort,
-            int stateMib) {}
+            Credentials credentials, boolean rules, boolean optimizingCompiler, boolean uncached,
+            int zooKeeperPort, int stateMib, Network network) {
+        /** The default settings, on loopback. */
+        public Settings(Credentials credentials, int zooKeeperPort) {
+            this(credentials, false, false, false, zooKeeperPort, 0, Network.LOOPBACK);
+        }
+    }
 
     private final String name;
     private final String version;
@@ -65,6 +71,8 @@ public final class SynodCluster implements Cluster {
     private final Distribution distribution;
     private final Path work;
     private final Credentials credentials;
+    private final Network network;
+    private final Distribution.Start start;
     private final Optional<Path> token;
     private final int zooKeeperPort;
 
@@ -79,6 +87,8 @@ public final class SynodCluster implements Cluster {
         this.name = name;
         this.work = work;
         credentials = settings.credentials();
+        start = settings.uncached() ? new Distribution.Start.Uncached() : new Distribution.Start.Shipped();
+        network = settings.network();
         distribution = Distribution.in(home.toString());
         int port = settings.zooKeeperPort();
         zooKeeperPort = port > 0 && hasFlag(home, ZOOKEEPER_FLAG) ? port : 0;
@@ -106,8 +116,16 @@ public final class SynodCluster implements Cluster {
             List<String> prefix = Stream.concat(prefixes.get(i).stream(), sized.stream()).toList();
             Distribution started =
                     distribution.startedBy(OwnUser.command(prefix), work.resolve("started-" + i));
-            members.add(new SidecarProcess(started, work.resolve("member-" + i), credentials, own));
+            members.add(sidecar(started, "member-" + i, own));
         }
+    }
+
+    private SidecarProcess sidecar(Distribution of, String folder, List<String> flags) throws IOException {
+        var sidecar = new SidecarProcess(of, work.resolve(folder), credentials, flags);
+        if (network == Network.DISTANT) {
+            sidecar.dialPeersAt(network.dialled);
+        }
+        return sidecar;
     }
 
     private static boolean hasFlag(Path home, String flag) throws IOException {
@@ -147,11 +165,17 @@ public final class SynodCluster implements Cluster {
         }
         members.forEach(SidecarProcess::awaitStarted);
         SidecarProcess.formCluster(members);
+        if (network == Network.DISTANT) {
+            for (SidecarProcess member : members) {
+                launchAgent(List.of(member));
+            }
+            agents.forEach(SidecarProcess::awaitReady);
+        }
     }
 
     @Override
     public void start(int member) throws IOException {
-        members.get(member).start(new Distribution.Start.Shipped());
+        members.get(member).start(start);
     }
 
     @Override
@@ -209,11 +233,15 @@ public final class SynodCluster implements Cluster {
     }
 
     /** Starts another agent of the members with these additional flags. It is not ready yet. */
-    public synchronized SidecarProcess launchAgent(String... additional) throws IOException {
-        List<String> flags = new ArrayList<>(SidecarProcess.agentFlags(members));
+    public SidecarProcess launchAgent(String... additional) throws IOException {
+        return launchAgent(members, additional);
+    }
+
+    private synchronized SidecarProcess launchAgent(List<SidecarProcess> known, String... additional)
+            throws IOException {
+        List<String> flags = new ArrayList<>(SidecarProcess.agentFlags(known));
         flags.addAll(List.of(additional));
-        SidecarProcess agent = new SidecarProcess(distribution, work.resolve("agent-" + agents.size()),
-                credentials, flags);
+        SidecarProcess agent = sidecar(distribution, "agent-" + agents.size(), flags);
         agents.add(agent);
         agent.start(new Distribution.Start.Shipped());
         return agent;
@@ -226,12 +254,17 @@ public final class SynodCluster implements Cluster {
 
     @Override
     public Client connectGrpc(int member) throws IOException {
-        return new BareSynodClient(members.get(member).endpoint(), tokenText());
+        return new BareSynodClient(entrance(member).endpoint(), tokenText());
     }
 
     @Override
     public Client connect(int member) {
-        return connect(members.get(member));
+        return connect(entrance(member));
+    }
+
+    /** Distant clients reach a member through an agent that knows no other one. */
+    private SidecarProcess entrance(int member) {
+        return (network == Network.DISTANT ? agents : members).get(member);
     }
 
     /** Connects a client to a member or an agent. */
@@ -267,7 +300,7 @@ public final class SynodCluster implements Cluster {
 
     @Override
     public Client connectZooKeeper(int member) throws Exception {
-        return new ZooKeeperClient(zooKeeperAddress(member), false);
+        return new ZooKeeperClient(zooKeeperAddress(member), new Credentials.None(), false);
     }
 
     @Override
@@ -309,10 +342,10 @@ public final class SynodCluster implements Cluster {
         }
 
         @Override
-        public void lockAndUnlock(String lock) throws InterruptedException {
-            try (LockHandle held = coordination.lock(lock).acquire(PATIENCE)) {
-                held.ensureHeld();
-            }
+        public Held lock(String lock) throws InterruptedException {
+            LockHandle held = coordination.lock(lock).acquire(PATIENCE);
+            held.ensureHeld();
+            return held::close;
         }
 
         @Override
@@ -334,7 +367,7 @@ public final class SynodCluster implements Cluster {
         }
 
         @Override
-        public Leadership lead(String election) throws InterruptedException {
+        public Held lead(String election) throws InterruptedException {
             Candidacy candidacy = coordination.election(election)
                     .candidate("candidate-" + ThreadLocalRandom.current().nextLong(Long.MAX_VALUE)).start();
             if (candidacy.await(PATIENCE).isEmpty()) {

@@ -33,7 +33,7 @@ final class SynodSessions implements AutoCloseable {
     static final String NAMESPACE = "default";
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
-    private static final ScheduledExecutorService TIMER = Executors
+    static final ScheduledExecutorService TIMER = Executors
             .newSingleThreadScheduledExecutor(Thread.ofPlatform().name("heartbeats").daemon(true).factory());
 
     private final ManagedChannel connection;

@@ -1,8 +1,8 @@
 package dev.synod.bench.cluster;
 
-import java.util.Map;
+import dev.synod.launcher.Certificate;
+import dev.synod.launcher.Credentials;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
@@ -11,9 +11,11 @@ import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 import org.apache.curator.framework.state.ConnectionState;
 import org.apache.curator.retry.RetryNTimes;
 import org.apache.zookeeper.AddWatchMode;
+import org.apache.zookeeper.ClientCnxnSocketNetty;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.client.ZKClientConfig;
 
 /** Uses Curator for locks, and for values directly the client of ZooKeeper, which Curator would only wrap. */
 final class ZooKeeperClient implements Client {
@@ -22,14 +24,21 @@ final class ZooKeeperClient implements Client {
 
     private final CuratorFramework curator;
     private final boolean syncs;
-    private final Map<String, InterProcessMutex> locks = new ConcurrentHashMap<>();
     private volatile SessionHealth worst = SessionHealth.STEADY;
 
     /** @param syncs whether reads include all writes that were acknowledged before */
-    ZooKeeperClient(String address, boolean syncs) throws InterruptedException {
+    ZooKeeperClient(String address, Credentials credentials, boolean syncs) throws InterruptedException {
         this.syncs = syncs;
+        var settings = new ZKClientConfig();
+        if (credentials instanceof Certificate own) {
+            settings.setProperty(ZKClientConfig.SECURE_CLIENT, "true");
+            settings.setProperty(ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET,
+                    ClientCnxnSocketNetty.class.getName());
+            settings.setProperty("zookeeper.ssl.trustStore.location", own.certificate().toString());
+            settings.setProperty("zookeeper.ssl.trustStore.type", "PEM");
+        }
         curator = CuratorFrameworkFactory.newClient(address, SESSION_MILLIS,
-                (int) TimeUnit.SECONDS.toMillis(CONNECT_SECONDS), new RetryNTimes(100, 100));
+                (int) TimeUnit.SECONDS.toMillis(CONNECT_SECONDS), new RetryNTimes(100, 100), settings);
         curator.getConnectionStateListenable().addListener((_, state) -> {
             if (!state.isConnected() && worst != SessionHealth.LOST) {
                 worst = state == ConnectionState.LOST ? SessionHealth.LOST : SessionHealth.DOUBTED;
@@ -92,16 +101,10 @@ final class ZooKeeperClient implements Client {
     }
 
     @Override
-    public void lockAndUnlock(String name) throws Exception {
-        InterProcessMutex lock =
-                locks.computeIfAbsent(name, wanted -> new InterProcessMutex(curator, "/locks/" + wanted));
+    public Held lock(String name) throws Exception {
+        var lock = new InterProcessMutex(curator, "/locks/" + name);
         lock.acquire();
-        lock.release();
-    }
-
-    @Override
-    public void hold(String name) throws Exception {
-        new InterProcessMutex(curator, "/locks/" + name).acquire();
+        return lock::release;
     }
 
     @Override
@@ -110,7 +113,7 @@ final class ZooKeeperClient implements Client {
     }
 
     @Override
-    public Leadership lead(String election) throws Exception {
+    public Held lead(String election) throws Exception {
         LeaderLatch latch = new LeaderLatch(curator, "/elections/" + election);
         latch.start();
         latch.await();

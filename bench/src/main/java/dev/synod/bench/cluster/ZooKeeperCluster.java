@@ -14,9 +14,13 @@ import org.apache.zookeeper.ZooKeeper;
  */
 public final class ZooKeeperCluster extends ProcessCluster {
     private static final int CLIENT_PORT = 12_181;
+    private static final int TLS_PORT = 12_781;
     private static final int PEER_PORT = 12_281;
     private static final int ELECTION_PORT = 12_681;
     private static final int SESSION_MILLIS_MOST = 3_600_000;
+
+    private final Network network;
+    private final Credentials ofClients;
 
     /**
      * Does not start the members yet.
@@ -25,14 +29,16 @@ public final class ZooKeeperCluster extends ProcessCluster {
      * @param prefixes for each member, the words before its command
      * @param credentials the credentials that members use between each other
      */
-    public ZooKeeperCluster(Path work, List<List<String>> prefixes, Credentials credentials)
+    public ZooKeeperCluster(Path work, List<List<String>> prefixes, Credentials credentials, Network network)
             throws IOException {
+        this.network = network;
+        ofClients = network.ofClients(credentials);
         int members = prefixes.size();
         for (int i = 0; i < members; i++) {
             Path folder = Files.createDirectories(work.resolve("member-" + i));
             Files.writeString(Files.createDirectories(folder.resolve("data")).resolve("myid"), i + "\n");
             Files.writeString(folder.resolve("zoo.cfg"),
-                    configuration(i, members) + tls(credentials, folder));
+                    configuration(i, members) + tls(i, credentials, folder));
             servers.add(new ServerProcess(folder, prefixes.get(i), List.of(
                     Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx1000m",
                     "-Dslf4j.provider=dev.synod.log.LogBackend", "-Dslf4j.internal.verbosity=ERROR",
@@ -42,20 +48,26 @@ public final class ZooKeeperCluster extends ProcessCluster {
         }
     }
 
-    private static String tls(Credentials credentials, Path folder) throws IOException {
+    private String tls(int member, Credentials credentials, Path folder) throws IOException {
         if (!(credentials instanceof Certificate(Path certificate, Path key))) {
             return "";
         }
         Path both = folder.resolve("member.pem");
         Files.writeString(both, Files.readString(key) + Files.readString(certificate));
-        return """
+        String forClients = ofClients instanceof Certificate ? """
+                serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory
+                secureClientPort=%s
+                ssl.keyStore.location=%s
+                ssl.clientAuth=none
+                """.formatted(TLS_PORT + member, both) : "";
+        return forClients + """
                 sslQuorum=true
                 ssl.quorum.keyStore.location=%s
                 ssl.quorum.trustStore.location=%s
                 """.formatted(both, both);
     }
 
-    private static String configuration(int member, int members) {
+    private String configuration(int member, int members) {
         StringBuilder text = new StringBuilder("""
                 tickTime=2000
                 initLimit=10
@@ -65,12 +77,14 @@ public final class ZooKeeperCluster extends ProcessCluster {
                 4lw.commands.whitelist=mntr,srvr
                 maxClientCnxns=0
                 maxSessionTimeout=%d
-                clientPortAddress=127.0.0.1
-                """.formatted(SESSION_MILLIS_MOST)).append("clientPort=").append(CLIENT_PORT + member)
-                .append('\n');
+                clientPortAddress=%s
+                clientPort=%s
+                quorumListenOnAllIPs=%s
+                """.formatted(SESSION_MILLIS_MOST, network.listened, CLIENT_PORT + member,
+                network == Network.DISTANT));
         for (int i = 0; i < members; i++) {
-            text.append("server.").append(i).append("=127.0.0.1:").append(PEER_PORT + i).append(':')
-                    .append(ELECTION_PORT + i).append('\n');
+            text.append(
+                    "server.%s=%s:%s:%s\n".formatted(i, network.dialled, PEER_PORT + i, ELECTION_PORT + i));
         }
         return text.toString();
     }
@@ -118,7 +132,8 @@ public final class ZooKeeperCluster extends ProcessCluster {
 
     @Override
     public Client connect(int member) throws Exception {
-        return new ZooKeeperClient("127.0.0.1:" + (CLIENT_PORT + member), true);
+        int port = member + (ofClients instanceof Certificate ? TLS_PORT : CLIENT_PORT);
+        return new ZooKeeperClient(network.dialled + ":" + port, ofClients, true);
     }
 
     @Override
@@ -138,6 +153,6 @@ public final class ZooKeeperCluster extends ProcessCluster {
 
     @Override
     public Client connectZooKeeper(int member) throws Exception {
-        return new ZooKeeperClient("127.0.0.1:" + (CLIENT_PORT + member), false);
+        return new ZooKeeperClient("127.0.0.1:" + (CLIENT_PORT + member), new Credentials.None(), false);
     }
 }

@@ -1,8 +1,7 @@
 /**
- * Trains the AOT caches of the folder distribution, and measures their effect. Not shipped.
+ * Trains the AOT caches of the folder distribution. Not shipped.
  *
- * <p>In: the folder, the number of runs, and the paths of the caches. Out: caches, and measurements on
- * standard output. It may use the launcher and the client.
+ * <p>In: the folder and the paths of the caches. Out: the caches. It may use the launcher and the client.
  */
 @NullMarked
 package dev.synod.image;

@@ -24,6 +24,8 @@ import java.util.random.RandomGenerator;
 public record Certificate(Path certificate, Path key) implements Credentials {
     /** A name in the certificate that a test can resolve as it needs. */
     public static final String HOST = "member.test";
+    /** An address in the certificate that a test can route as it needs. */
+    public static final String ADDRESS = "192.0.2.2";
 
     private static final String ALIAS = "loopback";
 
@@ -37,8 +39,8 @@ public record Certificate(Path certificate, Path key) implements Credentials {
         ProcessBuilder keytool = new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString(), "-genkeypair",
                 "-alias", ALIAS, "-keyalg", "EC", "-groupname", "secp256r1", "-dname", "CN=loopback",
-                "-ext", "san=" + String.join(",", "ip:127.0.0.1", "dns:localhost", "dns:" + HOST,
-                        "uri:urn:synod:role:member", "uri:urn:synod:role:agent",
+                "-ext", "san=" + String.join(",", "ip:127.0.0.1", "ip:" + ADDRESS, "dns:localhost",
+                        "dns:" + HOST, "uri:urn:synod:role:member", "uri:urn:synod:role:agent",
                         "uri:urn:synod:role:operator"),
                 "-validity", "2", "-keystore", store.toString(), "-storetype", "PKCS12",
                 "-storepass:env", "STORE_PASSWORD");

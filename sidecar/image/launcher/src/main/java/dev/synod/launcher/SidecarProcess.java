@@ -76,9 +76,9 @@ public final class SidecarProcess implements AutoCloseable {
     }
 
     /**
-     * Lets it reach its peers at another IP address of loopback, so that a packet filter can tell its
-     * connections from those of other sidecars. Call this for all sidecars of a cluster before they start,
-     * and only in a separate network namespace, because the port for peers then listens on all addresses.
+     * Lets it reach its peers at another IP address of this machine, so that its packets can be filtered or
+     * delayed. Call this for all sidecars of a cluster before they start, and only in a separate network
+     * namespace, because the port for peers then listens on all addresses.
      */
     public void dialPeersAt(String address) throws IOException {
         Files.writeString(folder.resolve("hosts"),

@@ -1,0 +1,83 @@
+package dev.synod.bench;
+
+import dev.synod.bench.CloudLoad.Time;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** The results of {@link CloudBenchmark}. Thread-safe. */
+final class CloudReport {
+    /** Operations in a second. */
+    static final List<Integer> RATES = List.of(20, 200);
+    /** The column of Synod without its Java client. */
+    static final String WITH_HOLD = "Synod with Hold";
+
+    private static final List<String> PEERS = List.of("etcd", "ZooKeeper");
+    private static final double MEDIAN = 0.5;
+    private static final double TAIL = 0.99;
+
+    private record Series(String column, int rate, Time time) {}
+
+    private final List<String> columns;
+    private final double syncMillis;
+    private final double roundTripMillis;
+    private final Map<Series, List<Double>> values = new HashMap<>();
+
+    CloudReport(List<String> columns, double syncMillis, double roundTripMillis) {
+        this.columns = columns;
+        this.syncMillis = syncMillis;
+        this.roundTripMillis = roundTripMillis;
+    }
+
+    synchronized void add(String column, int rate, Time time, double millis) {
+        values.computeIfAbsent(new Series(column, rate, time), _ -> new ArrayList<>()).add(millis);
+    }
+
+    /** The lowest value that this share of all values does not exceed; NaN without values. */
+    private synchronized double millis(String column, int rate, Time time, double share) {
+        List<Double> sorted =
+                values.getOrDefault(new Series(column, rate, time), List.of()).stream().sorted().toList();
+        return sorted.isEmpty() ? Double.NaN : sorted.get((int) Math.ceil(share * sorted.size()) - 1);
+    }
+
+    /** One table for each rate. */
+    List<Report.Table> tables() {
+        List<String> header = new ArrayList<>(List.of("", "limit"));
+        header.addAll(columns);
+        header.add("against the better peer");
+        return RATES.stream()
+                .map(rate -> new Report.Table("%s operations in a second, ms".formatted(rate), header,
+                        Stream.of(MEDIAN, TAIL)
+                                .flatMap(
+                                        share -> Stream.of(Time.values()).map(time -> row(rate, time, share)))
+                                .toList()))
+                .toList();
+    }
+
+    private List<String> row(int rate, Time time, double share) {
+        Quantity quantity = share == MEDIAN ? Quantity.P50 : Quantity.P99;
+        List<String> cells = new ArrayList<>(List.of(time.title + ": " + quantity.title,
+                Report.number(time.syncs * syncMillis + time.roundTrips * roundTripMillis, quantity)));
+        columns.forEach(column -> cells.add(Report.number(millis(column, rate, time, share), quantity)));
+        double peer = PEERS.stream().filter(columns::contains)
+                .mapToDouble(column -> millis(column, rate, time, share)).min().orElse(Double.NaN);
+        cells.add(Ratio.text(peer / millis(Report.SYNOD, rate, time, share)));
+        return cells;
+    }
+
+    /** The medians at the lower rate, as SVG. */
+    String chart() {
+        int rate = RATES.getFirst();
+        List<Chart.Bar> bars = new ArrayList<>();
+        for (Time time : Time.values()) {
+            columns.stream().filter(column -> column.equals(Report.SYNOD) || PEERS.contains(column)).forEach(
+                    column -> bars
+                            .add(new Chart.Bar(time.title, column, millis(column, rate, time, MEDIAN))));
+        }
+        return Chart.of(
+                "In a cloud, at %s operations in a second: median in ms, less is better".formatted(rate),
+                bars);
+    }
+}
