@@ -12,7 +12,7 @@ import java.util.List;
  *
  * <ol>
  *   <li>While the job is paused, nothing starts. After that, the times of the pause are skipped.
- *   <li>If a planned time and a trigger are both due, the earlier one starts. So neither waits for ever. A
+ *   <li>If a planned time and a trigger are both due, the earlier one starts. So neither waits forever. A
  *   client with its own scheduler takes only one run, which then counts for both.
  *   <li>Otherwise the newest run is repeated if that is due, or else a trigger starts.
  * </ol>
