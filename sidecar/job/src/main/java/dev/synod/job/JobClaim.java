@@ -353,14 +353,16 @@ public final class JobClaim {
         }
     }
 
-    private void readFailed(CallError error) {
+    private void readFailed(CallError error, long sentNanos) {
         if (token == 0 || !error.reason().equals("NO_LEADER")) {
             failed(error);
             return;
         }
         // Without a quorum, no other client could use the lock, and the outcome may still be stored later.
-        if (unreadableNanos == null || !owner.isGuaranteed()) {
+        if (!owner.isGuaranteed()) {
             unreadableNanos = session.nowNanos();
+        } else if (unreadableNanos == null) {
+            unreadableNanos = sentNanos;
         }
         if (session.nowNanos() - unreadableNanos < session.ttlNanos()) {
             failed(error);
@@ -411,8 +413,9 @@ public final class JobClaim {
                     return;
                 }
                 requestId = id;
+                long sentNanos = session.nowNanos();
                 cancel = owner.read(value -> ifCurrent(() -> found(value)),
-                        error -> ifCurrent(() -> readFailed(error)));
+                        error -> ifCurrent(() -> readFailed(error, sentNanos)));
             }));
             cancel = () -> session.window().cancel(start);
             session.window().begin(RequestWindow.Kind.SHORT, start);

@@ -238,7 +238,9 @@ final class JobWorker implements JobOwner {
     private Runnable commit(Command.Commit command, Consumer<Reply.Committed> answered,
             Consumer<CallError> failed) {
         Reply.Committed[] reply = new Reply.Committed[1];
-        return application.call(command, 0, frame -> {
+        // As in a sidecar, only the member limits the time of a read.
+        long waitNanos = pods.hasBadMinority() && isRead(command) ? Claim.UNLIMITED : 0;
+        return application.call(command, waitNanos, frame -> {
             if (frame instanceof Frame.Answer(long _, Reply.Committed committed, boolean _)) {
                 reply[0] = committed;
             } else if (frame instanceof Frame.End end && reply[0] == null) {

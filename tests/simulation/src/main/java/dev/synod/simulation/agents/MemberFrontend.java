@@ -246,9 +246,8 @@ final class MemberFrontend implements Frontend, Sidecar, Host {
                     : new Frame.Generation(read.id(), session.attachGeneration()));
         }
 
-        /** A read that fails must do so before the application stops waiting for it. */
         void callAfterRead(Frame.Call call) {
-            ask(id -> new MemberEvent.Read(id, Consistency.linearizable(), timeoutNanos() / 2), answer -> {
+            ask(id -> new MemberEvent.Read(id, Consistency.linearizable(), timeoutNanos()), answer -> {
                 if (answer instanceof Answer.MayRead) {
                     call(call);
                 } else {

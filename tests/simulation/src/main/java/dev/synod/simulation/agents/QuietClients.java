@@ -2,6 +2,7 @@ package dev.synod.simulation.agents;
 
 import dev.synod.bytes.Bytes;
 import dev.synod.member.Answer;
+import dev.synod.member.Consistency;
 import dev.synod.member.Member;
 import dev.synod.member.MemberEffects.WatchNotice;
 import dev.synod.member.MemberEvent;
@@ -68,8 +69,19 @@ final class QuietClients {
         var open = new Command.OpenSession((int) (ttlNanos / 1_000_000), "quiet", List.of(),
                 Bytes.of(new byte[Limits.SECRET_HASH_BYTES]));
         frontend.ask(id -> new MemberEvent.Attach(id, open, ttlNanos), answer -> {
+            if (answer instanceof Answer.Replied(long revision, Reply.Attached attached)) {
+                begin(revision, attached, ttlNanos);
+            } else {
+                isConnecting = false;
+            }
+        });
+    }
+
+    /** Like the real port, it waits until the member has the state in which the session began. */
+    private void begin(long revision, Reply.Attached attached, long ttlNanos) {
+        frontend.ask(id -> new MemberEvent.Read(id, new Consistency.AtLeast(revision), ttlNanos), answer -> {
             isConnecting = false;
-            if (answer instanceof Answer.Replied(long _, Reply.Attached attached)) {
+            if (answer instanceof Answer.MayRead) {
                 connection = process.newId();
                 process.happened(new TreeInput.Connected(connection, attached.session(),
                         attached.attachGeneration(), ttlNanos));
