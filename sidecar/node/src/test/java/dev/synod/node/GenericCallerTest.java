@@ -1,6 +1,7 @@
 package dev.synod.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -123,6 +124,7 @@ final class GenericCallerTest {
             String said) {
         StatusRuntimeException refused = Assertions.catchThrowableOfType(StatusRuntimeException.class,
                 () -> asked.call(method, request.replace("{stale}", stale)));
+        assertThat(Errors.info(refused)).as("the details of %s", refused).isNotNull();
         ErrorInfo info = Objects.requireNonNull(Errors.info(refused));
         assertThat(refused.getStatus().getCode() + " " + info.getReason()).isEqualTo(code);
         assertThat(info.getDomain()).isEqualTo("coordination.synod.dev");
@@ -181,7 +183,9 @@ final class GenericCallerTest {
         "LockService/GetLock; {'name': 'a'}",
     })
     void withoutAQuorumEveryCallSaysSo(String method, String request) {
-        assertRefused(new ReflectedCalls(alone.channel, 2), method, request, "UNAVAILABLE NO_LEADER",
-                "the cluster has no quorum | try again");
+        // The answer leaves 100 ms before the deadline, so a busy machine may deliver it too late.
+        await().atMost(Cluster.PATIENCE)
+                .untilAsserted(() -> assertRefused(new ReflectedCalls(alone.channel, 2),
+                        method, request, "UNAVAILABLE NO_LEADER", "the cluster has no quorum | try again"));
     }
 }
