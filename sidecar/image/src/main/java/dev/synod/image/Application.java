@@ -24,9 +24,11 @@ final class Application implements AutoCloseable {
     private static final int KEYS = 1_000;
     private static final byte[] VALUE = new byte[256];
 
+    private final String endpoint;
     private final Coordination coordination;
 
     Application(String endpoint) {
+        this.endpoint = endpoint;
         coordination = Coordination.builder().endpoint(endpoint).connectTimeout(WAIT).callTimeout(WAIT)
                 .ttl(WAIT).connect();
     }
@@ -56,6 +58,7 @@ final class Application implements AutoCloseable {
             coordination.election("training/election").view();
         }
         watch();
+        HoldApplication.run(endpoint);
         coordination.values().list(KeyRange.prefix("training/"));
         coordination.values().deleteAll(KeyRange.prefix("training/"));
     }

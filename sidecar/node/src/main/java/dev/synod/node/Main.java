@@ -6,6 +6,7 @@ import dev.synod.node.core.ExitCode;
 import dev.synod.node.core.Halt;
 import dev.synod.node.core.StartException;
 import dev.synod.node.core.Version;
+import dev.synod.node.rpc.Errors;
 import dev.synod.node.settings.Setting;
 import dev.synod.node.settings.Settings;
 import java.io.PrintStream;
@@ -51,6 +52,7 @@ public final class Main {
                 JvmRestart.AGENT.enter();
                 running = AgentNode.start(settings, halt);
             } else {
+                Errors.prepare();
                 running = Node.start(
                         MemoryBudget.fit(chooseCompiler(settings), Runtime.getRuntime().maxMemory()), halt);
             }
