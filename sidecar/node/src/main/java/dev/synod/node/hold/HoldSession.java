@@ -20,7 +20,6 @@ import dev.synod.node.rpc.Uncaught;
 import io.grpc.StatusRuntimeException;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -136,13 +135,7 @@ final class HoldSession implements LocalStream.Receiver<AttachSessionResponse>, 
 
     @Override
     public Runnable schedule(long delayNanos, Runnable task) {
-        Future<?> timer = stream.service().eventLoop().schedule(() -> {
-            try {
-                task.run();
-            } catch (RuntimeException e) {
-                Uncaught.report(e);
-            }
-        }, delayNanos, TimeUnit.NANOSECONDS);
+        Future<?> timer = Uncaught.after(stream.service().eventLoop(), delayNanos, task);
         return () -> timer.cancel(false);
     }
 

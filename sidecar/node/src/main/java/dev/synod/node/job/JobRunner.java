@@ -19,7 +19,6 @@ import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -137,19 +136,11 @@ final class JobRunner {
 
     /** Runs a task on the event loop, unless the job is closed before. */
     private void after(long nanos, Runnable task) {
-        try {
-            var _ = loops.next().schedule(() -> {
-                try {
-                    if (!isClosed) {
-                        task.run();
-                    }
-                } catch (RuntimeException e) {
-                    Uncaught.report(e);
-                }
-            }, nanos, TimeUnit.NANOSECONDS);
-        } catch (RejectedExecutionException e) {
-            LOG.debug("the event loop has ended before the job");
-        }
+        var _ = Uncaught.after(loops, nanos, () -> {
+            if (!isClosed) {
+                task.run();
+            }
+        });
     }
 
     // ---- on the event loop --------------------------------------------------------------------------------

@@ -28,7 +28,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -223,19 +222,11 @@ public final class Campaign implements AutoCloseable {
 
     /** Runs a task on the event loop, unless the campaign is closed before. Any thread may call it. */
     void after(long nanos, Runnable task) {
-        try {
-            loop.schedule(() -> {
-                try {
-                    if (!isClosed) {
-                        task.run();
-                    }
-                } catch (RuntimeException e) {
-                    Uncaught.report(e);
-                }
-            }, nanos, TimeUnit.NANOSECONDS);
-        } catch (RejectedExecutionException e) {
-            LOG.debug("the event loop has ended before the campaign");
-        }
+        var _ = Uncaught.after(loop, nanos, () -> {
+            if (!isClosed) {
+                task.run();
+            }
+        });
     }
 
     // ---- on the event loop --------------------------------------------------------------------------------

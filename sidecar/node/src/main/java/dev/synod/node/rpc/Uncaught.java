@@ -1,6 +1,10 @@
 package dev.synod.node.rpc;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +17,23 @@ public final class Uncaught {
     public static void report(Throwable cause) {
         Thread thread = Thread.currentThread();
         thread.getUncaughtExceptionHandler().uncaughtException(thread, cause);
+    }
+
+    /**
+     * Runs {@code task} after a delay, unless the loop has ended, and reports an exception that it throws.
+     */
+    public static Future<?> after(ScheduledExecutorService loop, long nanos, Runnable task) {
+        try {
+            return loop.schedule(() -> {
+                try {
+                    task.run();
+                } catch (RuntimeException e) {
+                    report(e);
+                }
+            }, nanos, TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 
     /** Runs {@code step} when {@code future} is done, and reports an exception that it throws. */

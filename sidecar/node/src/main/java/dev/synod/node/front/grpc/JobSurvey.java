@@ -156,13 +156,7 @@ final class JobSurvey {
     }
 
     private void after(long nanos, Runnable task) {
-        var _ = eventLoop.schedule(() -> {
-            try {
-                task.run();
-            } catch (RuntimeException e) {
-                Uncaught.report(e);
-            }
-        }, nanos, TimeUnit.NANOSECONDS);
+        var _ = Uncaught.after(eventLoop, nanos, task);
     }
 
     private static Labels labels(String client, String state) {
