@@ -239,7 +239,7 @@ final class JobWorker implements JobOwner {
             Consumer<CallError> failed) {
         Reply.Committed[] reply = new Reply.Committed[1];
         // As in a sidecar, only the member limits the time of a read.
-        long waitNanos = pods.hasBadMinority() && isRead(command) ? Claim.UNLIMITED : 0;
+        long waitNanos = isRead(command) ? Claim.UNLIMITED : 0;
         return application.call(command, waitNanos, frame -> {
             if (frame instanceof Frame.Answer(long _, Reply.Committed committed, boolean _)) {
                 reply[0] = committed;
