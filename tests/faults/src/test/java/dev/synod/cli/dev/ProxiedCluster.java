@@ -38,12 +38,17 @@ final class ProxiedCluster implements AutoCloseable {
         Console console = new Console(new PrintWriter(System.err, true, StandardCharsets.UTF_8), true, false);
         StateFolder state = StateFolder.kept(folder.resolve("state"));
         local = LocalCluster.of(state, ClusterFile.read(file), console, this::behindProxy);
-        local.start();
-        List<String> peers = local.members().stream().map(member -> member.plan().address()).toList();
+        List<String> peers = proxies.values().stream().map(proxy -> Ports.loopback(proxy.port())).toList();
         agent = new Supervised(9, "agent", JavaProgram.agent("processes", peers, agentPorts),
                 state.log("agent"), console);
-        agent.start();
-        local.await("the agent", Duration.ofSeconds(30), () -> !PortBlock.isFree(agentPorts.api()));
+        try {
+            local.start();
+            agent.start();
+            local.await("the agent", Duration.ofSeconds(30), () -> !PortBlock.isFree(agentPorts.api()));
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            close();
+            throw e;
+        }
     }
 
     /**
