@@ -3,7 +3,6 @@ package dev.synod.bench;
 import dev.synod.bench.cluster.Cluster;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -246,16 +245,18 @@ record Report(Machine machine, Map<String, String> systems, Options options, Fig
 
     /** The sentence that names the systems. */
     static String measured(List<Cluster> clusters) {
-        return clusters.stream().map(cluster -> cluster.name() + " " + cluster.version())
+        return measured(clusters.stream().map(cluster -> Map.entry(cluster.name(), cluster.version())));
+    }
+
+    private static String measured(Stream<Map.Entry<String, String>> versions) {
+        return versions.map(system -> system.getKey() + " " + system.getValue())
                 .collect(Collectors.joining(", ", "Measured: ", "."));
     }
 
     /** Describes the run and the machine. */
     List<String> conditions() {
-        Map<String, String> versions = new LinkedHashMap<>(systems);
         List<String> sentences = new ArrayList<>();
-        sentences.add("Measured: " + String.join(", ", versions.entrySet().stream()
-                .map(system -> system.getKey() + " " + system.getValue()).toList()) + ".");
+        sentences.add(measured(systems.entrySet().stream()));
         sentences.add("%d %s of each and all clients on one machine: %s."
                 .formatted(options.members(), options.members() == 1 ? "member" : "members", machine));
         sentences.add("Members use " + (options.tls() ? "" : "no ") + "TLS between each other.");
