@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 
 /**
@@ -35,6 +36,9 @@ final class ForwardedCommands {
     private final TreeMap<Sender, Long> taken = new TreeMap<>();
     private Ballot takenAt = Ballot.BOTTOM;
     private final TreeMap<Sender, List<PeerMessage.Outcome>> outcomes = new TreeMap<>();
+    /** The accepted numbers without an outcome. No set is empty. */
+    private final TreeMap<Sender, TreeSet<Long>> pending = new TreeMap<>();
+    private long reportFromNanos = Long.MIN_VALUE;
 
     ForwardedCommands(MemberContext context, Proposals proposals, Digests digests) {
         this.context = context;
@@ -85,6 +89,7 @@ final class ForwardedCommands {
     }
 
     private void propose(Sender from, long id, Bytes command) {
+        pending.computeIfAbsent(from, sender -> new TreeSet<>()).add(id);
         proposals.submit(command, Proposal.Kind.FORWARDED, Long.MAX_VALUE, new Proposal.Outcome(
                 (index, revision, reply) -> add(from,
                         new PeerMessage.Outcome(id, index, revision, ReplyCodec.encode(reply), null, false)),
@@ -97,13 +102,22 @@ final class ForwardedCommands {
 
     private void add(Sender to, PeerMessage.Outcome outcome) {
         outcomes.computeIfAbsent(to, sender -> new ArrayList<>()).add(outcome);
+        TreeSet<Long> ids = pending.get(to);
+        if (ids != null && ids.remove(outcome.id()) && ids.isEmpty()) {
+            pending.remove(to);
+        }
     }
 
-    /** Sends the outcomes of this step. */
+    /** Sends the outcomes of this step, and reports a backlog at most once for each heartbeat. */
     void flush() {
         while (!outcomes.isEmpty()) {
             Map.Entry<Sender, List<PeerMessage.Outcome>> first = outcomes.pollFirstEntry();
             send(first.getKey(), first.getValue());
+        }
+        if (proposals.hasBacklog() && context.nowNanos() >= reportFromNanos) {
+            reportFromNanos = context.nowNanos() + context.options.paxos().heartbeatNanos();
+            pending.forEach((sender, ids) -> context.send(sender.member(),
+                    new PeerMessage.Backlog(sender.nonce(), ids.first())));
         }
     }
 

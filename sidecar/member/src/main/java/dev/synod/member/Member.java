@@ -268,6 +268,7 @@ public final class Member {
         switch (framed.message()) {
             case PeerMessage.Forward m -> forwardedCommands.onForward(framed.from(), m);
             case PeerMessage.Forwarded m -> proposals.onForwarded(m);
+            case PeerMessage.Backlog m -> proposals.onBacklog(m);
             case PeerMessage.Progress m -> leases.onProgress(framed.from(), m);
             case PeerMessage.Renew m -> leases.onRenew(framed.from(), m);
             case PeerMessage.Renewed m -> attachments.onRenewed(m);

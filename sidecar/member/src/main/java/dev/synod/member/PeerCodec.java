@@ -32,7 +32,7 @@ final class PeerCodec {
     /** Names of the types, by number; for metrics. */
     static final List<String> TYPES =
             List.of("FORWARD", "FORWARDED", "RENEW", "RENEWED", "DEPARTED", "STATE_DIGEST", "ABILITIES",
-                    "DISK_FULL", "PROGRESS");
+                    "DISK_FULL", "PROGRESS", "BACKLOG");
 
     private static final int FORMAT = 'M' | 1 << 8;
     private static final int TYPE_AT = 2;
@@ -116,6 +116,7 @@ final class PeerCodec {
             case PeerMessage.Abilities m -> 6;
             case PeerMessage.DiskFull m -> 7;
             case PeerMessage.Progress m -> 8;
+            case PeerMessage.Backlog m -> 9;
         };
     }
 
@@ -160,6 +161,10 @@ final class PeerCodec {
                 out.writeLong(m.nonce());
                 out.writeNatural(m.applied());
             }
+            case PeerMessage.Backlog m -> {
+                out.writeLong(m.nonce());
+                out.writeLong(m.firstId());
+            }
         }
     }
 
@@ -174,6 +179,7 @@ final class PeerCodec {
             case 6 -> new PeerMessage.Abilities(in.readNaturalInt(), in.readNaturalInt(), in.readNatural());
             case 7 -> new PeerMessage.DiskFull();
             case 8 -> new PeerMessage.Progress(in.readLong(), in.readNatural());
+            case 9 -> new PeerMessage.Backlog(in.readLong(), in.readLong());
             default -> throw new MalformedException("no such type: " + type);
         };
     }

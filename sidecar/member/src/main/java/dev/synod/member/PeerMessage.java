@@ -95,6 +95,15 @@ sealed interface PeerMessage {
      */
     record Progress(long nonce, long applied) implements PeerMessage {}
 
+    /**
+     * Commands wait for space in the window of the leader, so the forwarded ones are late, but not lost.
+     * Releases before 0.6.0 ignore this message.
+     *
+     * @param nonce the nonce of the receiver's process
+     * @param firstId the lowest number that the leader has accepted from it, and has not answered
+     */
+    record Backlog(long nonce, long firstId) implements PeerMessage {}
+
     /** The sender's disk is full. The first release ignores this message. */
     record DiskFull() implements PeerMessage {}
 

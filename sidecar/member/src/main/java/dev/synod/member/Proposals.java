@@ -106,6 +106,11 @@ final class Proposals implements Part {
         return dirty;
     }
 
+    /** Whether this member leads, and commands wait for space in its window. */
+    boolean hasBacklog() {
+        return !waiting.isEmpty() && context.replica.role() == Role.LEADER;
+    }
+
     int waitingCount() {
         return waiting.count() + proposed.size() + forwarded.size();
     }
@@ -491,6 +496,12 @@ final class Proposals implements Part {
     }
 
     // ---- from the leader ----------------------------------------------------------------------------------
+
+    void onBacklog(PeerMessage.Backlog message) {
+        if (message.nonce() == context.nonce) {
+            unanswered.waitAgainFrom(message.firstId());
+        }
+    }
 
     void onForwarded(PeerMessage.Forwarded message) {
         if (message.nonce() != context.nonce) {

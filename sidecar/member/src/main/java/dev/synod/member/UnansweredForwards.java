@@ -12,7 +12,7 @@ import java.util.NavigableMap;
  *
  * <ol>
  *   <li>After an election timeout, the command is in doubt. If the leader has received it, it is in the
- *   leader's log by now, unless the window is full.
+ *   leader's log by now. While its window is full, it reports a backlog, which restarts this time.
  *   <li>The member waits until all entries that are in that log are decided, however long that takes, or
  *   until it has no leader.
  *   <li>If the answer has not arrived half an election timeout later, it is lost.
@@ -47,6 +47,12 @@ final class UnansweredForwards {
 
     private long doubtedAtNanos(Proposal proposal) {
         return proposal.forwardedNanos + Math.max(1, context.options.paxos().electionTimeoutNanos());
+    }
+
+    /** Counts the commands from this number on as if they were forwarded now. */
+    void waitAgainFrom(long id) {
+        forwarded.tailMap(id).values().forEach(proposal -> proposal.forwardedNanos = context.nowNanos());
+        doubtedId = Math.min(doubtedId, id - 1);
     }
 
     /** Removes the commands that are lost, and returns them in their order. */

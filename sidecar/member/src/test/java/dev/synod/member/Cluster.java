@@ -414,8 +414,8 @@ public final class Cluster {
         behind.add(node.uuid);
     }
 
-    /** All messages of this type are lost from now on. */
-    void lose(Class<? extends PeerMessage> type) {
+    /** All messages of this type are lost from now on; null for none. */
+    void lose(@Nullable Class<? extends PeerMessage> type) {
         lostType = type;
     }
 

@@ -27,7 +27,7 @@ final class PeerCodecTest {
             new PeerMessage.Departed(List.of(new SessionRef(5, 6))),
             new PeerMessage.Digest(1, 1_024, -1),
             new PeerMessage.Abilities(2, 1, 16 << 20), new PeerMessage.DiskFull(),
-            new PeerMessage.Progress(3, 11));
+            new PeerMessage.Progress(3, 11), new PeerMessage.Backlog(3, 12));
 
     private static byte[] frame(PeerMessage message) {
         return PeerCodec.encode(new PeerCodec.Framed(CLUSTER, FROM, TO, message));

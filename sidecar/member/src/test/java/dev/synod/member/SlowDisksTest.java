@@ -4,6 +4,7 @@ import static dev.synod.member.Cluster.MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.paxos.Ballot;
+import dev.synod.paxos.Options;
 import dev.synod.state.Command;
 import dev.synod.state.LockMode;
 import dev.synod.state.Reply;
@@ -40,6 +41,54 @@ final class SlowDisksTest {
 
         assertThat(follower.failureOf(follower.submit(once())).maybeApplied()).isTrue();
         assertThat(cluster.now).isLessThan(deadline);
+    }
+
+    @Test
+    void aSessionMovesOnceAlthoughTheWindowOfTheLeaderIsFull() {
+        long session = leader.open(10_000);
+        cluster.syncNanos = 4_000 * MILLIS;
+        fillWindows(4);
+        long move = cluster.nextId();
+
+        follower.step(new MemberEvent.Attach(move, new Command.AttachSession(session, Cluster.SECRET),
+                Cluster.TIMEOUT, Long.MAX_VALUE));
+        cluster.pass(30_000);
+
+        assertThat(follower.sentTo(leader, PeerMessage.Forward.class)).hasSize(1);
+        assertThat(follower.statuses(session)).endsWith(SessionStatus.ACTIVE);
+    }
+
+    @Test
+    void aBacklogDelaysAForwardedWriteButDoesNotHideTheLossOfAnEarlierOne() {
+        cluster.syncNanos = 4_000 * MILLIS;
+        fillWindows(4);
+        cluster.lose(PeerMessage.Forward.class);
+        long lost = submitWithoutLimit(follower);
+        cluster.pass(10);
+        cluster.lose(null);
+        long delayed = submitWithoutLimit(follower);
+
+        assertThat(follower.failureOf(lost).maybeApplied()).isTrue();
+        assertThat(follower.answers).doesNotContainKey(delayed);
+        follower.awaitAnswer(delayed);
+        assertThat(follower.answers.get(delayed)).isInstanceOf(Answer.Replied.class);
+
+        int reports = leader.sentTo(follower, PeerMessage.Backlog.class).size();
+        fillWindows(2);
+        cluster.pass(1_000);
+        assertThat(leader.sentTo(follower, PeerMessage.Backlog.class)).hasSize(reports);
+    }
+
+    private void fillWindows(int count) {
+        for (int i = 0; i < count * Options.DEFAULT.windowEntries(); i++) {
+            submitWithoutLimit(leader);
+        }
+    }
+
+    private long submitWithoutLimit(Cluster.Node node) {
+        long id = cluster.nextId();
+        node.step(new MemberEvent.Submit(id, once(), Long.MAX_VALUE));
+        return id;
     }
 
     @Test
