@@ -11,6 +11,13 @@ import dev.synod.client.Value;
 import dev.synod.client.ValueChange;
 import dev.synod.client.ValueListener;
 import dev.synod.client.Watch;
+import dev.synod.launcher.SidecarProcess;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -24,17 +31,17 @@ final class Application implements AutoCloseable {
     private static final int KEYS = 1_000;
     private static final byte[] VALUE = new byte[256];
 
-    private final String endpoint;
+    private final SidecarProcess sidecar;
     private final Coordination coordination;
 
-    Application(String endpoint) {
-        this.endpoint = endpoint;
-        coordination = Coordination.builder().endpoint(endpoint).connectTimeout(WAIT).callTimeout(WAIT)
-                .ttl(WAIT).connect();
+    Application(SidecarProcess sidecar) {
+        this.sidecar = sidecar;
+        coordination = Coordination.builder().endpoint(sidecar.endpoint()).connectTimeout(WAIT)
+                .callTimeout(WAIT).ttl(WAIT).connect();
     }
 
-    /** Uses each part of the API at least once. */
-    void useEverything() throws InterruptedException {
+    /** Uses sessions, locks, elections and values, with gRPC and HTTP. */
+    void useEverything() throws IOException, InterruptedException {
         try (LockHandle lock = coordination.lock("training/lock").acquire(WAIT)) {
             coordination.values().commit()
                     .when(Condition.missing("training/guarded"))
@@ -58,9 +65,24 @@ final class Application implements AutoCloseable {
             coordination.election("training/election").view();
         }
         watch();
-        HoldApplication.run(endpoint);
+        HoldApplication.run(sidecar.endpoint());
+        callHttp("GET", "elections/training/election", "");
+        callHttp("PUT", "values/training/http", "written with HTTP");
+        callHttp("POST", "SessionService/CreateSession", "{\"ttl\":\"10s\"}");
         coordination.values().list(KeyRange.prefix("training/"));
         coordination.values().deleteAll(KeyRange.prefix("training/"));
+    }
+
+    private void callHttp(String method, String route, String body) throws IOException, InterruptedException {
+        URI uri = URI.create("http://%s/v1/%s".formatted(sidecar.address(SidecarProcess.Port.HTTP), route));
+        HttpRequest request = HttpRequest.newBuilder(uri).timeout(WAIT).version(HttpClient.Version.HTTP_1_1)
+                .method(method, HttpRequest.BodyPublishers.ofString(body)).build();
+        try (HttpClient http = HttpClient.newBuilder().proxy(HttpClient.Builder.NO_PROXY).build()) {
+            HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+            if (response.statusCode() != HttpURLConnection.HTTP_OK) {
+                throw new IllegalStateException("%s failed: %s".formatted(request, response.body()));
+            }
+        }
     }
 
     private void watch() throws InterruptedException {

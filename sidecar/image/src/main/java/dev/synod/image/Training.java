@@ -20,10 +20,10 @@ import java.util.concurrent.TimeUnit;
  * <ol>
  *   <li>Three members, with TLS as in production, form a cluster. One of them gets data and is shut down.
  *   <li>This member is started again for the training. It reads its volume, follows, becomes the leader,
- *   serves each part of the API, takes snapshots, transfers the leadership, and serves again as a follower.
- *   Then its leader is killed, and it takes part in the election.
- *   <li>An agent moves a session from that leader to this member, serves each part of the API, and ends. This
- *   is the training of its cache.
+ *   serves an application, takes snapshots, transfers the leadership, and serves again as a follower. Then
+ *   its leader is killed, and it takes part in the election.
+ *   <li>An agent moves a session from that leader to this member, serves an application, and ends. This is
+ *   the training of its cache.
  *   <li>synodctl acquires a lock through the member. This is the training of its cache.
  *   <li>After SIGTERM, the member shuts down, exits with 0, and its JVM writes the cache.
  * </ol>
@@ -72,7 +72,7 @@ public final class Training {
             }
             members.forEach(SidecarProcess::awaitStarted);
             SidecarProcess.formCluster(members);
-            try (Application application = new Application(first.endpoint())) {
+            try (Application application = new Application(first)) {
                 application.write(WRITES);
             }
             first.end();
@@ -83,7 +83,7 @@ public final class Training {
             first.start(new Start.Training(sidecarCache));
             first.awaitReady();
             SidecarProcess.makeLeader(first, members);
-            try (Application application = new Application(first.endpoint())) {
+            try (Application application = new Application(first)) {
                 application.useEverything();
                 application.write(WRITES);
                 SidecarProcess.makeLeader(second, members);
@@ -91,7 +91,7 @@ public final class Training {
                 application.write(WRITES / 4);
             }
             say("an agent: it moves, serves, and ends");
-            try (Application application = new Application(agent.endpoint())) {
+            try (Application application = new Application(agent)) {
                 application.useEverything();
                 second.handle().destroyForcibly(); // or the first failure of a leader would load classes
                 Await.until("another leader; see the logs in " + work, () -> first.leads() || third.leads());

@@ -17,7 +17,7 @@ final class IdleCollection {
     /** The time between two calls of {@link #check}. */
     static final Duration INTERVAL = Duration.ofSeconds(15);
 
-    /** Up to this size of the old generation, a collection would return little. A new member has 16 MiB. */
+    /** Up to this size of the old generation, a collection would return little. A new member uses 16 MiB. */
     private static final long LEAST_BYTES = 20 << 20;
     /** A trial uses this much processor time, which is more than a low CPU limit allows at once. */
     private static final long TRIAL_NANOS = Duration.ofMillis(20).toNanos();
@@ -68,8 +68,8 @@ final class IdleCollection {
     }
 
     /**
-     * With 30 millicores, a collection takes seconds, which costs locks. An idle process is never late, so
-     * only a trial shows a CPU limit or a busy node.
+     * With 30 millicores, a collection takes seconds, which costs locks. An idle process is not throttled, so
+     * this method uses processor time, and measures how long that takes.
      */
     private boolean getsProcessorTime() {
         long usedBeforeNanos = processorNanos.getAsLong();

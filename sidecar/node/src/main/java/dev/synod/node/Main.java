@@ -52,9 +52,9 @@ public final class Main {
                 JvmRestart.AGENT.enter();
                 running = AgentNode.start(settings, halt);
             } else {
-                Errors.prepare();
-                running = Node.start(
-                        MemoryBudget.fit(chooseCompiler(settings), Runtime.getRuntime().maxMemory()), halt);
+                Settings inEffect = chooseCompiler(settings);
+                Errors.prepare(); // not in an agent, because its start delays the application
+                running = Node.start(MemoryBudget.fit(inEffect, Runtime.getRuntime().maxMemory()), halt);
             }
             running.metrics().ofLog(log::dropped);
             Runtime.getRuntime().addShutdownHook(new Thread(() -> end(running, log), "synod-end"));

@@ -45,8 +45,8 @@ public final class Errors {
     private Errors() {}
 
     /**
-     * Does the work of the first error in advance: protobuf builds its descriptors. A member that lacks
-     * processor time would need seconds for that, and would renew no session meanwhile.
+     * Builds the protobuf descriptors of errors in advance. A member that lacks processor time would need
+     * seconds for that, and would renew no session meanwhile.
      */
     public static void prepare() {
         var _ = info(failed(new Answer.Failed(Failure.NO_LEADER, true, null, 0)));
