@@ -16,7 +16,8 @@ final class Redaction {
     private static final Set<String> COMMAND_LINE = Set.of("command", "args");
     private static final Pattern ANNOTATIONS = Pattern.compile("""
             synod\\.dev/(backup-now|paused|pod-hash|recover-from|renew-certificates|\
-            replace-member|restart|rotation-stage|jobs|election.*|leader-.*|handover|wait)""");
+            replace-member|restart|rotation-stage|jobs|election.*|leader-.*|handover|wait|start-after|\
+            agent-(cpu-.*|memory-.*|seccomp))""");
 
     /**
      * What follows these texts is secret: the operator quotes the last output of a container, a JVM prints
