@@ -81,9 +81,14 @@ final class SlownessOracle implements Oracle {
 
     /** The current fault of the disks, if it has this kind. */
     private @Nullable Fault current(FaultKind kind) {
+        return recent(kind, 0);
+    }
+
+    /** The last fault of the disks, if it has this kind, and is active or ended within {@code nanos}. */
+    private @Nullable Fault recent(FaultKind kind, long nanos) {
         Fault fault = diskFault;
         return fault != null && fault.kind() == kind
-                && facts().nowNanos() < fault.atNanos() + fault.durationNanos() ? fault : null;
+                && facts().nowNanos() < fault.atNanos() + fault.durationNanos() + nanos ? fault : null;
     }
 
     @Override
@@ -132,7 +137,7 @@ final class SlownessOracle implements Oracle {
     }
 
     private void left(int machine) {
-        Fault stuck = current(FaultKind.DISK_STUCK);
+        Fault stuck = recent(FaultKind.DISK_STUCK, SECOND_NANOS); // the disk may recover during the handover
         boolean othersAreBetter = stuck != null && stuck.target() == machine;
         for (int other = 0; other < facts().machines(); other++) {
             othersAreBetter &= facts().running(other) != null;
