@@ -36,7 +36,7 @@ final class ForwardedCommands {
     private final TreeMap<Sender, Long> taken = new TreeMap<>();
     private Ballot takenAt = Ballot.BOTTOM;
     private final TreeMap<Sender, List<PeerMessage.Outcome>> outcomes = new TreeMap<>();
-    /** The accepted numbers without an outcome. No set is empty. */
+    /** The numbers of accepted commands that have no outcome yet, by sender. No set is empty. */
     private final TreeMap<Sender, TreeSet<Long>> pending = new TreeMap<>();
     private long reportFromNanos = Long.MIN_VALUE;
 

@@ -96,7 +96,7 @@ sealed interface PeerMessage {
     record Progress(long nonce, long applied) implements PeerMessage {}
 
     /**
-     * Commands wait for space in the window of the leader, so the forwarded ones are late, but not lost.
+     * Commands wait for space in the window of the leader, so the forwarded ones are probably only late.
      * Releases before 0.6.0 ignore this message.
      *
      * @param nonce the nonce of the receiver's process

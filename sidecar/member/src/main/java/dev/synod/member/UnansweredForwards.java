@@ -12,7 +12,7 @@ import java.util.NavigableMap;
  *
  * <ol>
  *   <li>After an election timeout, the command is in doubt. If the leader has received it, it is in the
- *   leader's log by now. While its window is full, it reports a backlog, which restarts this time.
+ *   leader's log by now. A leader with a full window reports a backlog, which restarts the timeout.
  *   <li>The member waits until all entries that are in that log are decided, however long that takes, or
  *   until it has no leader.
  *   <li>If the answer has not arrived half an election timeout later, it is lost.

@@ -72,11 +72,31 @@ final class SlowDisksTest {
         assertThat(follower.answers).doesNotContainKey(delayed);
         follower.awaitAnswer(delayed);
         assertThat(follower.answers.get(delayed)).isInstanceOf(Answer.Replied.class);
+    }
 
-        int reports = leader.sentTo(follower, PeerMessage.Backlog.class).size();
+    @Test
+    void aLateReportOfABacklogEndsTheDoubtAboutAWrite() {
+        cluster.syncNanos = 4_000 * MILLIS;
+        fillWindows(4);
+        cluster.lose(PeerMessage.Backlog.class);
+        long write = submitWithoutLimit(follower);
+        cluster.pass(1_500);
+
+        cluster.lose(null);
+        follower.awaitAnswer(write);
+
+        assertThat(follower.answers.get(write)).isInstanceOf(Answer.Replied.class);
+    }
+
+    @Test
+    void aMemberWhoseCommandsAreAnsweredGetsNoReportOfABacklog() {
+        follower.reply(once());
+        cluster.syncNanos = 4_000 * MILLIS;
+
         fillWindows(2);
         cluster.pass(1_000);
-        assertThat(leader.sentTo(follower, PeerMessage.Backlog.class)).hasSize(reports);
+
+        assertThat(leader.sentTo(follower, PeerMessage.Backlog.class)).isEmpty();
     }
 
     private void fillWindows(int count) {
