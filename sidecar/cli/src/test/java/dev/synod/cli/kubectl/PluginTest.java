@@ -3,6 +3,7 @@ package dev.synod.cli.kubectl;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonParser;
 import dev.synod.cli.Run;
 import dev.synod.coordination.v1.Claimant;
 import dev.synod.coordination.v1.GetOverviewResponse;
@@ -243,6 +244,16 @@ final class PluginTest {
     void aReportHidesTheHeadersOfJobs() {
         assertThat(Redaction.text("a header=\"A: it's 17\" header='B: 18' port=80 header=C:19"))
                 .contains("A:", "B:", "port=80").doesNotContain("17", "18", "19");
+    }
+
+    @Test
+    void aReportKeepsTheSettingsOfAgentsButNoCopiesOfOtherFields() {
+        String metadata = """
+                {"annotations": {"synod.dev/agent-cpu-limit": "30m", "synod.dev/start-after": "proxy",
+                 "synod.dev/pod-metadata": "password"}}""";
+
+        assertThat(Redaction.of(JsonParser.parseString(metadata)).toString())
+                .contains("30m", "proxy").doesNotContain("password");
     }
 
     @Test
