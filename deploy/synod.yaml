@@ -18,7 +18,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.6.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.7.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 spec:
@@ -47,7 +47,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.6.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.7.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 spec:
@@ -69,7 +69,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.6.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.7.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 # The operator's pods request the token themselves.
@@ -83,7 +83,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.6.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.7.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
     rbac.authorization.k8s.io/aggregate-to-view: "true"
@@ -106,7 +106,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.6.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.7.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
@@ -127,7 +127,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.6.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.7.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 rules:
@@ -186,7 +186,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.6.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.7.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 rules:
@@ -202,7 +202,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.6.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.7.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 rules:
@@ -219,7 +219,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.6.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.7.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 roleRef:
@@ -239,7 +239,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.6.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.7.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 roleRef:
@@ -259,7 +259,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.6.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.7.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 roleRef:
@@ -281,7 +281,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.6.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.7.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 rules:
@@ -303,7 +303,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.6.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.7.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 roleRef:
@@ -325,7 +325,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.6.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.7.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 spec:
@@ -349,7 +349,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.6.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.7.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 spec:
@@ -373,7 +373,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.6.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.7.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 spec:
@@ -391,7 +391,7 @@ spec:
         app.kubernetes.io/managed-by: kubectl
         app.kubernetes.io/name: synod
         app.kubernetes.io/part-of: synod
-        app.kubernetes.io/version: 0.6.0-SNAPSHOT
+        app.kubernetes.io/version: 0.7.0-SNAPSHOT
     spec:
       serviceAccountName: synod-operator
       automountServiceAccountToken: true
@@ -405,7 +405,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: operator
-          image: "synod/operator:0.6.0-SNAPSHOT"
+          image: "synod/operator:0.7.0-SNAPSHOT"
           imagePullPolicy: Never
           env:
             - name: SYNOD_OPERATOR_NAMESPACE
@@ -421,7 +421,7 @@ spec:
             - name: SYNOD_OPERATOR_WATCH_NAMESPACES
               value: ""
             - name: SYNOD_OPERATOR_SIDECAR_IMAGE
-              value: "synod/sidecar:0.6.0-SNAPSHOT"
+              value: "synod/sidecar:0.7.0-SNAPSHOT"
             - name: SYNOD_OPERATOR_LEASE
               value: synod-operator
             - name: SYNOD_OPERATOR_LISTEN
@@ -499,7 +499,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.6.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.7.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 webhooks:
@@ -565,7 +565,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.6.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.7.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 webhooks:
