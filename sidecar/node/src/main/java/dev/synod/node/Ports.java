@@ -76,12 +76,11 @@ public final class Ports implements AutoCloseable {
      */
     private static final int RESETS_MAX = 10_000;
     private static final int RESETS_SECONDS = 10;
-    private static final int IDLE_MINUTES = 10;
     /**
-     * Maximum age of a connection. After it, the connection accepts no new calls, so the client opens another
-     * one. Calls in progress continue.
+     * Only {@link CertificateEnd} limits the age of a connection that is in use. At gRPC's maximum age,
+     * streams would stay on the old connection, and their client would open one more each time.
      */
-    private static final int AGE_HOURS = 24;
+    private static final int IDLE_MINUTES = 10;
     /**
      * Maximum bytes in one read: the size of an HTTP/2 frame. Requests that arrive interleaved share a
      * buffer, and each keeps the whole buffer in memory until the request is complete.
@@ -387,7 +386,6 @@ public final class Ports implements AutoCloseable {
                 .permitKeepAliveTime(KEEP_ALIVE_SECONDS - 1, TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true)
                 .maxConnectionIdle(IDLE_MINUTES, TimeUnit.MINUTES)
-                .maxConnectionAge(AGE_HOURS, TimeUnit.HOURS)
                 .maxRstFramesPerWindow(RESETS_MAX, RESETS_SECONDS);
     }
 

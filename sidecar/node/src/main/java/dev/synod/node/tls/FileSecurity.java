@@ -66,6 +66,7 @@ final class FileSecurity implements PeerSecurity {
     private final CertificateFiles files;
     private final AllowedAgents agents;
     private final @Nullable OwnCertificate own;
+    private final SslContext client = new LatestContext(() -> inUse().client());
     private final SslContext server = new LatestContext(() -> inUse().server());
     /**
      * The result of the check that key and certificate match, which runs in parallel with the rest of the
@@ -279,7 +280,7 @@ final class FileSecurity implements PeerSecurity {
 
     @Override
     public SslContext client() {
-        return inUse.client();
+        return client;
     }
 
     @Override

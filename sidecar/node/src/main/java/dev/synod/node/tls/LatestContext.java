@@ -9,8 +9,8 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSessionContext;
 
 /**
- * A context for servers, which cannot replace their context. It creates each new connection with the current
- * one. Resumable TLS sessions and the keys of their tickets are lost when the context changes.
+ * A context for servers and channels, which cannot replace their context. It creates each new connection with
+ * the current one. Resumable TLS sessions and the keys of their tickets are lost when the context changes.
  */
 final class LatestContext extends SslContext {
     private final Supplier<SslContext> latest;

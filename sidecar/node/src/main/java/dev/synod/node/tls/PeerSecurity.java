@@ -47,7 +47,7 @@ public interface PeerSecurity {
         }
     };
 
-    /** The context for connections to members; null without TLS. */
+    /** The context for connections to members, always with the current certificates; null without TLS. */
     @Nullable
     SslContext client();
 

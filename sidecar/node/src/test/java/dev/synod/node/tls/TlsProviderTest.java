@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.synod.node.Certificates;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import java.nio.file.Files;
@@ -27,9 +28,12 @@ final class TlsProviderTest {
 
     /** Makes a handshake in memory, and returns the session of the server. */
     private static SSLSession handshake(PeerSecurity client, String host, PeerSecurity server) {
+        return handshake(requireNonNull(client.client()), host, server);
+    }
+
+    private static SSLSession handshake(SslContext client, String host, PeerSecurity server) {
         var accepting = new SslHandler(requireNonNull(server.server()).newEngine(ByteBufAllocator.DEFAULT));
-        var calling = new SslHandler(
-                requireNonNull(client.client()).newEngine(ByteBufAllocator.DEFAULT, host, 7401));
+        var calling = new SslHandler(client.newEngine(ByteBufAllocator.DEFAULT, host, 7401));
         var serverEnd = new EmbeddedChannel(accepting);
         var clientEnd = new EmbeddedChannel(calling);
         while (!clientEnd.outboundMessages().isEmpty()) {
@@ -77,6 +81,22 @@ final class TlsProviderTest {
                 .rootCause().hasMessageContaining("other.test");
         assertThatThrownBy(() -> handshake(jdk, "other.test", boring))
                 .rootCause().hasMessageContaining("other.test");
+    }
+
+    @Test
+    void aChannelThatIsOlderThanTheAuthorityConnectsWithTheCurrentCertificates() throws Exception {
+        CertificateFiles files = new Certificates(folder).issue(PeerRole.AGENT);
+        PeerSecurity agent = PeerSecurity.of(files);
+        SslContext ofChannel = requireNonNull(agent.client());
+
+        var next = new Certificates(Files.createDirectory(folder.resolve("next")));
+        CertificateFiles ofMember = next.issue(PeerRole.MEMBER);
+        next.issue(files, PeerRole.AGENT);
+        Files.writeString(files.authorities(), Files.readString(ofMember.authorities()));
+        agent.refresh();
+
+        assertThat(RoleCheck.certificateOf(handshake(ofChannel, "localhost", PeerSecurity.of(ofMember))))
+                .isEqualTo(files.load().chain()[0]);
     }
 
     @Test
