@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The heap that a member needs when each part is at its limit. A heap of this size is enough for any load: at
  * its own limit, each part refuses requests, waits or drops data. Some parts may borrow memory that another
- * does not use. {@code docs/use/limits.md} shows the table.
+ * does not use. {@code docs/operate/budgets.md} shows the table.
  */
 public final class MemoryBudget {
     private static final Logger LOG = LoggerFactory.getLogger(MemoryBudget.class);
@@ -130,7 +130,7 @@ public final class MemoryBudget {
         return new StartException(ExitCode.USAGE, """
                 the heap has %s MiB, but a member with a state of %s MiB may need %s MiB: start it with \
                 -Xmx%sm (SYNOD_JAVA_OPTIONS, in a container _JAVA_OPTIONS), or lower %s, %s or %s; see the \
-                table in docs/use/limits.md"""
+                table in docs/operate/budgets.md"""
                 .formatted(heapBytes / MIB, stateBytes / MIB, bytes() / MIB, wanted,
                         Setting.STATE_SIZE.flag(), Setting.SNAPSHOT_BYTES.flag(),
                         Setting.PEER_QUEUE_BYTES.flag()));

@@ -37,7 +37,9 @@ final class LimitsDocumentTest {
     @Test
     void thePageHasTheLimitsOfEachSidecar() throws Exception {
         CallLimits limits = CallLimits.DEFAULT;
-        List<String> lines = Files.readAllLines(Repository.path("docs", "use", "limits.md"));
+        String ofApplications = Files.readString(Repository.path("docs", "use", "limits.md"));
+        String budgets = Files.readString(Repository.path("docs", "operate", "budgets.md"));
+        List<String> lines = (ofApplications + budgets).lines().toList();
         Map.of(
                 "sessions over one connection", count(limits.sessionsMax()),
                 "watches, campaigns and observations over one", count(limits.watchesMax()),

@@ -61,7 +61,7 @@ final class MemoryBudgetTest {
 
     @Test
     void thePageShowsTheTable() throws Exception {
-        Path page = TREE.resolve("docs/use/limits.md");
+        Path page = TREE.resolve("docs/operate/budgets.md");
         assertThat(Files.readString(page)).contains(markdown());
     }
 

@@ -3,7 +3,8 @@ package dev.synod.node.rpc;
 import java.time.Duration;
 
 /**
- * The limits of the clients of one process. {@code docs/use/limits.md} describes what happens at each limit.
+ * The limits of the clients of one process. {@code docs/use/limits.md} and {@code docs/operate/budgets.md}
+ * describe what happens at each limit.
  *
  * @param connectionsMax connections of applications with an open call; more connections may be idle
  * @param sessionsMax sessions attached over one connection

@@ -134,7 +134,7 @@ public enum Setting {
             load, but needs more memory and is slower at first; see docs/performance.md"""),
     STATE_SIZE(new Kind.Size(SidecarMemory.STATE_BYTES_MIN, SidecarMemory.STATE_BYTES_MAX), "16MiB", """
             size of the replicated state for which this member has memory; the smallest value of all \
-            members applies, and the heap must be large enough, see docs/use/limits.md"""),
+            members applies, and the heap must be large enough, see docs/operate/budgets.md"""),
     UPGRADE_AFTER(new Kind.SpanOrNever(new Kind.Span(0, 604_800_000)), "10m", """
             how long all members must run a release with newer formats before the cluster uses them; until \
             then the cluster can go back to the previous release"""),
