@@ -1,5 +1,5 @@
 # Values of the chart. Helm refuses unknown values (values.schema.json), so that a typing error is noticed.
-# docs/operate/install.md has the same texts in a table, which is generated from this file.
+# README.md has the same texts in a table, which is generated from this file.
 
 # -- Replaces the name of the chart in the names of the objects.
 nameOverride: ""

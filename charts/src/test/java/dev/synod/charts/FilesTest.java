@@ -85,8 +85,8 @@ final class FilesTest {
     }
 
     @Test
-    void theInstallationPageListsTheCurrentValues() {
-        String page = Chart.text("docs/operate/install.md");
+    void theReadmeListsTheCurrentValues() {
+        String page = Chart.text("charts/synod/README.md");
         StringBuilder table = new StringBuilder("| Value | Default | What it is |\n|---|---|---|\n");
         for (ValueTable.Row row : ValueTable.of(Chart.text("charts/synod/values.yaml"))) {
             table.append("| `").append(row.path()).append("` | ").append(row.initial()).append(" | ")
@@ -95,7 +95,7 @@ final class FilesTest {
         String begin = "<!-- values, written by charts/check --regenerate -->\n";
         String end = "<!-- end of values -->";
         assertThat(page).contains(begin, end);
-        Chart.assertGenerated("docs/operate/install.md",
+        Chart.assertGenerated("charts/synod/README.md",
                 page.substring(0, page.indexOf(begin)) + begin + table + page.substring(page.indexOf(end)));
     }
 }
