@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# What the scripts "prepare" share (docs/internals/clients.md). Source this file with their argument.
+# What the scripts "prepare" share (tests/clients/README.md). Source this file with their argument.
 
 work=${1:?give a folder outside the checkout}
 # shellcheck source=clients/tools.sh

@@ -1,4 +1,4 @@
-"""The runner's side of a driver: a process in one language that obeys commands (docs/internals/clients.md)."""
+"""The runner's side of a driver: a process in one language that obeys commands (tests/clients/README.md)."""
 
 import asyncio
 import itertools

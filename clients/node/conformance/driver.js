@@ -1,4 +1,4 @@
-// The driver of the Node client (docs/internals/clients.md).
+// The driver of the Node client (tests/clients/README.md).
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Client, escape, LockTimeout, SynodError } from "@synod/client";

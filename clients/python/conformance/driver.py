@@ -1,4 +1,4 @@
-"""The driver of the Python client (docs/internals/clients.md)."""
+"""The driver of the Python client (tests/clients/README.md)."""
 
 import asyncio
 import ctypes

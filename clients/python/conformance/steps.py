@@ -1,4 +1,4 @@
-"""The work of the programs for restarts (docs/internals/clients.md)."""
+"""The work of the programs for restarts (tests/clients/README.md)."""
 
 import os
 import time

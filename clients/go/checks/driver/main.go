@@ -1,4 +1,4 @@
-// Command driver lets the conformance suite use the Go client (docs/internals/clients.md).
+// Command driver lets the conformance suite use the Go client (tests/clients/README.md).
 package main
 
 import (

@@ -1,4 +1,4 @@
-// The real program for the part "restarts" of tests/clients/run (docs/internals/clients.md).
+// The real program for the part "restarts" of tests/clients/run (tests/clients/README.md).
 import { Module, type OnApplicationShutdown } from "@nestjs/common";
 import { NestFactory } from "@nestjs/core";
 import { setTimeout as sleep } from "node:timers/promises";
