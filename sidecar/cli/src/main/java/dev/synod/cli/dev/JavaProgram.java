@@ -24,7 +24,7 @@ final class JavaProgram {
             "-XX:+UseSerialGC", "-Xms40m", "-Xmx128m", "-Xmn12m", "-XX:SurvivorRatio=4",
             "-XX:MinHeapFreeRatio=10",
             "-XX:MaxHeapFreeRatio=25", "-XX:-ShrinkHeapInSteps", "-Xss512k", "-XX:TieredStopAtLevel=1",
-            "-XX:ReservedCodeCacheSize=24m", "-XX:MaxMetaspaceSize=64m", "-XX:MaxDirectMemorySize=40m",
+            "-XX:ReservedCodeCacheSize=64m", "-XX:MaxMetaspaceSize=64m", "-XX:MaxDirectMemorySize=40m",
             "-Dio.netty.maxDirectMemory=33554432",
             "-XX:+UseCompactObjectHeaders", "-XX:-UsePerfData", "-XX:TrimNativeHeapInterval=5000",
             "-XX:ActiveProcessorCount=2", "-XX:+ExitOnOutOfMemoryError",
