@@ -592,6 +592,8 @@
                             <!-- Some tests expect the error messages of the C library in English. -->
                             <LANGUAGE>C</LANGUAGE>
                         </environmentVariables>
+                        <!-- Each JVM that a test starts would print them, and they could override its options. -->
+                        <excludedEnvironmentVariables>JAVA_TOOL_OPTIONS,JDK_JAVA_OPTIONS,_JAVA_OPTIONS</excludedEnvironmentVariables>
                         <trimStackTrace>false</trimStackTrace>
                         <properties>
                             <!-- More threads than processors, because such tests wait. -->
