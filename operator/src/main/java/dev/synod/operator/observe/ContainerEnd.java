@@ -1,5 +1,6 @@
 package dev.synod.operator.observe;
 
+import dev.synod.spec.JvmNotices;
 import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +50,7 @@ final class ContainerEnd {
                 : container.equals(ObjectReader.SIDECAR) && SIDECAR.containsKey(status)
                         ? SIDECAR.get(status)
                         : SIGNALS.getOrDefault(status - SIGNAL, "");
-        String said = lastMessage(end.getMessage() == null ? "" : end.getMessage());
+        String said = lastMessage(end.getMessage() == null ? "" : JvmNotices.removeFrom(end.getMessage()));
         return container + " ended with status " + status + (why.isEmpty() ? "" : ", " + why)
                 + (said.isEmpty() ? "" : "; last message: " + said);
     }

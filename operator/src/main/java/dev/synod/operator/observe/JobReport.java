@@ -1,5 +1,6 @@
 package dev.synod.operator.observe;
 
+import dev.synod.spec.JvmNotices;
 import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
 import java.util.Map;
 import java.util.Objects;
@@ -21,7 +22,7 @@ record JobReport(String message, boolean restored, String warning) {
 
     /** synod-backup leaves lines of NAME=VALUE after a success, and one line after a failure. */
     static JobReport of(ContainerStateTerminated end) {
-        String said = Objects.requireNonNullElse(end.getMessage(), "").strip();
+        String said = JvmNotices.removeFrom(Objects.requireNonNullElse(end.getMessage(), "")).strip();
         if ("StartError".equals(end.getReason()) && said.contains("synod-backup")) {
             return new JobReport("the image has no synod-backup; set spec.image to release 0.3.0 or later");
         }

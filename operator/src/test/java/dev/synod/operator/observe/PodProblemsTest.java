@@ -211,6 +211,16 @@ final class PodProblemsTest {
     }
 
     @Test
+    void theNoticesOfAJvmAboutItsOptionsAreNoLastMessage() {
+        pod("""
+                containerStatuses: [%s, {name: app, state: {waiting: {reason: CrashLoopBackOff}}, lastState:
+                {terminated: {exitCode: 1, message:
+                "NOTE: Picked up JDK_JAVA_OPTIONS: -Da\\nPicked up JAVA_TOOL_OPTIONS: -Db\\n"}}}]
+                """.formatted(RUNS));
+        assertThat(problem()).contains("(app ended with status 1)");
+    }
+
+    @Test
     void aSidecarThatEndedLongAgoIsNotBlamedWhileItWaitsForAQuorum() {
         String state = "ready: false, state: {running: {startedAt: '2026-11-23T11:00:00Z'}}, lastState:"
                 + " {terminated: {exitCode: 137, finishedAt: '2026-11-23T11:%s:00Z'}}";

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.cli.command.Notices;
+import dev.synod.spec.JvmNotices;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.Console;
@@ -145,13 +146,17 @@ record Kubectl(List<String> start) {
             try (InputStream stream = process.getErrorStream()) {
                 for (int length = stream.read(part); length >= 0; length = stream.read(part)) {
                     said.write(part, 0, Math.min(length, ERROR_BYTES_MAX - said.size()));
+                    String text = JvmNotices.removeFrom(new String(part, 0, length, UTF_8));
+                    if (text.isEmpty()) {
+                        continue;
+                    }
                     shows = shows || !process.waitFor(PROMPT_DELAY);
                     if (shows) {
                         prompted = true;
-                        Notices.prompt(new String(part, 0, length, UTF_8));
+                        Notices.prompt(text);
                     }
                 }
-                errors.complete(said.toString(UTF_8).strip());
+                errors.complete(JvmNotices.removeFrom(said.toString(UTF_8)).strip());
             } catch (IOException | InterruptedException e) {
                 errors.complete(String.valueOf(e.getMessage()));
             }

@@ -329,6 +329,13 @@ final class PluginTest {
     }
 
     @Test
+    void theNoticeOfAJvmAboutItsOptionsIsNotPartOfAnError() throws IOException {
+        write("exec---stdin", "echo 'Picked up _JAVA_OPTIONS: -Xmx388m' >&2; echo gone >&2; exit 1");
+
+        assertThat(run("elections").err()).contains("gone").doesNotContain("Picked up");
+    }
+
+    @Test
     void oneExecServesManyReadsAndIsReplacedWhenItEnds() throws IOException {
         feed("orders-2", true);
         Path script = folder.resolve("exec---stdin");
