@@ -20,8 +20,10 @@ import org.junit.jupiter.api.Test;
 @Order(3)
 final class UpgradeScenario extends Scenario {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
-    /** The level of release 0.5.0. */
+    /** The level of release 0.6.0. */
     private static final int PREVIOUS_LEVEL = 5;
+    /** The level of release 0.5.0. */
+    private static final int FIFTH_LEVEL = 5;
     /** The level of release 0.4.0. */
     private static final int FOURTH_LEVEL = 5;
     /** The level of release 0.3.0. */
@@ -35,6 +37,12 @@ final class UpgradeScenario extends Scenario {
     @Test
     void aClusterIsUpgradedFromThePreviousReleaseAndReturnsToIt() {
         upgradeAndReturn("previous", PREVIOUS_LEVEL);
+    }
+
+    @Test
+    @Tag(LONG)
+    void aClusterIsUpgradedFromTheFifthReleaseAndReturnsToIt() {
+        upgradeAndReturn("fifth", FIFTH_LEVEL);
     }
 
     @Test
