@@ -77,8 +77,16 @@ final class ReleasedRecordsTest {
                 .isEqualTo(new Run.Details(null, 0, 1, LAST * 1_000 + 5_920, Run.Stop.NONE, "exit status 3"));
     }
 
+    @Test
+    void aJobKeepsItsRefusalAndAForcedStop() throws IOException {
+        JobRecord record = parse(texts("7e443b3d").getFirst());
+
+        assertThat(record.refusal()).isEqualTo("worker-1 is not ready");
+        assertThat(record.runs().getLast().details().stop()).isEqualTo(Run.Stop.FORCED);
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"9220f511", "53940700"})
+    @ValueSource(strings = {"9220f511", "53940700", "7e443b3d"})
     void aRecordIsWrittenWithTheSameLinesAndAtMostFurtherFields(String commit) throws IOException {
         assertThat(texts(commit)).hasSize(3).allSatisfy(text -> {
             List<String> written = parse(text).text().lines().toList();

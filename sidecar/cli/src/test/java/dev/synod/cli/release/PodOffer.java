@@ -42,7 +42,8 @@ final class PodOffer {
                 synod.dev/leader-connections: "99"
                 synod.dev/jobs: >-
                   report schedule="0 3 * * *" port=8080 path=/run check=/up zone=Europe/Berlin catch-up=1h30m
-                  attempts=2 retries=3 time-limit=90s finish-within=10s
+                  attempts=2 retries=3 time-limit=90s finish-within=10s signal=none method=PUT
+                  header="Token: ${secret:jobs/token}" replica=leader
             spec:
               initContainers: [{name: first}]
               containers: [{name: app}]
