@@ -236,7 +236,7 @@ final class OperatorLivesTest {
     // ---- The cluster --------------------------------------------------------------------------------------
 
     private OperatorLife operator(Predicate<Write> kills, Consumer<Write> beforeWrite) {
-        // A resize that waits for a mount takes real time.
+        // A resize that waits for a mount, and a rollout that waits for DNS caches, take real time.
         InstantSource clock = InstantSource.offset(InstantSource.system(), Duration.ofMinutes(3));
         return new OperatorLife(namespace, CLUSTER, kills, clock, beforeWrite);
     }

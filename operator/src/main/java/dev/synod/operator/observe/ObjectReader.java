@@ -97,10 +97,13 @@ public final class ObjectReader {
     private static Observed.Pod pod(Pod pod, List<Container> containers) {
         Map<String, String> annotations = pod.getMetadata().getAnnotations();
         PodStatus status = pod.getStatus() == null ? new PodStatus() : pod.getStatus();
-        Observed.SidecarState sidecar = Stream.concat(status.getInitContainerStatuses().stream(),
+        Optional<ContainerStatus> member = Stream.concat(status.getInitContainerStatuses().stream(),
                 status.getContainerStatuses().stream())
-                .filter(container -> container.getName().equals(SIDECAR)).findAny()
-                .map(ObjectReader::sidecar).orElse(Observed.SidecarState.NOT_YET);
+                .filter(container -> container.getName().equals(SIDECAR)).findAny();
+        Observed.SidecarState sidecar =
+                member.map(ObjectReader::sidecar).orElse(Observed.SidecarState.NOT_YET);
+        Instant started = member.map(ContainerStatus::getState).map(ContainerState::getRunning)
+                .flatMap(running -> time(running.getStartedAt())).orElse(null);
         List<String> application = containers.stream().map(Container::getName).toList();
         Map<String, String> replaced = ReplacedContainers.of(pod);
         List<String> runningNames = status.getContainerStatuses().stream()
@@ -110,7 +113,7 @@ public final class ObjectReader {
         return new Observed.Pod(pod.getMetadata().getUid(),
                 annotations == null ? "" : annotations.getOrDefault(PodHash.ANNOTATION, ""),
                 AppImages.askedOf(pod, containers), sidecar, runningNames.containsAll(application),
-                pod.getMetadata().getDeletionTimestamp() != null);
+                pod.getMetadata().getDeletionTimestamp() != null, started);
     }
 
     private static Observed.SidecarState sidecar(ContainerStatus container) {

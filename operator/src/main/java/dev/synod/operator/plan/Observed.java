@@ -134,10 +134,11 @@ public record Observed(
      * @param sidecar state of the sidecar's process
      * @param appRunning whether all containers of the application run with their desired images
      * @param terminating whether it is being deleted
+     * @param started when the running sidecar started, by the clock of its node; null if that is unknown
      */
     public record Pod(
             String uid, String hash, String appImages, SidecarState sidecar, boolean appRunning,
-            boolean terminating) {
+            boolean terminating, @Nullable Instant started) {
         /** Whether its sidecar's container runs. */
         public boolean running() {
             return sidecar == SidecarState.RUNNING;

@@ -4,6 +4,7 @@ import dev.synod.operator.plan.Confirmed.Configured;
 import dev.synod.operator.plan.Observed.Claim;
 import dev.synod.operator.plan.Observed.Pod;
 import dev.synod.operator.plan.Observed.Replicas;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -19,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  *   could stop the healthy pods one by one (strimzi#1001). The pod of a voter is only deleted if the others
  *   are a quorum without it.
  *   <li>While any member is not healthy, or the disk of a voter is slow, no healthy pod is deleted.
+ *   <li>The same holds while DNS may still give the previous addresses of two members. Agents before release
+ *   0.7.0 find members only by name, and each stale address costs them 2 s of their sessions.
  *   <li>Outdated observers are next.
  *   <li>Then outdated voters that do not lead, the highest ordinal first.
  *   <li>An outdated leader transfers the leadership to another voter, if possible an updated one, and is a
@@ -28,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 final class Roll implements Rule {
+    /** The usual 30 s of a DNS cache, and some time for the new address to reach DNS and the agent. */
+    private static final Duration STALE_ADDRESS_MAX = Duration.ofSeconds(35);
+
     @Override
     public @Nullable Decision next(Desired desired, Observed observed, MemberHealth health) {
         List<Slot> outdated = outdated(desired, observed);
@@ -66,6 +72,11 @@ final class Roll implements Rule {
                     syncs take a second or more on %s, so a restart could cost locks: repair the storage, \
                     or delete the outdated pods yourself, one at a time"""
                     .formatted(MemberHealth.names(slow)));
+        }
+        List<String> recent = recentlyStarted(observed);
+        if (recent.size() > 1) {
+            return await("DNS caches may lack the new addresses of %s for %d s after their start"
+                    .formatted(String.join(", ", recent), STALE_ADDRESS_MAX.toSeconds()));
         }
         for (Slot slot : outdated) {
             Configured member = at(health, slot);
@@ -174,6 +185,22 @@ final class Roll implements Rule {
             }
         }
         return awaited;
+    }
+
+    /**
+     * The members whose addresses a DNS cache may lack. The start of the sidecar counts, because a pod can
+     * wait long for its address. A time far in the future comes from a wrong clock, and delays nothing.
+     */
+    private static List<String> recentlyStarted(Observed observed) {
+        List<String> recent = new ArrayList<>();
+        observed.pods().forEach((slot, pod) -> {
+            if (pod.started() != null
+                    && Duration.between(pod.started(), observed.at()).abs().compareTo(STALE_ADDRESS_MAX)
+                            < 0) {
+                recent.add(slot.toString());
+            }
+        });
+        return recent;
     }
 
     /** Says which pod is being deleted or created; null if none is. */

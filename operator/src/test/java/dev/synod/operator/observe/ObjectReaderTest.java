@@ -67,9 +67,16 @@ final class ObjectReaderTest {
     @Test
     void aSidecarRunsWhateverItsApplicationDoes() {
         assertThat(pod(POD))
-                .isEqualTo(new Observed.Pod("u1", "abc", "app=app:2", SidecarState.RUNNING, false, false));
+                .isEqualTo(
+                        new Observed.Pod("u1", "abc", "app=app:2", SidecarState.RUNNING, false, false, null));
         assertThat(pod(POD.replace("waiting: {reason: ImagePullBackOff}", "running:"
                 + " {}")).appRunning()).isTrue();
+    }
+
+    @Test
+    void theStartOfASidecarIsReadFromItsPodSoThatEveryOperatorKnowsIt() {
+        assertThat(pod(POD.replace("running: {}", "running: {startedAt: '" + NOON + "'}")).started())
+                .isEqualTo(NOON);
     }
 
     @Test
@@ -81,7 +88,8 @@ final class ObjectReaderTest {
                 spec: {template: {spec: {containers: [{name: app, image: "app:3"}]}}}
                 """, StatefulSet.class);
         assertThat(READER.pods(List.of(injected), of -> set).get(Slot.voter(1)))
-                .isEqualTo(new Observed.Pod("u1", "abc", "app=app:2", SidecarState.RUNNING, true, false));
+                .isEqualTo(
+                        new Observed.Pod("u1", "abc", "app=app:2", SidecarState.RUNNING, true, false, null));
     }
 
     @Test
@@ -104,7 +112,7 @@ final class ObjectReaderTest {
                 metadata: {name: orders-observers-11, uid: u2}
                 spec: {containers: [{name: synod, image: s}]}
                 """);
-        assertThat(fresh).isEqualTo(new Observed.Pod("u2", "", "", SidecarState.NOT_YET, true, false));
+        assertThat(fresh).isEqualTo(new Observed.Pod("u2", "", "", SidecarState.NOT_YET, true, false, null));
     }
 
     @ParameterizedTest

@@ -43,6 +43,40 @@ final class RollTest {
     }
 
     @Test
+    void oneNewAddressDelaysNothing() {
+        Scene scene = Scene.of(3, 0).wantsHash("new").updated(Slot.voter(2), 1);
+        assertThat(scene.action()).isEqualTo(delete(Slot.voter(1)));
+    }
+
+    @Test
+    void theLastVoterWaitsUntilDnsCachesHaveTheAddressOfAnother() {
+        Scene scene = Scene.of(3, 0).wantsHash("new").updated(Slot.voter(2), 34).updated(Slot.voter(1), 1);
+        assertWaits(scene, Reason.RollingPods);
+        assertWaits(scene.led(V1), Reason.RollingPods);
+        assertThat(scene.updated(Slot.voter(2), 35).action()).isEqualTo(delete(Slot.voter(0)));
+    }
+
+    @Test
+    void twoNewAddressesAlsoDelayALargerClusterBecauseAgentsTryEachStaleOne() {
+        assertWaits(Scene.of(5, 1).wantsHash("new").updated(Slot.observer(0), 9).updated(Slot.voter(4), 1),
+                Reason.RollingPods);
+    }
+
+    @Test
+    void aPodThatIsNotHealthyDoesNotWaitForDnsCaches() {
+        Scene scene = Scene.of(5, 0).wantsHash("new").updated(Slot.voter(4), 9).updated(Slot.voter(3), 1);
+        assertThat(scene.silent(Slot.voter(1)).action()).isEqualTo(delete(Slot.voter(1)));
+    }
+
+    @Test
+    void nodesWhoseClocksAreFarAheadDoNotStopARollout() {
+        Scene scene = Scene.of(3, 0).wantsHash("new").updated(Slot.voter(1), -2);
+        assertWaits(scene.updated(Slot.voter(2), -1), Reason.RollingPods);
+        assertThat(scene.updated(Slot.voter(2), -3_600).action())
+                .isEqualTo(new Action.TransferLeadership(V1));
+    }
+
+    @Test
     void anOutdatedPodThatIsNotHealthyGoesFirst() {
         Scene scene = Scene.of(5, 0).wantsHash("new").silent(Slot.voter(1));
         assertThat(scene.action()).isEqualTo(delete(Slot.voter(1)));
@@ -116,7 +150,7 @@ final class RollTest {
         Scene scene = Scene.of(3, 0).wantsImages("b");
         Observed.Pod old = Objects.requireNonNull(scene.pods.get(Slot.voter(0)));
         scene.pods.put(Slot.voter(0),
-                new Observed.Pod(old.uid(), "h", "b", SidecarState.RUNNING, false, false));
+                new Observed.Pod(old.uid(), "h", "b", SidecarState.RUNNING, false, false, null));
         assertWaits(scene, Reason.ChangingAppImages);
     }
 

@@ -103,7 +103,7 @@ final class Scene {
 
     /** Adds a pod, its claim and the status of its member, which may be part of the configuration. */
     Scene runs(Slot slot, ObservedMember member) {
-        pods.put(slot, new Pod("pod of " + slot, "h", "a", SidecarState.RUNNING, true, false));
+        pods.put(slot, new Pod("pod of " + slot, "h", "a", SidecarState.RUNNING, true, false, null));
         claims.put(slot, new Claim("claim of " + slot, SIZE, false, false));
         members.put(slot, member);
         return this;
@@ -150,10 +150,17 @@ final class Scene {
     Scene pod(Slot slot, String hash, SidecarState sidecar, boolean terminating) {
         Pod old = Objects.requireNonNull(pods.get(slot));
         boolean running = sidecar == SidecarState.RUNNING;
-        pods.put(slot, new Pod(old.uid(), hash, old.appImages(), sidecar, running, terminating));
+        pods.put(slot, new Pod(old.uid(), hash, old.appImages(), sidecar, running, terminating, null));
         if (!running) {
             members.remove(slot);
         }
+        return this;
+    }
+
+    /** Its pod has the template "new", and its sidecar started this long ago. */
+    Scene updated(Slot slot, int secondsAgo) {
+        pods.put(slot, new Pod("pod of " + slot, "new", "a", SidecarState.RUNNING, true, false,
+                NOON.minusSeconds(secondsAgo)));
         return this;
     }
 

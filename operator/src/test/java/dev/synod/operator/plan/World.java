@@ -90,7 +90,8 @@ final class World {
         SortedMap<Slot, ObservedMember> seenMembers = new TreeMap<>();
         pods.forEach((slot, pod) -> {
             seenPods.put(slot,
-                    new Pod(pod.uid, pod.hash, pod.images, pod.sidecar(), pod.running(), pod.terminating));
+                    new Pod(pod.uid, pod.hash, pod.images, pod.sidecar(), pod.running(), pod.terminating,
+                            null));
             StoredClaim claim = claims.get(slot);
             if (pod.running() && claim != null) {
                 seenMembers.put(slot, pod.image == Image.TOO_OLD && claim.volume.id != null

@@ -53,7 +53,7 @@ final class StatusBuilderTest {
 
     StatusBuilderTest() {
         for (int i = 0; i < 3; i++) {
-            pods.put(Slot.voter(i), new Pod("uid", "h", "", SidecarState.RUNNING, true, false));
+            pods.put(Slot.voter(i), new Pod("uid", "h", "", SidecarState.RUNNING, true, false, null));
             members.put(Slot.voter(i), member(new UUID(1, i), false));
         }
     }
@@ -204,7 +204,7 @@ final class StatusBuilderTest {
         assertThat(unreachable.leader()).isNull();
         assertThat(unreachable.members()).extracting(CoordinationClusterStatus.Member::role)
                 .containsOnly(Role.Voter);
-        pods.replaceAll((slot, pod) -> new Pod("uid", "h", "", SidecarState.NOT_YET, false, false));
+        pods.replaceAll((slot, pod) -> new Pod("uid", "h", "", SidecarState.NOT_YET, false, false, null));
         assertCondition(status(WAITS), "Available", Truth.False, "NoMemberRuns");
     }
 
