@@ -126,6 +126,9 @@ public final class Node implements Running {
             BooleanSupplier ready = () -> host.loop().ready() && !draining.get();
             links.tell(host.loop()::received, host.loop()::linkClosed);
             links.secure(security, host.loop()::led);
+            if (resolver == Resolver.SYSTEM) { // peers must not bypass the proxies of another resolver
+                links.listensAt(ports.address(Setting.LISTEN_PEERS));
+            }
             host.start();
             NativeApi api = new NativeApi(host.coordinator(), forApplications, ready, links::connected,
                     links::slowness, loop);

@@ -200,6 +200,7 @@ public final class Ports implements AutoCloseable {
         serve(Setting.LISTEN_PEERS, peers, security.server(), server -> {
             keepAlive(oneByOne(inTurns(server))).maxInboundMessageSize(PEER_MESSAGE_BYTES_MAX)
                     .addService(checked(ReadableRequests.of(links.service().bindService()), members));
+            server.addService(checked(ReadableRequests.of(links.rosterService()), agents));
             served.forAgents
                     .forEach(service -> server.addService(checked(ReadableRequests.of(service), agents)));
             api.serveAgentsBy(server, service -> checked(service, agents));
@@ -334,7 +335,7 @@ public final class Ports implements AutoCloseable {
         }
     }
 
-    private InetSocketAddress address(Setting setting) throws StartException {
+    InetSocketAddress address(Setting setting) throws StartException {
         HostPort wanted = settings.address(setting);
         try {
             return wanted.resolve();

@@ -21,6 +21,7 @@ import dev.synod.coordination.v1.SessionServiceProto;
 import dev.synod.coordination.v1.ValueServiceProto;
 import dev.synod.node.settings.Setting;
 import dev.synod.testkit.TestCluster;
+import dev.synod.transport.v1.RosterServiceProto;
 import dev.synod.transport.v1.TransportServiceProto;
 import dev.synod.transport.v1.TunnelServiceProto;
 import java.io.IOException;
@@ -67,7 +68,8 @@ final class ProgramOffer {
                 HoldServiceProto.getDescriptor(), CallServiceProto.getDescriptor(),
                 AccessServiceProto.getDescriptor(), OverviewServiceProto.getDescriptor(),
                 AdminServiceProto.getDescriptor(), TransportServiceProto.getDescriptor(),
-                TunnelServiceProto.getDescriptor(), JobServiceProto.getDescriptor())
+                TunnelServiceProto.getDescriptor(), JobServiceProto.getDescriptor(),
+                RosterServiceProto.getDescriptor())
                 .forEach(file -> file(file, files));
         for (Class<?> one : List.of(Coordination.class, TestCluster.class)) {
             for (String name : classes(one)) {

@@ -2,6 +2,7 @@ package dev.synod.node.core;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.net.UnknownHostException;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,28 @@ public record HostPort(String host, int port) {
             return null;
         }
         return new HostPort(host, Integer.parseInt(digits));
+    }
+
+    /** Parses an IP address with a port, without a name server; returns null for any other text. */
+    public static @Nullable InetSocketAddress literal(String text) {
+        HostPort parsed = parse(text);
+        try {
+            return parsed == null
+                    ? null
+                    : new InetSocketAddress(InetAddress.ofLiteral(parsed.host), parsed.port);
+        } catch (IllegalArgumentException e) {
+            return null;
+        }
+    }
+
+    /** The opposite of {@link #literal}, with one text for each address; empty if it has no IP address. */
+    public static String text(@Nullable SocketAddress address) {
+        if (!(address instanceof InetSocketAddress inet) || inet.isUnresolved()) {
+            return "";
+        }
+        String host = inet.getAddress().getHostAddress();
+        boolean needsScope = inet.getAddress().isLinkLocalAddress();
+        return new HostPort(needsScope ? host : host.split("%", 2)[0], inet.getPort()).toString();
     }
 
     /** Whether this is a loopback address, regardless of any name server. */

@@ -25,8 +25,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens connections to other members. Names are looked up again for each connection, because a recreated pod
- * has another address. Look-ups have their own thread, because they may block for a long time.
+ * Opens connections to other members. Lookups have their own threads, because a lost query blocks one for
+ * seconds.
  */
 public final class Dialer implements AutoCloseable {
     static final int MESSAGE_BYTES_MAX = 4 << 20;
@@ -36,6 +36,7 @@ public final class Dialer implements AutoCloseable {
     /** A starved peer answers seconds late, and would need longer than a TTL for a new connection. */
     private static final int KEEP_ALIVE_ANSWER_SECONDS = 5;
     private static final int LOOK_UPS_MAX = 256;
+    private static final int THREADS_MAX = 6;
 
     private final EventLoopGroup eventLoops;
     private final Supplier<@Nullable SslContext> tls;
@@ -53,7 +54,7 @@ public final class Dialer implements AutoCloseable {
         this.eventLoops = eventLoops;
         this.tls = tls;
         this.resolver = resolver;
-        this.lookUps = new ThreadPoolExecutor(1, 1, 10, TimeUnit.SECONDS,
+        this.lookUps = new ThreadPoolExecutor(THREADS_MAX, THREADS_MAX, 10, TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(LOOK_UPS_MAX),
                 Thread.ofPlatform().name(name + "-names").daemon(true).factory());
         lookUps.allowCoreThreadTimeOut(true);

@@ -76,6 +76,7 @@ final class LinkService extends TransportServiceGrpc.TransportServiceImplBase {
             stream.onNext(ConnectResponse.newBuilder()
                     .setHello(links.hello(null, message.getHello().getLane())).build());
             lane.accepted(stream, frames, caller);
+            links.announced(message.getHello());
         }
 
         private void refuse(Status status, String why) {

@@ -22,18 +22,22 @@ final class PeerIdentity {
     static final Context.Key<NamedMember> CALLER = Context.key("caller");
     /** The address of the caller. */
     static final Context.Key<SocketAddress> ADDRESS = Context.key("address");
+    /** The address at which its connection has arrived. */
+    static final Context.Key<SocketAddress> OWN_ADDRESS = Context.key("own address");
 
     private PeerIdentity() {}
 
-    /** Sets {@link #CALLER} and {@link #ADDRESS} for incoming calls. */
+    /** Sets these keys for incoming calls. */
     static final class Incoming implements ServerInterceptor {
         @Override
         public <Q, R> ServerCall.Listener<Q> interceptCall(ServerCall<Q, R> call, Metadata headers,
                 ServerCallHandler<Q, R> next) {
             NamedMember caller = NamedMember.of(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
             SocketAddress address = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
-            return Contexts.interceptCall(
-                    Context.current().withValues(CALLER, caller, ADDRESS, address), call, headers, next);
+            SocketAddress own = call.getAttributes().get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR);
+            Context context =
+                    Context.current().withValues(CALLER, caller, ADDRESS, address, OWN_ADDRESS, own);
+            return Contexts.interceptCall(context, call, headers, next);
         }
     }
 

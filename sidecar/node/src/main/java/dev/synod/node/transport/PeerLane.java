@@ -34,7 +34,8 @@ import org.slf4j.LoggerFactory;
  * If frames go in both directions of one connection, TCP needs no packets of its own to acknowledge them.
  *
  * <p>A link that fails is opened again after a random pause that doubles from 20 ms to 1 s, or at once if the
- * peer becomes active.
+ * peer becomes active. Each attempt dials a {@linkplain PeerAddress known address}, and looks the name up
+ * beside that.
  */
 final class PeerLane {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLane.class);
@@ -66,6 +67,13 @@ final class PeerLane {
     private final FrameQueue queue;
     private State state = State.IDLE;
     private @Nullable HostPort address;
+    private PeerAddress known = new PeerAddress();
+    /** The address whose name is being looked up. */
+    private @Nullable PeerAddress resolving;
+    /** The address of the current attempt; null while that waits for a lookup. */
+    private @Nullable InetSocketAddress dialedAt;
+    /** The address that the peer has last announced; empty for none. */
+    private String announced = "";
     private @Nullable ManagedChannel channel;
     private @Nullable ClientCallStreamObserver<ConnectRequest> own;
     /** Carries the frames of the own link in place of its stream, once the peer has announced that it can. */
@@ -177,12 +185,22 @@ final class PeerLane {
         return state == State.OPEN || theirs != null;
     }
 
+    /** The address of the peer for agents; empty unless a link shows that it is current. */
+    String currentAddress() {
+        if (theirs != null && !announced.isEmpty()) {
+            return announced;
+        }
+        return state == State.OPEN ? HostPort.text(dialedAt) : "";
+    }
+
     // ---- the link that this member opens ------------------------------------------------------------------
 
     /** Sets the address of the peer; null for none. This does not open a link. */
     void at(@Nullable HostPort now) {
         if (!Objects.equals(now, address)) {
             address = now;
+            known = new PeerAddress();
+            learnAnnounced();
             if (now != null && state != State.IDLE) {
                 dropOwn("its address is " + now + " now");
                 state = State.IDLE;
@@ -202,24 +220,57 @@ final class PeerLane {
             retry = null;
         }
         state = State.OPENING;
-        int current = ++attempt;
-        links.dialer().lookUp(to).whenComplete((resolved, failure) -> links.onLoop(() -> {
-            if (current == attempt) {
-                if (failure == null) {
-                    dial(to, resolved, current);
-                } else {
-                    failed(current, "its address cannot be looked up: " + failure.getMessage());
-                }
+        dial();
+        if (resolving != known) {
+            lookUp(to, known);
+        }
+    }
+
+    private void lookUp(HostPort name, PeerAddress of) {
+        resolving = of;
+        links.dialer().lookUp(name).whenComplete((resolved, failure) -> links.onLoop(() -> {
+            if (of != known) {
+                return;
+            }
+            resolving = null;
+            if (failure == null) {
+                known.resolved(resolved, links.connected(peer));
+                dial();
+            } else if (state == State.OPENING && dialedAt == null) {
+                failed(attempt, "its address cannot be looked up: " + failure.getMessage());
             }
         }));
     }
 
-    private void dial(HostPort to, InetSocketAddress resolved, int current) {
-        Dialer.Dialed dialed = links.dialer().channel(to, resolved);
+    /** The peer has opened a link for consensus, and has named this address. */
+    void announced(String literal) {
+        announced = literal;
+        learnAnnounced();
+        dial();
+    }
+
+    /** A peer that is configured by its IP address is dialed only there. */
+    private void learnAnnounced() {
+        InetSocketAddress literal = HostPort.literal(announced);
+        if (literal != null && address != null && !address.isLiteral()) {
+            known.announced(literal);
+        }
+    }
+
+    /** Dials the best address, also if an attempt at another one is still waiting. */
+    private void dial() {
+        HostPort to = address;
+        InetSocketAddress best = known.next();
+        if (state != State.OPENING || to == null || best == null || best.equals(dialedAt)) {
+            return;
+        }
+        dropOwn("it has another address now");
+        dialedAt = best;
+        Dialer.Dialed dialed = links.dialer().channel(to, best);
         channel = dialed.channel();
         PeerIdentity.Outgoing end = new PeerIdentity.Outgoing();
         TransportServiceGrpc.newStub(dialed.channel()).withInterceptors(end)
-                .connect(new Stream(current, end, dialed));
+                .connect(new Stream(attempt, end, dialed));
     }
 
     /** The stream that this member opened, and its messages. */
@@ -254,7 +305,8 @@ final class PeerLane {
                 if (lane == Lane.LANE_CONSENSUS && connection != null) {
                     plain = PlainFrames.on(connection, this::arrived, PeerLane.this::flush);
                 }
-                stream.onNext(ConnectRequest.newBuilder().setHello(links.hello(peer, lane)).build());
+                var hello = links.hello(peer, lane).toBuilder().setAddress(links.ownAddress(connection));
+                stream.onNext(ConnectRequest.newBuilder().setHello(hello).build());
             }
             flush();
         }
@@ -309,6 +361,7 @@ final class PeerLane {
         pauseNanos = PAUSE_NANOS_MIN;
         lastFailure = "";
         LOG.info("{} link to {} at {} is up", lane, peer, address);
+        links.publishRoster();
         flush();
     }
 
@@ -317,6 +370,9 @@ final class PeerLane {
             return;
         }
         boolean stood = state == State.OPEN;
+        if (!stood) {
+            known.failed(dialedAt);
+        }
         dropOwn(why);
         if (!stood && !wasOpen && ++failures <= FAILURES_AT_START_MAX) {
             LOG.debug("{} link to {} at {} cannot be opened yet: {}", lane, peer, address, why);
@@ -349,6 +405,7 @@ final class PeerLane {
 
     private void dropOwn(String why) {
         attempt++;
+        dialedAt = null;
         ClientCallStreamObserver<ConnectRequest> ours = own;
         own = null;
         ownSlowness = "";

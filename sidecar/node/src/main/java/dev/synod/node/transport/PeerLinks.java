@@ -8,11 +8,14 @@ import dev.synod.paxos.Configuration;
 import dev.synod.paxos.MemberRef;
 import dev.synod.transport.v1.Hello;
 import dev.synod.transport.v1.Lane;
+import dev.synod.transport.v1.WatchRosterResponse;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -56,6 +59,8 @@ public final class PeerLinks implements FrameSender {
     private final MembershipCheck belonging = new MembershipCheck(System::nanoTime);
     /** The lanes with frames that wait for {@link #flush}. */
     private final List<PeerLane> due = new ArrayList<>();
+    private final RosterService roster = new RosterService();
+    private @Nullable InetSocketAddress listening;
     private PeerSecurity security = PeerSecurity.NONE;
     private Consumer<byte[]> onFrame = frame -> {};
     private Consumer<UUID> onClosed = peer -> {};
@@ -107,6 +112,16 @@ public final class PeerLinks implements FrameSender {
         return () -> ServerInterceptors.intercept(new LinkService(this), new PeerIdentity.Incoming());
     }
 
+    /** The service that agents call. */
+    public ServerServiceDefinition rosterService() {
+        return ServerInterceptors.intercept(roster, new PeerIdentity.Incoming());
+    }
+
+    /** Sets the address of the port for peers, which this member announces. Call it before the first link. */
+    public void listensAt(InetSocketAddress address) {
+        listening = address;
+    }
+
     /** Whether frames probably reach a member. */
     public boolean connected(UUID member) {
         Peer peer = peers.get(member);
@@ -117,6 +132,7 @@ public final class PeerLinks implements FrameSender {
     public void reportSlowness(String message) {
         slowness = message;
         peers.values().forEach(peer -> peer.consensus().reportSlowness(message));
+        publishRoster();
     }
 
     /** What this member or a connected peer has last reported as making it slow; empty for nothing. */
@@ -167,6 +183,27 @@ public final class PeerLinks implements FrameSender {
         }
         // Open links with a removed member remain, because it may still have to learn that it was removed.
         peers.entrySet().removeIf(entry -> !isMember(entry.getKey()) && forgotten(entry.getValue()));
+        publishRoster();
+    }
+
+    /** Notifies the agents if the voters, their addresses or their health have changed. */
+    void publishRoster() {
+        Identity own = identity;
+        if (own == null) {
+            return;
+        }
+        var now = WatchRosterResponse.newBuilder().setClusterId(own.cluster().toString())
+                .setMemberId(own.self().toString());
+        boolean healthy = slowness.isEmpty();
+        for (MemberRef voter : configuration.voters()) {
+            Peer peer = peers.get(voter.uuid());
+            now.addVotersBuilder().setName(voter.address())
+                    .setAddress(peer == null ? "" : peer.consensus().currentAddress());
+            healthy &= voter.uuid().equals(own.self())
+                    || connected(voter.uuid()) && slowness(voter.uuid()).isEmpty();
+        }
+        MemberRef self = configuration.member(own.self());
+        roster.publish(now.setHealthy(healthy).build(), self == null ? "" : self.address());
     }
 
     private static boolean forgotten(Peer peer) {
@@ -241,6 +278,30 @@ public final class PeerLinks implements FrameSender {
         return Wire.hello(own.cluster(), own.self(), meantFor, lane);
     }
 
+    /** Where a peer reaches this member over the network of this connection; empty if that is unknown. */
+    String ownAddress(@Nullable Channel connection) {
+        if (listening == null || listening.getPort() == 0) {
+            return "";
+        }
+        if (!listening.getAddress().isAnyLocalAddress()) {
+            return HostPort.text(listening);
+        }
+        return connection != null && connection.localAddress() instanceof InetSocketAddress local
+                ? HostPort.text(new InetSocketAddress(local.getAddress(), listening.getPort()))
+                : "";
+    }
+
+    /** A peer has opened a link, and may have named its address. */
+    void announced(Hello hello) {
+        Peer peer = peers.get(Wire.member(hello));
+        if (peer != null && hello.getLane() == Lane.LANE_CONSENSUS) {
+            String address = HostPort.text(HostPort.literal(hello.getAddress()));
+            peer.consensus().announced(address);
+            peer.bulk().announced(address);
+            publishRoster();
+        }
+    }
+
     /**
      * Returns why the certificate at the other end is not valid for a link with that member; null if it is.
      */
@@ -306,6 +367,7 @@ public final class PeerLinks implements FrameSender {
     void closed(UUID peer, Lane lane) {
         if (lane == Lane.LANE_CONSENSUS && !silent) {
             onClosed.accept(peer);
+            publishRoster();
         }
         if (!isMember(peer)) {
             peers.computeIfPresent(peer, (uuid, links) -> forgotten(links) ? null : links);

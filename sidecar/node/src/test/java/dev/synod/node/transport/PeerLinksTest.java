@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.synod.node.Certificates;
+import dev.synod.node.core.HostPort;
 import dev.synod.node.core.Resolver;
 import dev.synod.node.socket.Sockets;
 import dev.synod.node.socket.SpareBuffers;
@@ -85,11 +86,12 @@ final class PeerLinksTest {
         /** Whether all that arrives on these connections is hidden, and so is their end. */
         volatile boolean deaf;
         final List<ChannelHandlerContext> hiddenEnds = new CopyOnWriteArrayList<>();
+        volatile Resolver resolver = Resolver.SYSTEM;
         Server server;
 
         Side(PeerSecurity security) throws IOException {
             this.security = security;
-            dialer = new Dialer("test", loops, security::client, Resolver.SYSTEM);
+            dialer = new Dialer("test", loops, security::client, name -> resolver.resolve(name));
             links = new PeerLinks(loops.next(), dialer, new SimpleMeterRegistry(), QUEUE_BYTES_MAX);
             links.connections(opened::get);
             links.tell(frame -> frames.add(new String(frame, StandardCharsets.UTF_8)), closed::add);
@@ -222,6 +224,22 @@ final class PeerLinksTest {
         for (Side side : sides) {
             side.end();
         }
+    }
+
+    @Test
+    void aPeerIsDialedAtTheAddressThatItAnnouncesWhileItsLookupHangs() throws Exception {
+        Side one = side();
+        Side two = side();
+        var lost = new CompletableFuture<InetSocketAddress>();
+        one.resolver = name -> lost.join();
+        two.links.listensAt(HostPort.literal(two.address()));
+        var voters = Configuration.initial(List.of(one.uuid, two.uuid), List.of(one.address(), "two:7401"));
+
+        one.configured(CLUSTER, voters);
+        two.configured(CLUSTER, voters);
+
+        await().atMost(PATIENCE).until(() -> two.messages.get() > 0);
+        lost.complete(HostPort.literal(two.address()));
     }
 
     @Test
