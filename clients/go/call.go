@@ -6,6 +6,7 @@ import (
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/peer"
 )
 
@@ -54,7 +55,8 @@ func follow[Q, R any](ctx context.Context, c *Client, open method[Q, grpc.Server
 	if err != nil {
 		return false, err
 	}
-	streamCtx, cancel := context.WithCancel(withToken(ctx, token))
+	// An agent may interrupt this stream to move to a nearer member.
+	streamCtx, cancel := context.WithCancel(metadata.AppendToOutgoingContext(withToken(ctx, token), "synod-resumes", "true"))
 	defer cancel()
 	silence := time.AfterFunc(patience, cancel) // a bookmark comes every second
 	defer silence.Stop()

@@ -101,7 +101,12 @@ export class Sidecar {
         createConnection: () => socket,
         path,
         method: body ? "POST" : "GET",
-        headers: { host: this.#endpoint, ...headers, ...(token && { authorization: `Bearer ${token}` }) },
+        headers: {
+          host: this.#endpoint,
+          "synod-resumes": "true", // an agent may interrupt a watch to move to a nearer member
+          ...headers,
+          ...(token && { authorization: `Bearer ${token}` }),
+        },
       });
       sent.on("response", resolve).on("upgrade", resolve).on("error", reject).end(body);
     });

@@ -68,6 +68,7 @@ class Sidecar:
         try:
             connection.connect()
             headers = {"Connection": "Upgrade", "Upgrade": upgrade} if upgrade else {}
+            headers["Synod-Resumes"] = "true"  # an agent may interrupt a watch to move to a nearer member
             if token := self.token():
                 headers["Authorization"] = f"Bearer {token}"
             sent, connected = True, connection.sock  # the connection may give its socket to the response

@@ -17,6 +17,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,8 +101,13 @@ final class Link implements AutoCloseable {
 
     private Connection connection() {
         ManagedChannel managed = endpoints.get(endpoint).get();
+        // An agent may then interrupt waits and watches to move to a nearer member.
+        var resumes = new Metadata();
+        resumes.put(Metadata.Key.of("synod-resumes", Metadata.ASCII_STRING_MARSHALLER), "true");
+        Channel channel =
+                ClientInterceptors.intercept(managed, MetadataUtils.newAttachHeadersInterceptor(resumes));
         return new Connection(managed,
-                token == null ? managed : ClientInterceptors.intercept(managed, token));
+                token == null ? channel : ClientInterceptors.intercept(channel, token));
     }
 
     /** Returns the channel for stubs. */

@@ -13,6 +13,7 @@ import dev.synod.job.JobRecord;
 import dev.synod.job.JobSettings;
 import dev.synod.node.rpc.Errors;
 import dev.synod.node.rpc.LocalClient;
+import dev.synod.node.rpc.Resumption;
 import dev.synod.state.Limits;
 import dev.synod.state.Reply;
 import dev.synod.state.Validity;
@@ -75,7 +76,7 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
     HoldStream(HoldService service, ServerCall<HoldRequest, HoldResponse> call, Metadata headers) {
         this.service = service;
         this.call = call;
-        this.headers = headers;
+        this.headers = Resumption.state(headers);
         this.memory = new HoldMemory(service.memory().get());
         call.sendHeaders(new Metadata());
         reading = true;

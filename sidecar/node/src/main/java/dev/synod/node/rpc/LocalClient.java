@@ -80,7 +80,8 @@ public final class LocalClient {
     public static LocalClient ofThisProcess(ServedApi agent) {
         Attributes connection =
                 agent.transportFilter().transportReady(Connection.OF_AGENTS.transportReady(Attributes.EMPTY));
-        return new Factory(agent.services(), agent.common()).client(connection, new Metadata(), null);
+        return new Factory(agent.services(), agent.common())
+                .client(connection, Resumption.state(new Metadata()), null);
     }
 
     /** The client that makes a call with these attributes; null for a call from the network. */

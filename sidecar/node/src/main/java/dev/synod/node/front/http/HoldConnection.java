@@ -7,6 +7,7 @@ import dev.synod.coordination.v1.HoldResponse;
 import dev.synod.coordination.v1.HoldServiceGrpc;
 import dev.synod.node.rpc.Errors;
 import dev.synod.node.rpc.LocalStream;
+import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -46,7 +47,7 @@ final class HoldConnection extends StreamConnection implements LocalStream.Recei
     private boolean passing;
 
     HoldConnection(Api api, Channel channel, HttpCall request, BodyMemory memory) {
-        super(api, channel, request.authorization());
+        super(api, channel, new Metadata(), request.authorization());
         this.memory = memory;
         stream = client.stream(HoldServiceGrpc.getHoldMethod(), this);
     }

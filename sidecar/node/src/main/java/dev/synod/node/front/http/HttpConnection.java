@@ -4,6 +4,7 @@ import dev.synod.bytes.Bytes;
 import dev.synod.node.core.ByteBudget;
 import dev.synod.node.http.ConnectionLimit;
 import dev.synod.node.http.PacedAnswer;
+import dev.synod.node.rpc.Resumption;
 import dev.synod.node.rpc.Uncaught;
 import io.grpc.Status;
 import io.netty.buffer.ByteBufUtil;
@@ -197,7 +198,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         Route route = Route.of(asked);
         if (asked.method().equals("GET") && waiting.isEmpty() && large == null) {
             if (route == Route.WATCH || route == Route.OBSERVE) {
-                return handOver(context, new WatchConnection(streams, context.channel(), asked, share));
+                boolean resumes = request.headers().contains(Resumption.HEADER, "true", true);
+                return handOver(context,
+                        new WatchConnection(streams, context.channel(), asked, resumes, share));
             }
             if (route == Route.HOLD
                     && request.headers().contains(HttpHeaderNames.UPGRADE, HoldConnection.PROTOCOL, true)) {

@@ -26,11 +26,11 @@ abstract sealed class StreamConnection extends ChannelInboundHandlerAdapter
     /** The native API for streams. */
     record Api(LocalClient.Factory clients, ServerTransportFilter connections) {}
 
-    StreamConnection(Api api, Channel channel, @Nullable String authorization) {
+    StreamConnection(Api api, Channel channel, Metadata headers, @Nullable String authorization) {
         Attributes attributes = api.connections().transportReady(ApplicationSocket.on(channel));
         channel.closeFuture().addListener(closed -> api.connections().transportTerminated(attributes));
         this.channel = channel;
-        this.client = api.clients().client(attributes, new Metadata(), authorization);
+        this.client = api.clients().client(attributes, headers, authorization);
     }
 
     /** Starts the stream, after this handler has replaced that of the requests. */

@@ -12,6 +12,8 @@ import dev.synod.coordination.v1.ValueServiceGrpc;
 import dev.synod.coordination.v1.WatchValuesRequest;
 import dev.synod.coordination.v1.WatchValuesResponse;
 import dev.synod.node.rpc.LocalStream;
+import dev.synod.node.rpc.Resumption;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.netty.buffer.Unpooled;
@@ -68,8 +70,9 @@ final class WatchConnection extends StreamConnection {
         }
     }
 
-    WatchConnection(Api api, Channel channel, HttpCall request, BodyMemory memory) {
-        super(api, channel, request.authorization());
+    WatchConnection(Api api, Channel channel, HttpCall request, boolean resumes, BodyMemory memory) {
+        super(api, channel, resumes ? Resumption.state(new Metadata()) : new Metadata(),
+                request.authorization());
         this.namespace = request.parameter("namespace");
         this.name = request.name(2, request.path().size());
         this.isElection = Route.of(request) == Route.OBSERVE;
