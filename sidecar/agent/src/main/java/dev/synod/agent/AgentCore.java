@@ -5,7 +5,9 @@ import dev.synod.member.Deadlines;
 import dev.synod.member.Moment;
 import java.security.MessageDigest;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -13,33 +15,42 @@ import org.jspecify.annotations.Nullable;
 /**
  * The decisions of one agent as a pure state machine. {@code docs/internals/agent.md} has the rules.
  *
- * <p>The caller owns time and connections, and chooses the member. It carries out the effects of each step
- * before the next one. Not thread-safe.
+ * <p>The caller owns time and connections. It carries out the effects of each step before the next one. Not
+ * thread-safe.
  */
 public final class AgentCore {
+    /** The short calls at a member that answers in time: enough for 25,000 a second that take 5 ms each. */
+    public static final int CALLS_MAX = 128;
+
+    /** An open request to a member. */
+    private record Request(long link, Consumer<AgentEvent> receiver) {}
+
+    private final LinkTimes times;
+    private final Links links;
     private final long patienceNanos;
     private final SeededRandom random;
     private final Deadlines<Runnable> deadlines = new Deadlines<>();
     private final Calls calls = new Calls(this);
     private final TreeMap<Long, Session> sessions = new TreeMap<>();
     private final TreeMap<Long, Session> byStream = new TreeMap<>();
-    /** The receivers of the events about open requests to members. */
-    private final TreeMap<Long, Consumer<AgentEvent>> requests = new TreeMap<>();
+    private final TreeMap<Long, Request> requests = new TreeMap<>();
     private List<AgentEffect> effects = new ArrayList<>();
     private Moment now = new Moment(0, Moment.UNKNOWN);
-    private long link;
-    private long lastRequest;
+    private long lastNumber;
     private boolean stopped;
 
     /**
-     * An agent at the start of its process, without a member.
+     * An agent at the start of its process, without a member. It looks for one from its first step on.
      *
+     * @param members the {@code host:port} of members; all addresses of a name are members
      * @param patienceNanos how long a stream, or a call without a deadline, waits for a member
-     * @param random draws the delays of retries; belongs to this agent alone
+     * @param random draws delays and the order of members; belongs to this agent alone
      */
-    public AgentCore(long patienceNanos, SeededRandom random) {
+    public AgentCore(List<String> members, LinkTimes times, long patienceNanos, SeededRandom random) {
+        this.times = times;
         this.patienceNanos = patienceNanos;
         this.random = random;
+        this.links = new Links(this, members);
     }
 
     /**
@@ -55,22 +66,22 @@ public final class AgentCore {
                 due = deadlines.takeDue(now.nanos())) {
             due.run();
         }
+        links.survey().afterStep();
         return effects;
     }
 
     private void take(AgentEvent event) {
         switch (event) {
             case AgentEvent.Tick e -> {}
-            case AgentEvent.LinkChanged e -> {
-                link = stopped ? 0 : e.link();
-                List.copyOf(sessions.values()).forEach(Session::advance);
-                calls.resume();
+            case LinkEvent e -> {
+                if (!stopped) {
+                    links.take(e);
+                }
             }
             case AgentEvent.Stop e -> {
                 stopped = true;
-                link = 0;
                 List.copyOf(sessions.values()).forEach(session -> session.finish(Problem.STOPPED));
-                calls.resume();
+                links.stop();
             }
             case AgentEvent.Attach e -> attach(e);
             case AgentEvent.Heartbeat e -> ofStream(e.stream(), session -> session.heartbeat(e.sequence()));
@@ -78,10 +89,10 @@ public final class AgentCore {
                     ofStream(e.stream(), session -> session.left(e.closedByClient()));
             case AgentEvent.Called e -> calls.called(e);
             case AgentEvent.Cancelled e -> calls.cancelled(e.call());
-            case AgentEvent.GenerationRead e -> deliver(requests.remove(e.request()), e);
-            case AgentEvent.Heard e -> deliver(requests.get(e.request()), e);
-            case AgentEvent.Answered e -> deliver(requests.get(e.request()), e);
-            case AgentEvent.Ended e -> deliver(requests.remove(e.request()), e);
+            case AgentEvent.GenerationRead e -> heard(e.request(), requests.remove(e.request()), e);
+            case AgentEvent.Heard e -> heard(e.request(), requests.get(e.request()), e);
+            case AgentEvent.Answered e -> heard(e.request(), requests.get(e.request()), e);
+            case AgentEvent.Ended e -> ended(requests.remove(e.request()), e);
         }
     }
 
@@ -106,9 +117,19 @@ public final class AgentCore {
         }
     }
 
-    private static void deliver(@Nullable Consumer<AgentEvent> receiver, AgentEvent event) {
-        if (receiver != null) {
-            receiver.accept(event);
+    private void heard(long number, @Nullable Request request, AgentEvent message) {
+        if (request != null) {
+            request.receiver.accept(message);
+            links.ifOpen(request.link, link -> link.heard(number));
+        }
+    }
+
+    private void ended(@Nullable Request request, AgentEvent.Ended end) {
+        if (request != null) {
+            request.receiver.accept(end);
+            if (end.ending() == AgentEvent.Ending.NOT_SENT) {
+                links.ifOpen(request.link, Link::notSent);
+            }
         }
     }
 
@@ -117,6 +138,12 @@ public final class AgentCore {
     /** When {@link AgentEvent.Tick} is due; {@link Long#MAX_VALUE} for never. */
     public long nextDeadlineNanos() {
         return deadlines.nextNanos();
+    }
+
+    /** How many short calls the member may have at once. */
+    public int callsMax() {
+        Link link = links.current();
+        return link == null ? CALLS_MAX : link.callsMax();
     }
 
     /** The number of sessions here. */
@@ -134,14 +161,40 @@ public final class AgentCore {
         return false;
     }
 
-    // ---- for sessions and calls ---------------------------------------------------------------------------
+    // ---- for sessions, calls and links --------------------------------------------------------------------
 
     Moment now() {
         return now;
     }
 
+    LinkTimes times() {
+        return times;
+    }
+
+    Links links() {
+        return links;
+    }
+
+    /** The number of the link for new requests; 0 if there is none. */
     long link() {
-        return link;
+        Link link = links.current();
+        return link == null ? 0 : link.number;
+    }
+
+    void linkChanged() {
+        emit(new LinkEffect.Use(link()));
+        List.copyOf(sessions.values()).forEach(Session::advance);
+        calls.resume();
+    }
+
+    /** Whether a move would harm no session, and no call that was sent before this time. */
+    boolean canMove(long sentBeforeNanos) {
+        for (Session session : sessions.values()) {
+            if (!session.canMove()) {
+                return false;
+            }
+        }
+        return calls.canMove(sentBeforeNanos);
     }
 
     boolean isStopped() {
@@ -155,7 +208,18 @@ public final class AgentCore {
 
     /** A time after about this delay, so that agents that lose a member do not all retry together. */
     long afterAbout(long delayNanos) {
-        return now.nanos() + delayNanos / 2 + random.below(delayNanos);
+        return within(delayNanos) + delayNanos / 2;
+    }
+
+    /** A random time from now on. */
+    long within(long nanos) {
+        return now.nanos() + random.below(nanos);
+    }
+
+    <T> List<T> shuffled(Collection<T> things) {
+        List<T> shuffled = new ArrayList<>();
+        things.forEach(thing -> shuffled.add(random.below(shuffled.size() + 1), thing));
+        return shuffled;
     }
 
     Timer timer(Runnable action) {
@@ -168,8 +232,16 @@ public final class AgentCore {
 
     /** Returns the number of a new request to a member. */
     long request(Consumer<AgentEvent> receiver) {
-        requests.put(++lastRequest, receiver);
-        return lastRequest;
+        Link link = Objects.requireNonNull(links.current(), "a request needs a member");
+        long number = nextNumber();
+        requests.put(number, new Request(link.number, receiver));
+        link.sent(number);
+        return number;
+    }
+
+    /** Returns the number of a new request or probe. */
+    long nextNumber() {
+        return ++lastNumber;
     }
 
     /** Cancels a request if it is still open. */

@@ -4,7 +4,10 @@ import dev.synod.bytes.Bytes;
 
 /** What the caller of {@link AgentCore#step} must do, in the order of the list. */
 public sealed interface AgentEffect {
-    // To members. A new request uses the connection of the last LinkChanged.
+    /** See {@link LinkEffect}. */
+    sealed interface OfLinks extends AgentEffect permits LinkEffect {}
+
+    // To members. A new request uses the link of the last LinkEffect.Use.
 
     /** Reads the attach generation of a session, linearizably. */
     record ReadGeneration(long request, long session) implements AgentEffect {}

@@ -8,15 +8,11 @@ import dev.synod.bytes.Bytes;
  * or request that has ended are ignored.
  */
 public sealed interface AgentEvent {
+    /** See {@link LinkEvent}. */
+    sealed interface OfLinks extends AgentEvent permits LinkEvent {}
+
     /** Time passed; due at {@link AgentCore#nextDeadlineNanos()}. */
     record Tick() implements AgentEvent {}
-
-    /**
-     * The agent uses another connection from now on.
-     *
-     * @param link the number of a connection to a member that is ready; 0 if there is none
-     */
-    record LinkChanged(long link) implements AgentEvent {}
 
     /** The process stops. Its sessions end after their TTL, unless they are attached elsewhere. */
     record Stop() implements AgentEvent {}
@@ -49,8 +45,11 @@ public sealed interface AgentEvent {
      *
      * @param claimant the session for which it asks for a lock or a leadership; 0 for other calls
      * @param timeoutNanos how long it may wait for a member; {@link Long#MAX_VALUE} if it has no deadline
+     * @param isResumable whether it is a stream or a wait without a limit, and its client continues it at
+     *     another member without a loss
      */
-    record Called(long call, Repetition repetition, long claimant, long timeoutNanos) implements AgentEvent {}
+    record Called(long call, Repetition repetition, long claimant, long timeoutNanos, boolean isResumable)
+            implements AgentEvent {}
 
     /** What happens if a call is made twice. */
     enum Repetition {

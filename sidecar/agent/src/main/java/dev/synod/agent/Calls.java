@@ -66,11 +66,22 @@ final class Calls {
         }
     }
 
+    /** Whether the member has only resumable calls among those that were sent before this time. */
+    boolean canMove(long sentBeforeNanos) {
+        for (Call call : open.values()) {
+            if (call.request != 0 && !call.isResumable && call.sentNanos < sentBeforeNanos) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     private final class Call {
         final long id;
         final Repetition repetition;
         final long claimant;
         final long deadlineNanos;
+        final boolean isResumable;
         final Timer timer = agent.timer(this::due);
         int attempts;
         /** Whether an earlier attempt may have taken effect. */
@@ -85,6 +96,7 @@ final class Calls {
         /** 0 between attempts. */
         long request;
         long link;
+        long sentNanos;
         @Nullable Session session;
         long generation;
         /** A grant and the messages after it. The caller reads on only when the grant is passed on. */
@@ -96,6 +108,7 @@ final class Calls {
             id = event.call();
             repetition = event.repetition();
             claimant = event.claimant();
+            isResumable = event.isResumable();
             deadlineNanos = Deadlines.after(agent.now().nanos(), event.timeoutNanos());
         }
 
@@ -131,17 +144,24 @@ final class Calls {
                 return true;
             }
             Session here = claimant == 0 ? null : agent.session(claimant);
-            if (agent.link() == 0 || here != null && !here.isAttached()) {
+            if (agent.link() == 0 || here != null && !here.isAttached() || pauses()) {
                 return false;
             }
             blocked.remove(id);
             timer.clear();
             link = agent.link();
+            sentNanos = agent.now().nanos();
             session = here;
             generation = here == null ? 0 : here.generation();
             request = agent.request(this::hear);
             agent.emit(new AgentEffect.Forward(request, id));
             return true;
+        }
+
+        /** A call with a near deadline does not wait for a voluntary move. */
+        boolean pauses() {
+            return agent.links().survey().pausesCalls()
+                    && deadlineNanos - agent.now().nanos() > agent.times().beatNanos();
         }
 
         void hear(AgentEvent event) {

@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  *   generations, and does not end the session for one TTL, because the other sidecar has given a guarantee.
  *   <li>A move to another member is a write, which may wait long for slow disks. Until it is answered, the
  *   heartbeats go to the previous member.
+ *   <li>The heartbeats stop when new calls have reached no member for half of the TTL. Otherwise an old
+ *   stream would keep the locks that the application cannot release.
  * </ol>
  */
 final class Session {
@@ -117,6 +119,11 @@ final class Session {
     /** Whether it is attached to the member that the agent uses. */
     boolean isAttached() {
         return stage == Stage.ATTACHED && link == agent.link();
+    }
+
+    /** A session without its application would stay behind, and one that is not active has no time. */
+    boolean canMove() {
+        return welcomed && isAttached() && isActive();
     }
 
     boolean isActive() {
@@ -216,7 +223,10 @@ final class Session {
             follow();
         }
         if (heartbeats != null && renewing() != 0 && nowNanos() >= heartbeats.dueNanos()) {
-            agent.emit(new AgentEffect.SendHeartbeat(renewing(), heartbeats.send(agent.now())));
+            long sequence = heartbeats.send(agent.now());
+            if (!agent.links().isCutOffFor(ttlNanos / 2)) {
+                agent.emit(new AgentEffect.SendHeartbeat(renewing(), sequence));
+            }
         }
         SessionStatus status = status(agent.now());
         if (welcomed && status != told) {

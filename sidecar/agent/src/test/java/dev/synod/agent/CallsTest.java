@@ -24,7 +24,7 @@ final class CallsTest {
     private final ScriptedAgent agent = new ScriptedAgent();
 
     private void call(Repetition repetition, long claimant) {
-        agent.happens(new AgentEvent.Called(CALL, repetition, claimant, Long.MAX_VALUE));
+        agent.happens(new AgentEvent.Called(CALL, repetition, claimant, Long.MAX_VALUE, false));
     }
 
     private void end(Ending ending) {
@@ -55,7 +55,7 @@ final class CallsTest {
     @Test
     void aRetryThatFindsNoMemberMayHaveBeenApplied() {
         call(Repetition.REMEMBERED, 0);
-        agent.happens(new AgentEvent.LinkChanged(0));
+        agent.loseMember();
         end(Ending.LOST);
         agent.pass(PATIENCE);
         assertThat(agent.all(FailCall.class)).containsExactly(new FailCall(CALL, Problem.NO_MEMBER, true));
@@ -89,12 +89,13 @@ final class CallsTest {
 
     @Test
     void aCancelledCallLeavesNothingBehind() {
-        agent.happens(new AgentEvent.LinkChanged(0));
+        agent.loseMember();
         call(Repetition.READS, 0);
         agent.happens(new AgentEvent.Cancelled(CALL));
-        assertThat(agent.core.nextDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
         agent.changeMember();
+        agent.pass(2 * ScriptedAgent.PATIENCE);
         assertThat(agent.all(Forward.class)).isEmpty();
+        assertThat(agent.all(AgentEffect.FailCall.class)).isEmpty();
     }
 
     @Test

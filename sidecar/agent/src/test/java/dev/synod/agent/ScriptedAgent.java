@@ -2,10 +2,12 @@ package dev.synod.agent;
 
 import dev.synod.bytes.Bytes;
 import dev.synod.bytes.SeededRandom;
+import dev.synod.member.Deadlines;
 import dev.synod.member.Moment;
 import dev.synod.member.SessionStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /** An agent with a member, in virtual time. The test plays its applications and members. */
 final class ScriptedAgent {
@@ -18,14 +20,22 @@ final class ScriptedAgent {
 
     record Text(String text) implements Opaque {}
 
-    final AgentCore core = new AgentCore(PATIENCE, new SeededRandom(1));
+    final AgentCore core;
+    private final ScriptedNetwork network;
+    private final Deadlines<AgentEvent> arriving = new Deadlines<>();
     private final List<AgentEffect> effects = new ArrayList<>();
     private long nowNanos;
     private long sleptNanos;
-    private long link;
 
     ScriptedAgent() {
-        changeMember();
+        this(new ScriptedNetwork("a"), "a");
+    }
+
+    ScriptedAgent(ScriptedNetwork network, String... names) {
+        this.core = new AgentCore(List.of(names), LinkTimes.DEFAULT, PATIENCE, new SeededRandom(1));
+        this.network = network;
+        network.serve((delayNanos, event) -> arriving.add(nowNanos + delayNanos, event));
+        pass(0);
     }
 
     Moment now() {
@@ -33,18 +43,29 @@ final class ScriptedAgent {
     }
 
     void happens(AgentEvent event) {
-        effects.addAll(core.step(now(), event));
+        List<AgentEffect> next = core.step(now(), event);
+        effects.addAll(next);
+        next.forEach(network::carryOut);
     }
 
+    /** No member answers from now on. */
+    void loseMember() {
+        network.members.forEach(network::kill);
+        pass(0);
+    }
+
+    /** The agent gets a new link, without any time passing. */
     void changeMember() {
-        happens(new AgentEvent.LinkChanged(++link));
+        loseMember();
+        happens(new LinkEvent.Resolved("a", List.of(network.add("m" + network.members.size()).address)));
+        pass(0);
     }
 
     void pass(long nanos) {
         long endNanos = nowNanos + nanos;
-        while (core.nextDeadlineNanos() <= endNanos) {
-            nowNanos = core.nextDeadlineNanos();
-            happens(new AgentEvent.Tick());
+        while (Math.min(core.nextDeadlineNanos(), arriving.nextNanos()) <= endNanos) {
+            nowNanos = Math.min(core.nextDeadlineNanos(), arriving.nextNanos());
+            happens(Objects.requireNonNullElse(arriving.takeDue(nowNanos), new AgentEvent.Tick()));
         }
         nowNanos = endNanos;
     }

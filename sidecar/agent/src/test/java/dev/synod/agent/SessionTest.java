@@ -186,7 +186,7 @@ final class SessionTest {
     @Test
     void aNewStreamIsNotAnsweredWithTheOldAttachment() {
         agent.open();
-        agent.happens(new AgentEvent.LinkChanged(0));
+        agent.loseMember();
         agent.join(2);
         agent.pass(PATIENCE);
 

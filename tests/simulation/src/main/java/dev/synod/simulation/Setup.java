@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 record Setup(@Nullable SubjectKind subject, String knobs, @Nullable List<Fault> faults) {
     /**
      * The subject of a seed: by default the whole member for odd seeds, agents for every fourth even one,
-     * slowness and a bad minority for every eighth each, and the core for the others.
+     * slowness, a bad minority and reach for every eighth each, and the core for the others.
      */
     SubjectKind kind(long seed) {
         SubjectKind told = subject;
@@ -33,6 +33,9 @@ record Setup(@Nullable SubjectKind subject, String knobs, @Nullable List<Fault> 
         }
         if ((seed & 15) == 4) {
             return SubjectKind.MINORITY;
+        }
+        if ((seed & 15) == 8) {
+            return SubjectKind.REACH;
         }
         return (seed & 7) == 6 ? SubjectKind.AGENTS : SubjectKind.REGISTER;
     }

@@ -1,6 +1,7 @@
 package dev.synod.simulation;
 
 import dev.synod.simulation.agents.AgentsSubject;
+import dev.synod.simulation.agents.Theme;
 import dev.synod.simulation.coordination.CoordinationSubject;
 import dev.synod.simulation.coordination.CoordinationText;
 import dev.synod.simulation.coordination.SlownessSubject;
@@ -23,7 +24,9 @@ enum SubjectKind {
     /** Whole members with the default timing, whose only problem is slowness. */
     SLOWNESS,
     /** Applications, agents and members, of which a minority stays bad to the end. */
-    MINORITY;
+    MINORITY,
+    /** Applications and agents, whose ways to a working cluster fail. */
+    REACH;
 
     /** All subjects, for a batch without {@code --subject}. */
     static final List<SubjectKind> ALL = List.of(values());
@@ -43,9 +46,10 @@ enum SubjectKind {
         return switch (this) {
             case REGISTER -> new RegisterSubject();
             case COORDINATION -> new CoordinationSubject();
-            case AGENTS -> AgentsSubject.withAllFaults();
+            case AGENTS -> new AgentsSubject(Theme.ALL_FAULTS);
             case SLOWNESS -> new SlownessSubject();
-            case MINORITY -> AgentsSubject.withBadMinority();
+            case MINORITY -> new AgentsSubject(Theme.MINORITY);
+            case REACH -> new AgentsSubject(Theme.REACH);
         };
     }
 
@@ -53,7 +57,7 @@ enum SubjectKind {
     String clientText(byte[] request) {
         return switch (this) {
             case REGISTER -> RegisterCodec.decodeRequest(request).input().toString();
-            case COORDINATION, AGENTS, SLOWNESS, MINORITY -> CoordinationText.of(request);
+            case COORDINATION, AGENTS, SLOWNESS, MINORITY, REACH -> CoordinationText.of(request);
         };
     }
 }

@@ -57,10 +57,14 @@ public final class Agent implements ServedApi, AutoCloseable {
      */
     public Agent(ApiSettings settings, AgentSettings agent, Supplier<@Nullable SslContext> tls,
             EventLoop eventLoop) {
+        this(settings, agent, InetAddress::getAllByName, tls, eventLoop);
+    }
+
+    Agent(ApiSettings settings, AgentSettings agent, Upstream.Names names, Supplier<@Nullable SslContext> tls,
+            EventLoop eventLoop) {
         this.settings = settings;
-        this.upstream = new Upstream(
-                agent.members(), InetAddress::getAllByName, tls, eventLoop, this::linkChanged);
-        this.driver = new CoreDriver(upstream, eventLoop, settings.unaryTimeout());
+        this.upstream = new Upstream(names, tls, eventLoop, this::happened, this::readinessChanged);
+        this.driver = new CoreDriver(agent, upstream, eventLoop, settings.unaryTimeout());
         this.common = new CommonApi(settings, this::connected, eventLoop);
         this.backlog = common.backlog();
         var forwarding = new Forwarding(driver, common::keyFilter, backlog);
@@ -74,7 +78,7 @@ public final class Agent implements ServedApi, AutoCloseable {
         all.add(forwarding.service(OverviewServiceGrpc.getServiceDescriptor()));
         all.add(HoldService.of(all, common, settings, eventLoop));
         this.services = Methods.declared(all);
-        eventLoop.execute(upstream::begin);
+        eventLoop.execute(() -> happened(new AgentEvent.Tick()));
     }
 
     private ServerMethodDefinition<AttachSessionRequest, AttachSessionResponse> attachSession() {
@@ -87,9 +91,8 @@ public final class Agent implements ServedApi, AutoCloseable {
                 common.keyFilter(), common.linger());
     }
 
-    private void linkChanged() {
-        common.readinessChanged();
-        driver.linkChanged();
+    private void happened(AgentEvent event) {
+        driver.happened(event);
     }
 
     /** The links to the members. */

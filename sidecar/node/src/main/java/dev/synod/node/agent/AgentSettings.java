@@ -6,8 +6,7 @@ import java.util.List;
 /**
  * Settings of an agent in addition to {@link dev.synod.node.rpc.ApiSettings}.
  *
- * @param members addresses of the port for members and agents (7401). Host names are looked up again for each
- *     attempt, and all addresses of a name are members
+ * @param members addresses of the port for members and agents (7401). All addresses of a name are members
  */
 public record AgentSettings(List<InetSocketAddress> members) {
     public AgentSettings {

@@ -1,5 +1,6 @@
 package dev.synod.node.agent;
 
+import dev.synod.agent.AgentCore;
 import dev.synod.node.core.SharedLimit;
 import dev.synod.node.rpc.Uncaught;
 import java.util.LinkedHashMap;
@@ -17,8 +18,7 @@ import java.util.function.IntSupplier;
  * calls may last long. Call it on the event loop.
  */
 final class CallWindow {
-    /** Enough for 25,000 calls a second that take 5 ms each. */
-    static final int CALLS_MAX = 128;
+    static final int CALLS_MAX = AgentCore.CALLS_MAX;
 
     /** Limits the search for an application that may pass a full window. */
     private static final int TRIED_MAX = 16;

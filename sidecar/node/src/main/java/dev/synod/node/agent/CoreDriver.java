@@ -3,8 +3,11 @@ package dev.synod.node.agent;
 import dev.synod.agent.AgentCore;
 import dev.synod.agent.AgentEffect;
 import dev.synod.agent.AgentEvent;
+import dev.synod.agent.LinkEffect;
+import dev.synod.agent.LinkTimes;
 import dev.synod.bytes.SeededRandom;
 import dev.synod.member.Moment;
+import dev.synod.node.core.HostPort;
 import dev.synod.node.rpc.LocalSessions;
 import dev.synod.node.rpc.Uncaught;
 import io.grpc.Context;
@@ -32,18 +35,17 @@ final class CoreDriver implements LocalSessions {
     private final Map<Long, AppStream> streams = new HashMap<>();
     private final Map<Long, ForwardedCall> calls = new HashMap<>();
     private final Map<Long, MemberRequest<?>> requests = new HashMap<>();
-    /** The last link that was ready. It keeps its number if it becomes ready again. */
-    private @Nullable Link link;
-    private long linkNumber;
     private long lastNumber;
     private boolean stepping;
     private @Nullable Future<?> timer;
     private long timerNanos = Long.MAX_VALUE;
 
     /** @param patience how long a stream, or a call without a deadline, waits for a member */
-    CoreDriver(Upstream upstream, EventLoop eventLoop, Duration patience) {
-        this.core =
-                new AgentCore(patience.toNanos(), new SeededRandom(ThreadLocalRandom.current().nextLong()));
+    CoreDriver(AgentSettings settings, Upstream upstream, EventLoop eventLoop, Duration patience) {
+        List<String> members = settings.members().stream()
+                .map(member -> new HostPort(member.getHostString(), member.getPort()).toString()).toList();
+        this.core = new AgentCore(members, LinkTimes.DEFAULT, patience.toNanos(),
+                new SeededRandom(ThreadLocalRandom.current().nextLong()));
         this.upstream = upstream;
         this.eventLoop = eventLoop;
     }
@@ -62,9 +64,9 @@ final class CoreDriver implements LocalSessions {
         return core.sessionCount() > 0 || !requests.isEmpty();
     }
 
-    /** See {@link Upstream#callsMax}. */
+    /** See {@link AgentCore#callsMax}. */
     int callsMax() {
-        return upstream.callsMax();
+        return core.callsMax();
     }
 
     /** The error for a call or a stream that found no member. */
@@ -100,15 +102,6 @@ final class CoreDriver implements LocalSessions {
     void ended(AgentEvent.Ended ended) {
         requests.remove(ended.request());
         happened(ended);
-    }
-
-    void linkChanged() {
-        Link current = upstream.current();
-        if (current != null && current != link) {
-            link = current;
-            linkNumber++;
-        }
-        happened(new AgentEvent.LinkChanged(current == null ? 0 : linkNumber));
     }
 
     void drain(Duration stopsWithin) {
@@ -162,6 +155,7 @@ final class CoreDriver implements LocalSessions {
 
     private void carryOut(AgentEffect effect) {
         switch (effect) {
+            case LinkEffect e -> upstream.carryOut(e);
             case AgentEffect.ReadGeneration e ->
                     requests.put(e.request(), SessionRequests.readGeneration(this, link(), e));
             case AgentEffect.AttachSession e ->
@@ -183,7 +177,7 @@ final class CoreDriver implements LocalSessions {
     }
 
     private Link link() {
-        return Objects.requireNonNull(link, "the core sends a request before there was a member");
+        return Objects.requireNonNull(upstream.current(), "the core sends a request without a member");
     }
 
     /** The core may not have seen yet that something has ended. */

@@ -30,6 +30,7 @@ final class ForwardedCall extends ServerCall.Listener<byte[]> {
     private final ServerCall<byte[], byte[]> call;
     private final ForwardedMethod method;
     private final SessionKeyFilter application;
+    private final boolean resumes;
     private final @Nullable Deadline deadline = Context.current().getDeadline();
     private byte @Nullable [] request;
     private long number;
@@ -37,11 +38,12 @@ final class ForwardedCall extends ServerCall.Listener<byte[]> {
     private boolean answered;
 
     ForwardedCall(CoreDriver driver, ServerCall<byte[], byte[]> call, ForwardedMethod method,
-            SessionKeyFilter application) {
+            SessionKeyFilter application, boolean resumes) {
         this.driver = driver;
         this.call = call;
         this.method = method;
         this.application = application;
+        this.resumes = resumes;
     }
 
     // From the application.
@@ -61,7 +63,7 @@ final class ForwardedCall extends ServerCall.Listener<byte[]> {
         Duration remaining = CallDeadline.remaining();
         number = driver.add(this);
         long timeoutNanos = remaining == null ? Long.MAX_VALUE : remaining.toNanos();
-        driver.happened(method.called(number, whole, timeoutNanos));
+        driver.happened(method.called(number, whole, timeoutNanos, resumes));
     }
 
     @Override

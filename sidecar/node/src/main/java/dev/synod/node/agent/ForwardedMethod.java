@@ -22,9 +22,10 @@ final class ForwardedMethod {
     private final boolean reads;
     private final boolean acquires;
     private final boolean campaigns;
-    /** The tags of two fields of the request; 0 if the core does not need them. */
+    /** The tags of three fields of the request; 0 if the core does not need them. */
     private final int sessionTag;
     private final int requestTag;
+    private final int foreverTag;
 
     ForwardedMethod(MethodDescriptor<byte[], byte[]> descriptor) {
         Method method = Methods.of(descriptor);
@@ -33,6 +34,7 @@ final class ForwardedMethod {
         this.acquires = method.kind() == CallKind.ACQUIRE;
         this.campaigns = method.kind() == CallKind.CAMPAIGN;
         this.sessionTag = acquires || campaigns ? tag("session_id", WireFormat.WIRETYPE_VARINT) : 0;
+        this.foreverTag = acquires ? tag("wait_forever", WireFormat.WIRETYPE_LENGTH_DELIMITED) : 0;
         this.requestTag = method.repetition() == Method.Repetition.BY_REQUEST_ID
                 ? tag("request", WireFormat.WIRETYPE_LENGTH_DELIMITED)
                 : 0;
@@ -49,16 +51,22 @@ final class ForwardedMethod {
         return descriptor;
     }
 
-    /** The event for a call with this request. */
-    AgentEvent.Called called(long call, byte[] request, long timeoutNanos) {
+    /**
+     * The event for a call with this request.
+     *
+     * @param resumes see {@link dev.synod.node.rpc.Resumption}
+     */
+    AgentEvent.Called called(long call, byte[] request, long timeoutNanos, boolean resumes) {
+        boolean lasts = descriptor.getType() != MethodDescriptor.MethodType.UNARY;
         if (reads) {
-            return new AgentEvent.Called(call, Repetition.READS, 0, timeoutNanos);
+            return new AgentEvent.Called(call, Repetition.READS, 0, timeoutNanos, resumes && lasts);
         }
         long claimant = 0;
         Request.Builder id = Request.newBuilder();
         try {
             CodedInputStream in = CodedInputStream.newInstance(request);
             for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+                lasts |= tag == foreverTag;
                 if (tag == sessionTag) {
                     claimant = in.readInt64();
                 } else if (tag == requestTag) {
@@ -69,10 +77,11 @@ final class ForwardedMethod {
             }
         } catch (IOException e) {
             // The member reports the error with its details.
-            return new AgentEvent.Called(call, Repetition.HARMFUL, 0, timeoutNanos);
+            return new AgentEvent.Called(call, Repetition.HARMFUL, 0, timeoutNanos, false);
         }
         return new AgentEvent.Called(call,
-                id.getRequestId() == 0 ? Repetition.HARMFUL : Repetition.REMEMBERED, claimant, timeoutNanos);
+                id.getRequestId() == 0 ? Repetition.HARMFUL : Repetition.REMEMBERED, claimant, timeoutNanos,
+                resumes && lasts);
     }
 
     boolean isGrant(byte[] answer) {

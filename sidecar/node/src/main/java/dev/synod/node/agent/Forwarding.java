@@ -5,6 +5,7 @@ import dev.synod.node.rpc.Backlog;
 import dev.synod.node.rpc.CallKind;
 import dev.synod.node.rpc.Feed;
 import dev.synod.node.rpc.Methods;
+import dev.synod.node.rpc.Resumption;
 import dev.synod.node.rpc.SessionKeyFilter;
 import dev.synod.node.rpc.Uncaught;
 import io.grpc.Context;
@@ -120,13 +121,15 @@ final class Forwarding {
 
         @Override
         public ServerCall.Listener<byte[]> startCall(ServerCall<byte[], byte[]> call, Metadata headers) {
+            boolean resumes = Resumption.isStated(headers);
             ServerCallHandler<byte[], byte[]> handler = method.descriptor().getType() == MethodType.UNARY
-                    ? ServerCalls.asyncUnaryCall((request, out) -> forward(call, request, out))
-                    : ServerCalls.asyncServerStreamingCall((request, out) -> forward(call, request, out));
+                    ? ServerCalls.asyncUnaryCall((request, out) -> forward(call, resumes, request, out))
+                    : ServerCalls
+                            .asyncServerStreamingCall((request, out) -> forward(call, resumes, request, out));
             return handler.startCall(call, headers);
         }
 
-        private void forward(ServerCall<byte[], byte[]> call, byte[] request,
+        private void forward(ServerCall<byte[], byte[]> call, boolean resumes, byte[] request,
                 StreamObserver<byte[]> answers) {
             var out = (ServerCallStreamObserver<byte[]>) answers;
             var ended = new CompletableFuture<Boolean>();
@@ -138,7 +141,7 @@ final class Forwarding {
                 var feed = new Feed<>(out, backlog, () -> ended.complete(true));
                 app = new StreamAnswers(call, feed, parser, copies);
             }
-            var forwarded = new ForwardedCall(driver, app, method, application.get());
+            var forwarded = new ForwardedCall(driver, app, method, application.get(), resumes);
             Uncaught.then(ended, over -> forwarded.onCancel());
             forwarded.onMessage(request);
             Runnable start = forwarded::onHalfClose;

@@ -1,5 +1,6 @@
 package dev.synod.node.agent;
 
+import dev.synod.agent.LinkEffect;
 import io.grpc.Status;
 import io.netty.channel.ConnectTimeoutException;
 import java.net.ConnectException;
@@ -31,6 +32,22 @@ record LinkFailure(Reason reason, String text) {
         String label() {
             return name().toLowerCase(Locale.ROOT);
         }
+    }
+
+    /** The failure that the core reports. The error of a connection says more than its obstacle. */
+    static LinkFailure of(LinkEffect.Unusable unusable) {
+        if (unusable.status() instanceof MemberRequest.End end) {
+            return of(end.error());
+        }
+        return switch (unusable.obstacle()) {
+            case NO_ADDRESS -> NO_ADDRESS;
+            case NO_ANSWER, BROKEN -> NO_ANSWER;
+            case NOT_READY -> NOT_READY;
+            case NO_NEW_CALLS -> new LinkFailure(Reason.NO_ANSWER,
+                    "new calls do not reach it (check proxies and network policies on the way)");
+            case OTHER_CLUSTER -> new LinkFailure(Reason.NO_ADDRESS,
+                    "its last address belongs to another cluster now (check DNS, and that the members run)");
+        };
     }
 
     /** The failure that the error of a call shows. */

@@ -47,7 +47,7 @@ final class MemberRequest<R> extends ClientCall.Listener<R> {
         this.link = link;
         this.answers = answers;
         this.unary = method.getType() == MethodType.UNARY;
-        this.call = link.channelFor(method).newCall(method,
+        this.call = link.newCall(method,
                 CallOptions.DEFAULT.withDeadline(deadline).withStreamTracerFactory(new Tracers()));
     }
 
@@ -76,9 +76,9 @@ final class MemberRequest<R> extends ClientCall.Listener<R> {
         call.cancel("the agent no longer needs the call", null);
     }
 
-    /** The address of the member, for errors. */
-    Upstream.Target member() {
-        return link.address();
+    /** The name of the member, for errors. */
+    String member() {
+        return link.name();
     }
 
     /** How the call ended; OK until then. */
@@ -88,7 +88,6 @@ final class MemberRequest<R> extends ClientCall.Listener<R> {
 
     @Override
     public void onMessage(R answer) {
-        link.heard();
         answers.accept(answer);
     }
 

@@ -1,6 +1,7 @@
 package dev.synod.node.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.synod.coordination.v1.AcquireLockRequest;
 import dev.synod.coordination.v1.AcquireLockResponse;
@@ -19,7 +20,13 @@ import dev.synod.node.socket.Sockets;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -178,6 +185,40 @@ class AgentMovesTest {
     }
 
     // Moves.
+
+    @Test
+    void aLinkThatPassesOnlyOldStreamsIsReportedAndReplaced() {
+        first.becomeReady();
+        AttachedSession session = session();
+        ScriptedMember.Attaching before = first.attaching();
+        before.attached(1, 600);
+        assertThat(session.received().next().hasAttached()).isTrue();
+
+        first.refuseNewCalls();
+        before.answerNext();
+
+        await().atMost(Duration.ofMinutes(1)).until(() -> agent.whyNotConnected().contains("was refused"));
+        assertThat(agent.connected()).isFalse();
+        second.becomeReady();
+        second.attaching();
+    }
+
+    @Test
+    void aLookupThatHangsDelaysNoOther() {
+        first.becomeReady();
+        var lost = new CompletableFuture<InetAddress[]>();
+        var isFirst = new AtomicBoolean(true);
+        InetAddress[] found = {first.address().getAddress()};
+        var names = new AgentSettings(Stream.of("one", "two")
+                .map(name -> InetSocketAddress.createUnresolved(name, first.address().getPort())).toList());
+
+        var other = new Agent(ApiSettings.of("orders", "app-8", null), names,
+                name -> isFirst.getAndSet(false) ? lost.join() : found, () -> null, served.loop());
+
+        await().atMost(Duration.ofMinutes(1)).until(other::connected);
+        served.coordinator.play(other::close);
+        lost.complete(found);
+    }
 
     @Test
     void aSessionThatItsApplicationAttachedElsewhereIsNotAttachedAgain() {

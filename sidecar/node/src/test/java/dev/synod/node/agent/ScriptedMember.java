@@ -80,9 +80,9 @@ final class ScriptedMember implements AutoCloseable {
         return answersChecks;
     }
 
-    /** The next caller that asks whether it is ready. */
-    Watch watch() {
-        return next(watches);
+    /** Sends GOAWAY, and accepts no connection. Its open streams continue. */
+    void refuseNewCalls() {
+        server.shutdown();
     }
 
     private synchronized void watched(Watch watch) {
@@ -163,22 +163,16 @@ final class ScriptedMember implements AutoCloseable {
     }
 
     /** A caller that asks whether this member is ready. */
-    static final class Watch {
+    private static final class Watch {
         private final ServerCallStreamObserver<HealthCheckResponse> out;
-        private final LinkedBlockingQueue<String> gone = new LinkedBlockingQueue<>();
 
         Watch(ServerCallStreamObserver<HealthCheckResponse> out) {
             this.out = out;
-            out.setOnCancelHandler(() -> gone.add("gone"));
+            out.setOnCancelHandler(() -> {});
         }
 
         void say(ServingStatus status) {
             out.onNext(HealthCheckResponse.newBuilder().setStatus(status).build());
-        }
-
-        /** Returns when the caller has disconnected. */
-        void awaitGone() {
-            String _ = next(gone);
         }
     }
 

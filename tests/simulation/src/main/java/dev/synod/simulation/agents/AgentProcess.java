@@ -5,7 +5,9 @@ import dev.synod.agent.AgentEffect;
 import dev.synod.agent.AgentEvent;
 import dev.synod.agent.AgentEvent.Ending;
 import dev.synod.agent.AgentEvent.Repetition;
+import dev.synod.agent.LinkEffect;
 import dev.synod.agent.SessionMessage;
+import dev.synod.claim.Claim;
 import dev.synod.member.Moment;
 import dev.synod.member.SessionStatus;
 import dev.synod.simulation.check.Violation;
@@ -13,13 +15,12 @@ import dev.synod.state.Command;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The process of an agent: the production {@link AgentCore}, and a model of {@code dev.synod.node.agent},
- * which chooses a member and carries out the effects.
+ * which carries out the effects.
  */
 final class AgentProcess implements Sidecar {
     static final String READS_GENERATION = "agent reads a generation";
@@ -28,10 +29,6 @@ final class AgentProcess implements Sidecar {
     static final String ADMITS_EFFECT = "agent adds maybe_applied";
 
     private static final long MILLISECOND_NANOS = 1_000_000;
-    private static final long PING_NANOS = 200 * MILLISECOND_NANOS;
-    private static final int UNANSWERED_MAX = 5;
-    /** How long the calls on a connection may continue after the agent has chosen another one. */
-    private static final long LINGER_NANOS = 2_000 * MILLISECOND_NANOS;
     private static final long PATIENCE_NANOS = 1_500 * MILLISECOND_NANOS;
     private static final Frame.End FAILED = new Frame.End(0, Ending.FAILED, false);
 
@@ -42,17 +39,21 @@ final class AgentProcess implements Sidecar {
     private final Pod pod;
     private final AgentCore core;
     private final TreeMap<Long, Served> served = new TreeMap<>();
-    private final TreeMap<Long, Link> requests = new TreeMap<>();
-    /** The connection of the last {@link AgentEvent.LinkChanged} that named one. */
-    private @Nullable Link used;
+    private final AgentLinks links;
     private long lastNumber;
     private long timerNanos = Long.MAX_VALUE;
 
-    AgentProcess(Pods pods, Pod pod) {
+    AgentProcess(Pods pods, Pod pod, List<String> names) {
         this.pods = pods;
         this.pod = pod;
-        this.core = new AgentCore(PATIENCE_NANOS, pods.random().child(pod.toString()));
-        connectSoon();
+        this.core = new AgentCore(names, pods.theme().times(), PATIENCE_NANOS,
+                pods.random().child(pod.toString()));
+        this.links = new AgentLinks(pods, pod, this::happened);
+        pod.after(0, () -> happened(new AgentEvent.Tick()));
+    }
+
+    AgentLinks links() {
+        return links;
     }
 
     @Override
@@ -81,24 +82,25 @@ final class AgentProcess implements Sidecar {
 
     private void carryOut(AgentEffect effect) {
         switch (effect) {
+            case LinkEffect e -> links.carryOut(e);
             case AgentEffect.ReadGeneration e -> {
                 pods.count(READS_GENERATION);
-                begin(e.request(), new Frame.ReadGeneration(e.request(), e.session()));
+                links.begin(e.request(), new Frame.ReadGeneration(e.request(), e.session()));
             }
             // A member applies no grace to the goodbye of an agent.
             case AgentEffect.AttachSession e ->
-                    begin(e.request(), new Frame.Attach(e.request(), e.session(), e.secret(), 0));
+                    links.begin(e.request(), new Frame.Attach(e.request(), e.session(), e.secret(), 0));
             case AgentEffect.Forward e -> {
                 Frame.Call call = Objects.requireNonNull(Objects.requireNonNull(served.get(e.call())).call());
-                begin(e.request(), new Frame.Call(e.request(), call.command(), call.waitNanos()));
+                links.begin(e.request(), new Frame.Call(e.request(), call.command(), call.waitNanos()));
             }
             case AgentEffect.SendHeartbeat e ->
-                    send(requests.get(e.request()), new Frame.Heartbeat(e.request(), e.sequence()));
+                    links.send(e.request(), new Frame.Heartbeat(e.request(), e.sequence()));
             case AgentEffect.EndSession e -> {
                 pods.count(ENDS_SESSION);
-                send(requests.remove(e.request()), new Frame.Goodbye(e.request()));
+                links.sendLast(e.request(), new Frame.Goodbye(e.request()));
             }
-            case AgentEffect.Cancel e -> send(requests.remove(e.request()), new Frame.Cancel(e.request()));
+            case AgentEffect.Cancel e -> links.sendLast(e.request(), new Frame.Cancel(e.request()));
             case AgentEffect.SendToStream e ->
                     tell(Objects.requireNonNull(served.get(e.stream())), e.message());
             case AgentEffect.RefuseStream e -> end(e.stream(), (Frame.End) e.status(), false);
@@ -127,6 +129,10 @@ final class AgentProcess implements Sidecar {
         };
     }
 
+    private static boolean isResumable(Frame.Call call) {
+        return call.waitNanos() == Claim.UNLIMITED;
+    }
+
     private static void tell(Served stream, SessionMessage message) {
         stream.client.status = switch (message) {
             case SessionMessage.Attached m -> m.status();
@@ -149,6 +155,10 @@ final class AgentProcess implements Sidecar {
 
     private void end(long number, Frame.End end, boolean maybeApplied) {
         Served ended = Objects.requireNonNull(served.remove(number));
+        boolean isCut = end.equals(FAILED) || end.error().reason().equals("SESSION_NOT_ATTACHED");
+        if (isCut && pods.isCalm() && ended.call != null && !isResumable(ended.call)) {
+            throw new Violation("harmless", pod + " failed " + ended.call + " without a fault: " + end);
+        }
         ended.client.numbers.remove(ended.id);
         ended.client.status = ended.call == null ? null : ended.client.status;
         ended.client.socket.send(end.forwarded(ended.id, maybeApplied));
@@ -181,7 +191,7 @@ final class AgentProcess implements Sidecar {
                         f.command() instanceof Command.OfClient c && c.request().isRemembered()
                                 ? Repetition.REMEMBERED
                                 : Repetition.HARMFUL,
-                        claimant(f.command()), Long.MAX_VALUE));
+                        claimant(f.command()), Long.MAX_VALUE, isResumable(f)));
                 case Frame.Goodbye f -> leave(f.id(), true);
                 case Frame.Cancel f -> leave(f.id(), false);
                 case Frame.Closed f -> List.copyOf(numbers.keySet())
@@ -204,124 +214,6 @@ final class AgentProcess implements Sidecar {
                 happened(left.call == null
                         ? new AgentEvent.ApplicationLeft(number, closedByClient)
                         : new AgentEvent.Cancelled(number));
-            }
-        }
-    }
-
-    // ---- members ------------------------------------------------------------------------------------------
-
-    private void begin(long request, Frame frame) {
-        requests.put(request, Objects.requireNonNull(used));
-        if (frame instanceof Frame.Attach) {
-            used.streams.add(request);
-        }
-        send(used, frame);
-    }
-
-    private static void send(@Nullable Link link, Frame frame) {
-        if (link != null) {
-            link.socket.send(frame);
-        }
-    }
-
-    private void connectSoon() {
-        pod.after(pods.random().between(10, 60) * MILLISECOND_NANOS, () -> {
-            Sidecar member = pods.anyMember();
-            if (member == null) {
-                connectSoon();
-            } else {
-                new Link(pods.connect(pod, member, false)).ping();
-            }
-        });
-    }
-
-    /** A connection to a member. The agent uses it from when the member is ready until it is not. */
-    private final class Link {
-        final Socket socket;
-        /** The requests that attach a session. */
-        final TreeSet<Long> streams = new TreeSet<>();
-        int unanswered;
-        boolean retired;
-
-        Link(Socket socket) {
-            this.socket = socket;
-            socket.receiveBy(this::receive);
-        }
-
-        void ping() {
-            if (retired) {
-                return;
-            }
-            if (unanswered++ == UNANSWERED_MAX) {
-                close();
-            } else {
-                socket.send(new Frame.Ping());
-                pod.after(PING_NANOS, this::ping);
-            }
-        }
-
-        void receive(Frame frame) {
-            switch (frame) {
-                case Frame.Pong f -> pong(f.ready());
-                case Frame.Message f -> happened(new AgentEvent.Heard(f.id(), 0, f.message()));
-                case Frame.Generation f -> {
-                    requests.remove(f.id());
-                    happened(new AgentEvent.GenerationRead(f.id(), f.generation()));
-                }
-                case Frame.Answer f ->
-                        happened(new AgentEvent.Answered(f.id(), f, f.isGrant()));
-                case Frame.End f -> ended(f);
-                case Frame.Closed f -> close();
-                default -> throw new IllegalArgumentException("an agent received " + frame);
-            }
-        }
-
-        void pong(boolean ready) {
-            unanswered = 0;
-            if (!retired && !ready) {
-                retire();
-                pod.after(used == this ? LINGER_NANOS : 0, this::endCalls);
-            } else if (!retired && used != this) {
-                used = this;
-                happened(new AgentEvent.LinkChanged(++lastNumber));
-            }
-        }
-
-        void ended(Frame.End end) {
-            requests.remove(end.id());
-            happened(new AgentEvent.Ended(end.id(), end.ending(), end));
-        }
-
-        void retire() {
-            if (!retired) {
-                retired = true;
-                happened(new AgentEvent.LinkChanged(0));
-                connectSoon();
-            }
-        }
-
-        /** The streams of sessions keep the connection open until they end. */
-        void endCalls() {
-            for (long request : List.copyOf(requests.keySet())) {
-                if (requests.get(request) == this && !streams.contains(request)) {
-                    socket.send(new Frame.Cancel(request));
-                    ended(new Frame.End(request, Ending.LOST, false));
-                }
-            }
-            if (requests.containsValue(this)) {
-                pod.after(LINGER_NANOS, this::endCalls);
-            } else {
-                close();
-            }
-        }
-
-        void close() {
-            socket.close();
-            retire();
-            for (long request : List.copyOf(requests.keySet())) {
-                if (requests.get(request) == this) {
-                    ended(new Frame.End(request, Ending.LOST, false));
-                }
             }
         }
     }

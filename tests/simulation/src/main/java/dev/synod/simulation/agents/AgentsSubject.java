@@ -31,30 +31,21 @@ public final class AgentsSubject implements Subject {
     private final Subject members = new CoordinationSubject();
     private final ConsensusOracle consensus = new ConsensusOracle();
     private final PromiseOracle promises = new PromiseOracle(consensus.chosen());
-    private final boolean hasBadMinority;
+    private final Theme theme;
     private @Nullable Pods pods;
 
-    private AgentsSubject(boolean hasBadMinority) {
-        this.hasBadMinority = hasBadMinority;
-    }
-
-    /** Members, agents, applications and their connections have faults that come and go. */
-    public static Subject withAllFaults() {
-        return new AgentsSubject(false);
-    }
-
-    /** A minority of the members stays bad, nothing else fails, and the timing is the default. */
-    public static Subject withBadMinority() {
-        return new AgentsSubject(true);
+    public AgentsSubject(Theme theme) {
+        this.theme = theme;
     }
 
     /** Clocks stay within the tolerance, and times are short, so that many sessions end in a run. */
     @Override
     public Knobs draw(long seed) {
-        if (hasBadMinority) {
+        if (theme != Theme.ALL_FAULTS) {
             Knobs calm = new SlownessSubject().draw(seed).with("""
                     slowEpisodes=0 lastingFaults=1 safety=70s clients=1 offered=2 clientTimeout=5s podFaults=0
                     waiting=4096 failpoints=0 windowEntries=32""");
+            calm = theme == Theme.REACH ? calm.with("lastingFaults=0 safety=130s offered=1 members=3") : calm;
             return calm.with(Knob.MEMBERS, Math.clamp(calm.get(Knob.MEMBERS), 3, 5));
         }
         Knobs knobs = Knobs.draw(seed)
@@ -73,7 +64,7 @@ public final class AgentsSubject implements Subject {
 
     @Override
     public void begin(Outside outside) {
-        pods = new Pods(outside, promises);
+        pods = new Pods(outside, promises, theme);
         pods.begin();
     }
 
@@ -86,7 +77,7 @@ public final class AgentsSubject implements Subject {
     public Program program(Machine machine, Knobs knobs) {
         Pods all = Objects.requireNonNull(pods);
         var process = new CoordinationMember(machine, knobs);
-        var frontend = new MemberFrontend(all.outside(), machine, process);
+        var frontend = new MemberFrontend(all.outside(), machine, process, all.addresses());
         process.serve(frontend);
         all.add(frontend);
         return process;
@@ -96,7 +87,9 @@ public final class AgentsSubject implements Subject {
     public List<Oracle> oracles(Knobs knobs) {
         var oracles =
                 new ArrayList<>(List.of(consensus, new OfProtocol(new FrameOracle(consensus)), promises));
-        if (hasBadMinority) {
+        if (theme == Theme.REACH) {
+            oracles.add(new ReachOracle(() -> Objects.requireNonNull(pods), promises));
+        } else if (theme == Theme.MINORITY) {
             oracles.add(new MinorityOracle(() -> Objects.requireNonNull(pods), promises));
         }
         return oracles;
@@ -104,7 +97,12 @@ public final class AgentsSubject implements Subject {
 
     @Override
     public List<String> effects() {
-        if (hasBadMinority) {
+        if (theme == Theme.REACH) {
+            List<String> effects = new ArrayList<>(ReachFaults.EPISODES);
+            effects.addAll(List.of(Addresses.LOST, Addresses.SLOW, AgentLinks.MOVES));
+            return effects;
+        }
+        if (theme == Theme.MINORITY) {
             return MinorityOracle.EFFECTS;
         }
         List<String> effects = new ArrayList<>(Pods.faults());

@@ -264,7 +264,8 @@ final class Application implements ClaimSession {
     }
 
     private void workLater() {
-        pod.after(pods.random().between(20, 400) * MILLISECOND_NANOS, this::work);
+        long millisMax = pods.theme() == Theme.REACH ? 2_000 : 400; // those runs are long
+        pod.after(pods.random().between(20, millisMax) * MILLISECOND_NANOS, this::work);
     }
 
     private void opened(Frame frame) {

@@ -2,6 +2,7 @@ package dev.synod.simulation.agents;
 
 import dev.synod.agent.AgentEvent.Ending;
 import dev.synod.agent.Opaque;
+import dev.synod.agent.Roster;
 import dev.synod.agent.SessionMessage;
 import dev.synod.bytes.Bytes;
 import dev.synod.claim.CallError;
@@ -19,8 +20,11 @@ sealed interface Frame {
 
     // From clients.
 
-    /** Asks whether a member is ready. */
-    record Ping() implements Frame {}
+    /** Begins or ends the reports of a member. */
+    record Watch(boolean isOn) implements Frame {}
+
+    /** A probe, which the member sends back. */
+    record Ping(long probe) implements Frame {}
 
     record Attach(long id, long session, Bytes secret, long graceNanos) implements Frame {}
 
@@ -38,7 +42,7 @@ sealed interface Frame {
 
     // From sidecars.
 
-    record Pong(boolean ready) implements Frame {}
+    record Report(boolean ready, Roster roster) implements Frame {}
 
     record Message(long id, SessionMessage message) implements Frame {}
 

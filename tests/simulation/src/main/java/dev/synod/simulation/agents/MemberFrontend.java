@@ -40,13 +40,19 @@ final class MemberFrontend implements Frontend, Sidecar, Host {
     private final TreeMap<Long, Stream> bySession = new TreeMap<>();
     private final TreeMap<Long, Consumer<ClaimNotice>> campaigns = new TreeMap<>();
     private final QuietClients quiet;
+    private final AgentPort port;
     private int index = -1;
 
-    MemberFrontend(Outside outside, Machine machine, CoordinationMember process) {
+    MemberFrontend(Outside outside, Machine machine, CoordinationMember process, Addresses addresses) {
         this.outside = outside;
         this.machine = machine;
         this.process = process;
         this.quiet = new QuietClients(this, process);
+        this.port = new AgentPort(this, addresses);
+    }
+
+    AgentPort port() {
+        return port;
     }
 
     QuietClients quiet() {
@@ -199,8 +205,9 @@ final class MemberFrontend implements Frontend, Sidecar, Host {
 
         void receive(Frame frame) {
             switch (frame) {
-                case Frame.Ping f ->
-                        socket.send(new Frame.Pong(process.member() != null && member().ready()));
+                case Frame.Watch f when f.isOn() -> port.watch(socket);
+                case Frame.Watch f -> port.unwatch(socket);
+                case Frame.Ping f -> socket.send(f);
                 case Frame.Attach f -> new Stream(this, f).attach();
                 case Frame.Heartbeat f -> ofStream(f.id(), stream -> stream.heartbeat(f.sequence()));
                 case Frame.Goodbye f -> ofStream(f.id(), stream -> stream.ended(true));

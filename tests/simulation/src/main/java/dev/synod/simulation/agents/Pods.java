@@ -23,6 +23,7 @@ final class Pods {
         CONNECTION_CLOSES_AT_ONE_END,
         CONNECTION_HANGS,
         CONNECTION_HANGS_ONE_WAY,
+        LINK_PASSES_ONLY_OLD_STREAMS,
         AGENT_PAUSED,
         AGENT_KILLED,
         /** An agent loses its member, and its applications move at about the same time. */
@@ -41,6 +42,10 @@ final class Pods {
 
     private final Outside outside;
     private final PromiseOracle oracle;
+    private final Theme theme;
+    private final int zones;
+    private final Addresses addresses = new Addresses(this);
+    private final ReachFaults reachFaults = new ReachFaults(this);
     private final List<MemberFrontend> members = new ArrayList<>();
     private final List<AgentProcess> agents = new ArrayList<>();
     private final List<Application> applications = new ArrayList<>();
@@ -48,9 +53,11 @@ final class Pods {
     private final List<Socket> sockets = new ArrayList<>();
     private long lastNumber;
 
-    Pods(Outside outside, PromiseOracle oracle) {
+    Pods(Outside outside, PromiseOracle oracle, Theme theme) {
         this.outside = outside;
         this.oracle = oracle;
+        this.theme = theme;
+        this.zones = outside.random().chance(0.7) ? 3 : 1;
     }
 
     /** The names under which the faults are counted. */
@@ -59,7 +66,7 @@ final class Pods {
     }
 
     void begin() {
-        for (int i = 0; i < AGENTS; i++) {
+        for (int i = 0; i < (theme == Theme.REACH ? 3 : 1) * AGENTS; i++) {
             startAgent();
         }
         for (int i = 0; i < (hasBadMinority() ? 2 : 1) * APPLICATIONS; i++) {
@@ -69,6 +76,15 @@ final class Pods {
         if (hasBadMinority()) {
             tickQuietClients();
         }
+        if (theme == Theme.REACH) {
+            reachFaults.begin();
+        }
+        updateAddresses();
+    }
+
+    private void updateAddresses() {
+        addresses.update();
+        outside.at(outside.facts().nowNanos() + 50 * MILLISECOND_NANOS, this::updateAddresses);
     }
 
     private void tickQuietClients() {
@@ -87,6 +103,37 @@ final class Pods {
 
     boolean hasBadMinority() {
         return knobs().isOn(Knob.LASTING_FAULTS);
+    }
+
+    Theme theme() {
+        return theme;
+    }
+
+    int zones() {
+        return zones;
+    }
+
+    Addresses addresses() {
+        return addresses;
+    }
+
+    ReachFaults reachFaults() {
+        return reachFaults;
+    }
+
+    /** Whether nothing but a voluntary move can disturb an application now. */
+    boolean isCalm() {
+        return theme == Theme.REACH && !outside.isHealed()
+                && reachFaults.calmNanos() > 2 * knobs().get(Knob.SESSION_TTL);
+    }
+
+    List<AgentProcess> agents() {
+        return agents;
+    }
+
+    /** The agents that applications use. */
+    List<AgentProcess> servingAgents() {
+        return agents.subList(0, AGENTS);
     }
 
     List<MemberFrontend> members() {
@@ -112,7 +159,10 @@ final class Pods {
     }
 
     private void startAgent() {
-        agents.add(new AgentProcess(this, new Pod(outside, "agent-" + ++lastNumber)));
+        List<String> names = theme == Theme.REACH && random().chance(0.5)
+                ? List.of("m0", "m1", "m2")
+                : List.of(Addresses.ALL);
+        agents.add(new AgentProcess(this, new Pod(outside, "agent-" + ++lastNumber), names));
     }
 
     private void startApplication() {
@@ -139,8 +189,7 @@ final class Pods {
     }
 
     /** The member on a random machine; null if no process runs there. */
-    @Nullable
-    Sidecar anyMember() {
+    private @Nullable Sidecar anyMember() {
         int machine = outside.anyMachine();
         return machine < 0
                 ? null
@@ -149,8 +198,9 @@ final class Pods {
 
     /** Mostly an agent, unless the run is about applications beside bad members. */
     Sidecar anySidecar() {
-        Sidecar member = random().chance(hasBadMinority() ? 0.6 : 0.2) ? anyMember() : null;
-        return member == null ? any(agents) : member;
+        Sidecar member =
+                theme != Theme.REACH && random().chance(hasBadMinority() ? 0.6 : 0.2) ? anyMember() : null;
+        return member == null ? any(servingAgents()) : member;
     }
 
     Socket connect(Host client, Sidecar sidecar, boolean direct) {
@@ -160,7 +210,7 @@ final class Pods {
         return socket;
     }
 
-    private <T> T any(List<T> list) {
+    <T> T any(List<T> list) {
         return list.get(random().below(list.size()));
     }
 
@@ -196,6 +246,7 @@ final class Pods {
                 socket.peer().hang(nanos);
             }
             case CONNECTION_HANGS_ONE_WAY -> socket.hang(nanos);
+            case LINK_PASSES_ONLY_OLD_STREAMS -> agent.links().block(random().chance(0.5));
             case AGENT_PAUSED -> agent.host().pause(nanos);
             case AGENT_KILLED -> {
                 kill(agent.host());
@@ -219,8 +270,18 @@ final class Pods {
         socket.peer().cut(peerNotices);
     }
 
+    /** Cuts all connections between this member or agent and the other kind. */
+    void cutAll(Host host, boolean agentNotices) {
+        for (Socket socket : sockets) {
+            Host server = socket.peer().host();
+            if (server instanceof MemberFrontend && (server == host || socket.host() == host)) {
+                cut(socket.peer(), agentNotices);
+            }
+        }
+    }
+
     private void abandon(Pod agent) {
-        sockets.stream().filter(socket -> socket.host() == agent).forEach(socket -> cut(socket, true));
+        cutAll(agent, true);
         for (Application application : applications) {
             if (application.uses(agent)) {
                 application.pod().after(random().between(10, 100) * MILLISECOND_NANOS, application::move);

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,7 @@ final class PromiseOracle implements Oracle {
     private final TreeSet<String> denied = new TreeSet<>();
     /** The workers that were idle when a write was sent, by its tag. */
     private final TreeMap<String, List<Idle>> idleBefore = new TreeMap<>();
+    private Consumer<StateEvent> listener = event -> {};
     private @Nullable WorldFacts facts;
     private @Nullable StateMachine state;
 
@@ -54,6 +56,11 @@ final class PromiseOracle implements Oracle {
     /** The state after the chosen log. */
     StateMachine state() {
         return Objects.requireNonNull(state);
+    }
+
+    /** Passes the events of the chosen log to another oracle. */
+    void onEvent(Consumer<StateEvent> receiver) {
+        listener = receiver;
     }
 
     JobOracle job() {
@@ -88,6 +95,7 @@ final class PromiseOracle implements Oracle {
     }
 
     private void happened(StateEvent event) {
+        listener.accept(event);
         if (event instanceof StateEvent.SessionEnded end) {
             ended.add(end.session());
             Application application = bySession.remove(end.session());

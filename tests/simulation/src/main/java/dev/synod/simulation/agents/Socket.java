@@ -18,6 +18,7 @@ final class Socket {
     private Socket peer = this;
     private Consumer<Frame> receiver = frame -> {};
     private long hangsUntilNanos;
+    private long distanceNanos;
     private boolean open = true;
     private boolean cut;
     private boolean scheduled;
@@ -40,6 +41,12 @@ final class Socket {
 
     void receiveBy(Consumer<Frame> frames) {
         receiver = frames;
+    }
+
+    /** Sets how long probes take in each direction. Other frames take so long that many orders occur. */
+    void setDistance(long nanos) {
+        distanceNanos = nanos;
+        peer.distanceNanos = nanos;
     }
 
     Host host() {
@@ -84,8 +91,9 @@ final class Socket {
 
     private void add(Frame frame) {
         if (!cut && open) {
-            long delayNanos =
-                    outside.random().below(outside.facts().knobs().get(Knob.DELAY) + MILLISECOND_NANOS);
+            long delayNanos = frame instanceof Frame.Ping
+                    ? distanceNanos
+                    : outside.random().below(outside.facts().knobs().get(Knob.DELAY) + MILLISECOND_NANOS);
             inbound.add(new Arrival(outside.facts().nowNanos() + delayNanos, frame));
             schedule();
         }
@@ -99,7 +107,8 @@ final class Socket {
     private void schedule() {
         if (!scheduled && !inbound.isEmpty()) {
             scheduled = true;
-            outside.at(nextNanos() + outside.random().below(MILLISECOND_NANOS), this::read);
+            long noiseNanos = MILLISECOND_NANOS / (inbound.element().frame() instanceof Frame.Ping ? 10 : 1);
+            outside.at(nextNanos() + outside.random().below(noiseNanos), this::read);
         }
     }
 

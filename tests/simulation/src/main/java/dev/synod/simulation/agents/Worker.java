@@ -37,6 +37,9 @@ final class Worker implements ClaimOwner {
     private boolean isIdle = true;
     private long requests;
     private long token;
+    private boolean isQueuing;
+    private long releasedToken;
+    private long releasedNanos;
 
     Worker(Pods pods, Application application, PromiseOracle oracle, Domain domain, String name) {
         this.pods = pods;
@@ -48,7 +51,11 @@ final class Worker implements ClaimOwner {
                 domain == Domain.LOCK ? Claim.toLock(application, this) : Claim.toLead(application, this);
         this.gate = new GateModel(application);
         // Some wait and hold for longer than a bad member may hide a change.
-        this.restMillisMax = pods.hasBadMinority() ? 600L << pods.random().below(8) : 600;
+        this.restMillisMax = switch (pods.theme()) {
+            case ALL_FAULTS -> 600;
+            case MINORITY -> 600L << pods.random().below(8);
+            case REACH -> 5_000;
+        };
         workLater();
     }
 
@@ -93,6 +100,16 @@ final class Worker implements ClaimOwner {
         return token != 0 || isWaiting;
     }
 
+    /** Whether it has sent its request for a lock, and waits without a limit. */
+    boolean isQueuing() {
+        return isQueuing;
+    }
+
+    /** Whether it gave this grant back before that true time. */
+    boolean hasReleased(long grant, long beforeNanos) {
+        return releasedToken == grant && releasedNanos < beforeNanos;
+    }
+
     void noticed(Frame.Loss loss) {
         if (loss.owner().equals(claimant.owner())) {
             claim.lost(loss.token());
@@ -134,6 +151,11 @@ final class Worker implements ClaimOwner {
     }
 
     private void withdraw() {
+        if (token != 0) {
+            releasedToken = token;
+            releasedNanos = pods.outside().facts().nowNanos();
+        }
+        isQueuing = false;
         token = 0;
         isWaiting = false;
         gate.campaigns(false);
@@ -143,6 +165,7 @@ final class Worker implements ClaimOwner {
     @Override
     public Runnable send(Claim.Call call) {
         pods.count(effect(call.step()));
+        isQueuing = isWaiting && call.step() == Claim.Step.ACQUIRE && call.waitNanos() == Claim.UNLIMITED;
         return send(application, call, domain, PromiseOracle.NAME, claimant);
     }
 

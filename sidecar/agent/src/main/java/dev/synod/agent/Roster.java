@@ -1,0 +1,19 @@
+package dev.synod.agent;
+
+import java.util.List;
+
+/**
+ * What a member reports about itself and its cluster.
+ *
+ * @param cluster the identity of the cluster
+ * @param member the identity of the member
+ * @param address the address at which the connection of this agent has arrived
+ * @param voters all voters. The address is empty for those that the member does not reach
+ * @param healthy whether it reaches all voters, and none of them is slow
+ * @param agents the number of links that agents had to it when it sent this
+ */
+public record Roster(String cluster, String member, String address, List<Target> voters, boolean healthy,
+        int agents) {
+    /** Stands for the report of a member before release 0.7.0, which sends none. */
+    public static final Roster NONE = new Roster("", "", "", List.of(), false, 0);
+}

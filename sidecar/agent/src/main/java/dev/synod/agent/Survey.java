@@ -1,0 +1,241 @@
+package dev.synod.agent;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * Moves the agent voluntarily: to the nearest member, and among equals to the one with the fewest agents.
+ *
+ * <ol>
+ *   <li>A survey runs soon after the start, when the cluster has become healthy again, and otherwise once an
+ *   hour. One without a clear result is repeated, with a delay that doubles.
+ *   <li>It opens a new link to each voter, also to its own member, so that all are measured alike. It probes
+ *   them in turn. Every member that answers must be ready, and must report a healthy cluster.
+ *   <li>A move fails no call, and keeps their order. New calls pause until the earlier ones have ended. Only
+ *   those may remain whose clients resume them. Otherwise the agent stays, and tries again.
+ * </ol>
+ */
+final class Survey {
+    /** Behind proxies, a name may have many addresses. */
+    private static final int CHOICES_MAX = 16;
+    private static final int ATTEMPTS_MAX = 10;
+    /** A difference of this part of the agents is not worth a move. */
+    private static final int UNEVEN_DIVISOR = 20;
+
+    private enum Stage {
+        IDLE,
+        OPENING,
+        MEASURING,
+        /** A better member is known, and the agent waits for a moment to move. */
+        CHOSEN,
+        PAUSING
+    }
+
+    private final AgentCore agent;
+    private final Links links;
+    private final AddressBook book;
+    private final LinkTimes times;
+    private final Timer timer;
+    private final List<Distance> distances = new ArrayList<>();
+    /** Empty unless the agent is connected and the cluster is healthy. */
+    private List<Target> choices = List.of();
+    private Stage stage = Stage.IDLE;
+    private boolean isNewAgent = true;
+    private long delayNanos;
+    private long probe;
+    private long probedNanos;
+    private long ownTripNanos;
+    private int attempts;
+
+    Survey(AgentCore agent, Links links, AddressBook book) {
+        this.agent = agent;
+        this.links = links;
+        this.book = book;
+        this.times = agent.times();
+        this.timer = agent.timer(this::due);
+    }
+
+    /** Whether new calls must wait. */
+    boolean pausesCalls() {
+        return stage == Stage.PAUSING;
+    }
+
+    /** Starts again if the members or their health have changed. */
+    void reconsider() {
+        Link own = links.current();
+        List<Target> now = own != null && own.roster().healthy()
+                ? List.copyOf(book.choices(own.target).values())
+                : List.of();
+        if (!now.equals(choices)) {
+            isNewAgent &= !now.isEmpty();
+            choices = now;
+            delayNanos = times.calmNanos();
+            endAndWait(isNewAgent ? times.beatNanos() : delayNanos);
+        }
+    }
+
+    private void endAndWait(long nanos) {
+        distances.forEach(distance -> links.close(distance.link));
+        distances.clear();
+        stage = Stage.IDLE;
+        timer.clear();
+        if (choices.size() > 1 && choices.size() <= CHOICES_MAX) {
+            timer.set(agent.within(times.spreadNanos(own().roster().agents())) + nanos);
+        }
+        agent.calls().resume();
+    }
+
+    private void repeatLater() {
+        endAndWait(delayNanos);
+        delayNanos = Math.min(2 * delayNanos, times.surveyNanosMax());
+    }
+
+    private Link own() {
+        return Objects.requireNonNull(links.current(), "a survey needs a member");
+    }
+
+    private void enter(Stage next, long forNanos) {
+        stage = next;
+        timer.set(agent.now().nanos() + forNanos);
+    }
+
+    private void due() {
+        switch (stage) {
+            case IDLE -> {
+                isNewAgent = false;
+                agent.shuffled(choices).forEach(target -> distances.add(new Distance(links.open(target))));
+                enter(Stage.OPENING, times.answerTurnNanos());
+            }
+            case OPENING -> measure();
+            case MEASURING -> repeatLater();
+            case CHOSEN -> attempt();
+            case PAUSING -> {
+                enter(Stage.CHOSEN, times.beatNanos());
+                agent.calls().resume();
+            }
+        }
+    }
+
+    // ---- measuring ----------------------------------------------------------------------------------------
+
+    /** One of the links of this survey has changed. */
+    void linkChanged() {
+        boolean areOpen = true;
+        boolean areWell = true;
+        for (Distance distance : distances) {
+            areOpen &= distance.link.hasReported() || distance.link.hasFailed();
+            areWell &= distance.link.obstacle() == null && distance.link.roster().healthy();
+        }
+        if (stage == Stage.OPENING && areOpen) {
+            measure();
+        } else if (stage != Stage.OPENING && !areWell) {
+            repeatLater();
+        }
+    }
+
+    /** A network policy may hide a member, which must not prevent a move to another one. */
+    private void measure() {
+        for (Distance distance : List.copyOf(distances)) {
+            Link link = distance.link;
+            if (!link.hasReported() || link.hasFailed() || !book.isOfKnownCluster(link)) {
+                links.close(link);
+                distances.remove(distance);
+            }
+        }
+        if (distances.size() < 2) {
+            repeatLater();
+            return;
+        }
+        enter(Stage.MEASURING, times.openNanos());
+        probeNext();
+        linkChanged();
+    }
+
+    private void probeNext() {
+        probedNanos = agent.now().nanos();
+        probe = distances.getFirst().link.probe();
+    }
+
+    void answered(long answeredProbe) {
+        if (stage != Stage.MEASURING || answeredProbe != probe) {
+            return;
+        }
+        distances.getFirst().add(agent.now().nanos() - probedNanos);
+        Collections.rotate(distances, -1);
+        if (!distances.getFirst().isMeasured()) {
+            probeNext();
+            return;
+        }
+        for (Distance distance : distances) {
+            if (isOwn(distance)) {
+                choose(distance);
+                return;
+            }
+        }
+        repeatLater();
+    }
+
+    private boolean isOwn(Distance distance) {
+        return distance.link.roster().member().equals(own().roster().member());
+    }
+
+    // ---- moving -------------------------------------------------------------------------------------------
+
+    private void choose(Distance here) {
+        Distance nearest = Collections.min(distances, Comparator.comparingLong(Distance::shortestNanos));
+        boolean isClear = distances.size() == choices.size();
+        Distance best = null;
+        for (Distance other : distances) {
+            if (isOwn(other)) {
+                continue;
+            }
+            boolean isEmptier = agents(here) - agents(other) > 1 + agents(here) / UNEVEN_DIVISOR;
+            if (other.isAsNearAs(nearest) && (isEmptier || other.isNearerThan(here))) {
+                best = best == null || agents(other) < agents(best) ? other : best;
+            }
+            isClear &= isEmptier ? here.isNearerThan(other) : !other.mayBeNearerThan(here);
+        }
+        if (best != null) {
+            distances.remove(best);
+            distances.forEach(distance -> links.close(distance.link));
+            distances.clear();
+            distances.add(best);
+            ownTripNanos = here.shortestNanos();
+            attempts = 0;
+            attempt();
+        } else if (isClear) {
+            endAndWait(times.surveyNanosMax());
+        } else {
+            repeatLater();
+        }
+    }
+
+    private static int agents(Distance distance) {
+        return distance.link.roster().agents();
+    }
+
+    /** A call that has already lasted for a pause will probably outlast it, so the others need not wait. */
+    private void attempt() {
+        if (attempts++ == ATTEMPTS_MAX) {
+            repeatLater();
+        } else if (agent.canMove(agent.now().nanos() - times.pauseNanos())) {
+            enter(Stage.PAUSING, times.pauseNanos());
+        } else {
+            enter(Stage.CHOSEN, times.beatNanos());
+        }
+    }
+
+    /** Moves if the pause has let the earlier calls end. */
+    void afterStep() {
+        if (stage == Stage.PAUSING && agent.canMove(Long.MAX_VALUE)) {
+            Distance best = distances.removeFirst();
+            agent.emit(
+                    new LinkEffect.Moved(own().target, best.link.target, ownTripNanos, best.shortestNanos()));
+            links.use(best.link);
+            endAndWait(times.surveyNanosMax());
+        }
+    }
+}

@@ -1,0 +1,101 @@
+package dev.synod.simulation.agents;
+
+import java.util.List;
+
+/** The faults of {@link Theme#REACH}: one episode at a time, while DNS is bad. Then nothing changes. */
+final class ReachFaults {
+    private static final String NODE_FAILS = "node of a member fails";
+    private static final String ROLLOUT = "members get new addresses";
+    private static final String OLD_STREAMS = "agent must replace its link";
+    private static final String CUT_OFF = "agent cannot replace its link";
+    static final List<String> EPISODES = List.of(NODE_FAILS, ROLLOUT, OLD_STREAMS, CUT_OFF);
+
+    private static final long MILLISECOND_NANOS = 1_000_000;
+    private static final long FIRST_MILLIS = 12_000;
+    private static final long LAST_MILLIS = 45_000;
+
+    private final Pods pods;
+    private long calmFromNanos;
+    private int episodes;
+
+    ReachFaults(Pods pods) {
+        this.pods = pods;
+    }
+
+    void begin() {
+        after(FIRST_MILLIS, () -> {
+            pods.addresses().degrade(pods.any(List.of(0.3, 0.5, 1.0)), pods.random().chance(0.5));
+            strike();
+        });
+    }
+
+    /** The time since the last episode has ended; negative during one. */
+    long calmNanos() {
+        return pods.outside().facts().nowNanos() - calmFromNanos;
+    }
+
+    int episodes() {
+        return episodes;
+    }
+
+    private void strike() {
+        if (pods.outside().facts().nowNanos() > LAST_MILLIS * MILLISECOND_NANOS) {
+            return;
+        }
+        String episode = pods.any(EPISODES);
+        AgentProcess agent = pods.any(pods.servingAgents());
+        pods.count(episode);
+        pods.outside().note(EPISODES.indexOf(episode), () -> "!! " + episode + "; " + agent.host());
+        long millis = switch (episode) {
+            case NODE_FAILS -> failNode(agent);
+            case ROLLOUT -> roll();
+            default -> block(agent.links(), episode.equals(CUT_OFF));
+        };
+        episodes++;
+        calmFromNanos = pods.outside().facts().nowNanos() + millis * MILLISECOND_NANOS;
+        after(millis + pods.random().between(1_000, 3_000), this::strike);
+    }
+
+    /** One agent also loses its connection later, and may try the address of that node. */
+    private long failNode(AgentProcess agent) {
+        MemberFrontend member = pods.any(pods.addresses().running());
+        remove(member, false);
+        after(8_000, () -> pods.cutAll(agent.host(), true));
+        after(10_000, () -> member.port().moveTo(pods.addresses().unused()));
+        return 10_000;
+    }
+
+    /** A new pod may get the previous address of another member. */
+    private long roll() {
+        long millis = 0;
+        String free = pods.addresses().unused();
+        for (MemberFrontend member : pods.addresses().running()) {
+            String next = pods.random().chance(0.3) ? free : pods.addresses().unused();
+            free = member.port().address();
+            after(millis, member.port()::drain);
+            after(millis + 1_500, () -> remove(member, true));
+            after(millis + 2_500, () -> member.port().moveTo(next));
+            millis += 2_600;
+        }
+        return millis;
+    }
+
+    private void remove(MemberFrontend member, boolean isNoticed) {
+        member.port().moveTo("");
+        pods.cutAll(member, isNoticed);
+    }
+
+    private long block(AgentLinks links, boolean isCutOff) {
+        links.block(pods.random().chance(0.5));
+        if (!isCutOff) {
+            return 10_000;
+        }
+        links.cutOff(true);
+        after(25_000, () -> links.cutOff(false));
+        return 37_000; // its last attempts must time out
+    }
+
+    private void after(long millis, Runnable step) {
+        pods.outside().at(pods.outside().facts().nowNanos() + millis * MILLISECOND_NANOS, step);
+    }
+}

@@ -1,0 +1,19 @@
+package dev.synod.simulation.agents;
+
+import dev.synod.agent.LinkTimes;
+
+/** What goes wrong in a run with agents. */
+public enum Theme {
+    /** Members, agents, applications and their connections have faults that come and go. */
+    ALL_FAULTS,
+    /** A minority of the members stays bad, nothing else fails, and the timing is the default. */
+    MINORITY,
+    /** The cluster works with the default timing, but names, addresses and the links of agents fail. */
+    REACH;
+
+    private static final long SHORT_BEAT_NANOS = 250_000_000;
+
+    LinkTimes times() {
+        return this == ALL_FAULTS ? new LinkTimes(SHORT_BEAT_NANOS) : LinkTimes.DEFAULT;
+    }
+}
