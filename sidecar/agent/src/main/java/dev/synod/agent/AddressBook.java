@@ -137,14 +137,14 @@ final class AddressBook {
         return all;
     }
 
-    /** The targets among which an agent with this member may choose, by their addresses. */
-    TreeMap<String, Target> choices(Target own) {
+    /** The targets among which an agent with this member may choose, one for each address. */
+    List<Target> choices(Target own) {
         var choices = new TreeMap<String, Target>();
         for (Target target : followsReports() ? reported.values() : named()) {
             choices.put(target.address(), target);
         }
         choices.putIfAbsent(own.address(), own);
-        return choices;
+        return List.copyOf(choices.values());
     }
 
     private List<Target> named() {

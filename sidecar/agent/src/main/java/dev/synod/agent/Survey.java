@@ -66,9 +66,7 @@ final class Survey {
     /** Starts again if the members or their health have changed. */
     void reconsider() {
         Link own = links.current();
-        List<Target> now = own != null && own.roster().healthy()
-                ? List.copyOf(book.choices(own.target).values())
-                : List.of();
+        List<Target> now = own != null && own.roster().healthy() ? book.choices(own.target) : List.of();
         if (!now.equals(choices)) {
             isNewAgent &= !now.isEmpty();
             choices = now;

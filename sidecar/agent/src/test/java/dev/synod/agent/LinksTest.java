@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 /** How an agent finds a member, and judges its link. */
 final class LinksTest {
     private final ScriptedNetwork network = new ScriptedNetwork("a", "b", "c");
+    @SuppressWarnings("NullAway.Init") // each test starts it with its own names
     private ScriptedAgent agent;
 
     private void start(String... names) {
@@ -40,7 +41,7 @@ final class LinksTest {
         for (int round = 0; round < 6; round++) {
             Member leaving = network.own();
             killOwnMember();
-            assertThat(network.own()).isNotNull();
+            assertThat(network.used).isNotZero();
             leaving.address = "new-" + round;
             network.report();
         }
@@ -61,7 +62,7 @@ final class LinksTest {
 
         killOwnMember();
 
-        assertThat(network.own()).isNotNull();
+        assertThat(network.used).isNotZero();
     }
 
     @Test
@@ -109,7 +110,7 @@ final class LinksTest {
 
         killOwnMember();
 
-        assertThat(network.own()).isNotNull();
+        assertThat(network.used).isNotZero();
         assertThat(agent.all(LinkEffect.Open.class)).allMatch(open -> open.target().name().equals("proxy"));
     }
 
@@ -120,7 +121,7 @@ final class LinksTest {
         network.add("b").cluster = "restored";
         network.names.clear();
         agent.pass(10 * SECOND);
-        assertThat(network.own()).isNull();
+        assertThat(network.used).isZero();
         assertThat(obstacles()).contains(Obstacle.OTHER_CLUSTER, Obstacle.NO_ADDRESS);
 
         network.names.put("b", List.of("ip-b"));
@@ -138,7 +139,7 @@ final class LinksTest {
 
         agent.pass(SECOND / 2);
 
-        assertThat(network.own()).isNotNull();
+        assertThat(network.used).isNotZero();
     }
 
     // Rounds.
@@ -152,7 +153,7 @@ final class LinksTest {
         network.report();
         agent.pass(0);
 
-        assertThat(network.own()).isNotNull();
+        assertThat(network.used).isNotZero();
         assertThat(agent.all(LinkEffect.Open.class)).hasSize(1);
     }
 
@@ -167,7 +168,7 @@ final class LinksTest {
         assertThat(agent.all(LinkEffect.RoundFailed.class)).extracting(LinkEffect.RoundFailed::lasts)
                 .startsWith(false, false).endsWith(true);
 
-        network.links.get(link).ready = true;
+        network.at(link).ready = true;
         network.report();
         agent.pass(0);
 
@@ -181,7 +182,7 @@ final class LinksTest {
         long link = network.used;
         network.own().answersProbes = false;
         agent.pass(5 * SECOND);
-        assertThat(network.own()).isNull();
+        assertThat(network.used).isZero();
 
         network.members.getFirst().answersProbes = true;
         agent.happens(new LinkEvent.ProbeAnswered(link, agent.last(LinkEffect.Probe.class).probe()));
@@ -220,7 +221,7 @@ final class LinksTest {
         int heartbeats = agent.all(AgentEffect.SendHeartbeat.class).size();
         renew(3);
 
-        assertThat(network.own()).isNull();
+        assertThat(network.used).isZero();
         assertThat(obstacles()).contains(Obstacle.NO_NEW_CALLS);
         assertThat(agent.all(AgentEffect.SendHeartbeat.class)).hasSize(heartbeats);
     }
@@ -235,7 +236,7 @@ final class LinksTest {
         network.own().answersProbes = false;
         renew(40);
 
-        assertThat(network.own()).isNull();
+        assertThat(network.used).isZero();
     }
 
     @Test

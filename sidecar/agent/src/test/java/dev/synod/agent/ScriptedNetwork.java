@@ -3,6 +3,7 @@ package dev.synod.agent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
@@ -35,7 +36,7 @@ final class ScriptedNetwork {
     boolean healthy = true;
     long used;
 
-    private BiConsumer<Long, AgentEvent> agent;
+    private BiConsumer<Long, AgentEvent> agent = (delayNanos, event) -> {};
 
     ScriptedNetwork(String... memberNames) {
         List.of(memberNames).forEach(this::add);
@@ -53,9 +54,13 @@ final class ScriptedNetwork {
         return member;
     }
 
-    /** The member in use; null if there is none. */
+    /** The member in use. */
     Member own() {
-        return links.get(used);
+        return at(used);
+    }
+
+    Member at(long link) {
+        return Objects.requireNonNull(links.get(link));
     }
 
     List<Member> others() {
@@ -92,8 +97,8 @@ final class ScriptedNetwork {
                     agent.accept(0L,
                             new LinkEvent.Resolved(e.name(), names.getOrDefault(e.name(), List.of())));
             case LinkEffect.Open e -> open(e.link(), e.target().address());
-            case LinkEffect.Probe e when links.get(e.link()).answersProbes ->
-                    agent.accept(links.get(e.link()).tripNanos,
+            case LinkEffect.Probe e when at(e.link()).answersProbes ->
+                    agent.accept(at(e.link()).tripNanos,
                             new LinkEvent.ProbeAnswered(e.link(), e.probe()));
             case LinkEffect.Use e -> used = e.link();
             case LinkEffect.Retire e -> links.remove(e.link());

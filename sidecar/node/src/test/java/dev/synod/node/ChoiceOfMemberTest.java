@@ -31,11 +31,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(400)
 final class ChoiceOfMemberTest {
     /** Enough for three surveys. */
-    private static final Duration MOVE = Duration.ofSeconds(240);
+    private static final Duration MOVE = Duration.ofMinutes(4);
 
     @TempDir Path folder;
 
     private Cluster cluster;
+    @SuppressWarnings("NullAway.Init") // each test starts it with its own addresses
     private AgentNode agent;
 
     @BeforeEach

@@ -60,7 +60,7 @@ final class RosterService extends RosterServiceGrpc.RosterServiceImplBase {
         }
 
         void send() {
-            if (stream.isReady() && !roster.equals(sent)) {
+            if (stream.isReady() && roster != sent) {
                 sent = roster;
                 var message = roster.toBuilder().setAddress(ownAddress).setAgents(watchers.size());
                 message.getVotersBuilderList().stream().filter(voter -> voter.getName().equals(ownName))

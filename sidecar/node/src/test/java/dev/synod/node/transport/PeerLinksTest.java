@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.synod.node.Certificates;
-import dev.synod.node.core.HostPort;
 import dev.synod.node.core.Resolver;
 import dev.synod.node.socket.Sockets;
 import dev.synod.node.socket.SpareBuffers;
@@ -232,14 +231,15 @@ final class PeerLinksTest {
         Side two = side();
         var lost = new CompletableFuture<InetSocketAddress>();
         one.resolver = name -> lost.join();
-        two.links.listensAt(HostPort.literal(two.address()));
+        var address = (InetSocketAddress) two.server.getListenSockets().getFirst();
+        two.links.listensAt(address);
         var voters = Configuration.initial(List.of(one.uuid, two.uuid), List.of(one.address(), "two:7401"));
 
         one.configured(CLUSTER, voters);
         two.configured(CLUSTER, voters);
 
         await().atMost(PATIENCE).until(() -> two.messages.get() > 0);
-        lost.complete(HostPort.literal(two.address()));
+        lost.complete(address);
     }
 
     @Test
