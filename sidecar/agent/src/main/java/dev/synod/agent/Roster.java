@@ -11,9 +11,10 @@ import java.util.List;
  * @param voters all voters. The address is empty for those that the member does not reach
  * @param healthy whether it reaches all voters, and none of them is slow
  * @param agents the number of links that agents had to it when it sent this
+ * @param crowded whether it was then near a limit for agents or calls
  */
 public record Roster(String cluster, String member, String address, List<Target> voters, boolean healthy,
-        int agents) {
+        int agents, boolean crowded) {
     /** Stands for the report of a member before release 0.7.0, which sends none. */
-    public static final Roster NONE = new Roster("", "", "", List.of(), false, 0);
+    public static final Roster NONE = new Roster("", "", "", List.of(), false, 0, false);
 }

@@ -14,8 +14,8 @@ import java.util.Objects;
  *   hour. One without a clear result is repeated, with a delay that doubles.
  *   <li>It opens a new link to each voter, also to its own member, so that all are measured alike. It probes
  *   them in turn. Every member that answers must be ready, and must report a healthy cluster.
- *   <li>A move fails no call, and keeps their order. New calls pause until the earlier ones have ended. Only
- *   those may remain whose clients resume them. Otherwise the agent stays, and tries again.
+ *   <li>A move fails no call. New calls pause until the earlier ones have ended. Only those may remain
+ *   whose clients resume them. Otherwise the agent stays, and tries again.
  * </ol>
  */
 final class Survey {
@@ -187,10 +187,11 @@ final class Survey {
         boolean isClear = distances.size() == choices.size();
         Distance best = null;
         for (Distance other : distances) {
-            if (isOwn(other)) {
+            boolean isEmptier = agents(here) - agents(other) > 1 + agents(here) / UNEVEN_DIVISOR;
+            // All agents may be in one zone, and need the limits of several members.
+            if (isOwn(other) || other.link.roster().crowded() && !isEmptier) {
                 continue;
             }
-            boolean isEmptier = agents(here) - agents(other) > 1 + agents(here) / UNEVEN_DIVISOR;
             if (other.isAsNearAs(nearest) && (isEmptier || other.isNearerThan(here))) {
                 best = best == null || agents(other) < agents(best) ? other : best;
             }

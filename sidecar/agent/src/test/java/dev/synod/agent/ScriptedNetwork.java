@@ -18,6 +18,7 @@ final class ScriptedNetwork {
         boolean ready = true;
         boolean answersProbes = true;
         boolean sendsRoster = true;
+        boolean crowded;
         long tripNanos;
         int otherAgents;
 
@@ -86,7 +87,8 @@ final class ScriptedNetwork {
         List<Target> voters = members.stream().filter(voter -> voter.cluster.equals(member.cluster))
                 .map(voter -> new Target(voter.name, voter.address)).toList();
         int agents = member.otherAgents + (int) links.values().stream().filter(member::equals).count();
-        var roster = new Roster(member.cluster, member.name, member.address, voters, healthy, agents);
+        var roster = new Roster(member.cluster, member.name, member.address, voters, healthy, agents,
+                member.crowded);
         agent.accept(0L, new LinkEvent.Listed(link, member.sendsRoster ? roster : Roster.NONE));
         agent.accept(0L, new LinkEvent.Reported(link, member.ready));
     }

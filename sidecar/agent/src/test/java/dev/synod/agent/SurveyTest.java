@@ -45,6 +45,17 @@ final class SurveyTest {
     }
 
     @Test
+    void aMemberNearItsLimitsAttractsNoAgent() {
+        inZoneOf(second);
+        second.otherAgents = 1_100;
+        second.crowded = true;
+
+        agent.pass(2 * HOUR);
+
+        assertThat(network.own()).isSameAs(first);
+    }
+
+    @Test
     void amongEqualsItMovesToTheMemberWithTheFewestAgents() {
         network.members.forEach(member -> member.otherAgents = member == first ? 150 : 100);
         second.otherAgents = 50;

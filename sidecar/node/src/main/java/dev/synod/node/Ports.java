@@ -200,7 +200,8 @@ public final class Ports implements AutoCloseable {
         serve(Setting.LISTEN_PEERS, peers, security.server(), server -> {
             keepAlive(oneByOne(inTurns(server))).maxInboundMessageSize(PEER_MESSAGE_BYTES_MAX)
                     .addService(checked(ReadableRequests.of(links.service().bindService()), members));
-            server.addService(checked(ReadableRequests.of(links.rosterService()), agents));
+            server.addService(
+                    checked(ReadableRequests.of(links.rosterService(api.common()::isCrowded)), agents));
             served.forAgents
                     .forEach(service -> server.addService(checked(ReadableRequests.of(service), agents)));
             api.serveAgentsBy(server, service -> checked(service, agents));

@@ -117,7 +117,7 @@ public final class Link {
                         .map(voter -> new Target(voter.getName(),
                                 HostPort.literal(voter.getAddress()) == null ? "" : voter.getAddress()))
                         .toList(),
-                roster.getHealthy(), roster.getAgents());
+                roster.getHealthy(), roster.getAgents(), roster.getCrowded());
     }
 
     void probe(long probe) {

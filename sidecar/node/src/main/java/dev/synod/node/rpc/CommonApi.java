@@ -150,6 +150,11 @@ public final class CommonApi {
         return gate.openCalls();
     }
 
+    /** Whether a member with this number of agents may have used half of a limit for agents or calls. */
+    public boolean isCrowded(int agents) {
+        return 2 * agents > limits.agentsMax() || 2 * openCalls() > CallLimits.CALLS_OF_KIND_MAX;
+    }
+
     /** See {@link ServedApi#readinessChanged}. */
     public void readinessChanged() {
         health.ready(isReady());

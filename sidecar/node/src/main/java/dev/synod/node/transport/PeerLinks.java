@@ -29,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -112,8 +113,13 @@ public final class PeerLinks implements FrameSender {
         return () -> ServerInterceptors.intercept(new LinkService(this), new PeerIdentity.Incoming());
     }
 
-    /** The service that agents call. */
-    public ServerServiceDefinition rosterService() {
+    /**
+     * The service that agents call.
+     *
+     * @param isCrowded whether this member should attract no more than this number of agents
+     */
+    public ServerServiceDefinition rosterService(IntPredicate isCrowded) {
+        roster.crowdedWhen(isCrowded);
         return ServerInterceptors.intercept(roster, new PeerIdentity.Incoming());
     }
 

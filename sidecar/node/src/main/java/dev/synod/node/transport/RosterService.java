@@ -11,6 +11,7 @@ import java.net.SocketAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Reports to agents where the voters are. Used on the event loop. */
@@ -19,6 +20,11 @@ final class RosterService extends RosterServiceGrpc.RosterServiceImplBase {
     private final Map<SocketAddress, Watcher> watchers = new HashMap<>();
     private WatchRosterResponse roster = WatchRosterResponse.getDefaultInstance();
     private String ownName = "";
+    private IntPredicate isCrowded = agents -> false;
+
+    void crowdedWhen(IntPredicate withAgents) {
+        isCrowded = withAgents;
+    }
 
     /**
      * Sends the roster if it has changed.
@@ -62,7 +68,8 @@ final class RosterService extends RosterServiceGrpc.RosterServiceImplBase {
         void send() {
             if (stream.isReady() && roster != sent) {
                 sent = roster;
-                var message = roster.toBuilder().setAddress(ownAddress).setAgents(watchers.size());
+                var message = roster.toBuilder().setAddress(ownAddress).setAgents(watchers.size())
+                        .setCrowded(isCrowded.test(watchers.size()));
                 message.getVotersBuilderList().stream().filter(voter -> voter.getName().equals(ownName))
                         .forEach(voter -> voter.setAddress(ownAddress));
                 stream.onNext(message.build());

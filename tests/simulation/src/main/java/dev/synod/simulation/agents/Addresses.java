@@ -74,7 +74,7 @@ final class Addresses {
         List<Target> voters = running.stream()
                 .map(member -> new Target(member.toString(), member.port().address())).toList();
         return new Roster("ours", of.toString(), of.port().address(), voters,
-                voters.stream().noneMatch(voter -> voter.address().isEmpty()), agents);
+                voters.stream().noneMatch(voter -> voter.address().isEmpty()), agents, false);
     }
 
     void lookUp(Pod pod, String name, Consumer<List<String>> result) {

@@ -113,7 +113,8 @@ final class AgentLinks {
         } else if (pods.theme() == Theme.REACH && !isCutOff && !pods.addresses().caches()
                 && pods.random().chance(0.7)) {
             pods.count(STRANGER);
-            later(new LinkEvent.Listed(number, new Roster("theirs", "m0", address, List.of(), true, 1)));
+            later(new LinkEvent.Listed(number,
+                    new Roster("theirs", "m0", address, List.of(), true, 1, false)));
             later(new LinkEvent.Reported(number, true));
         }
     }
