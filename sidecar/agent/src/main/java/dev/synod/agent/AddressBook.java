@@ -11,8 +11,6 @@ import java.util.TreeSet;
  * <ol>
  *   <li>An address stays until its name has another one. A failed lookup removes nothing, because it looks
  *   the same whether the pod is gone or DNS is down.
- *   <li>Pods reuse addresses. So a member of another cluster is accepted only if a new lookup leads to it,
- *   as after a restore.
  *   <li>Reported addresses are ignored if the connection arrives at another address than the agent has
  *   dialed, because then there is a proxy. They are not used by an agent that was given one of several
  *   members.
@@ -78,14 +76,19 @@ final class AddressBook {
 
     // ---- rosters ------------------------------------------------------------------------------------------
 
-    /** Whether the member of this link belongs to the cluster that the agent should use. */
-    boolean accepts(Link link) {
+    /** Whether a lookup since the last member was lost has led to the address of this link. */
+    boolean isNamed(Link link) {
         for (String name : fresh) {
             if (resolved.getOrDefault(name, List.of()).contains(link.target.address())) {
                 return true;
             }
         }
-        return known.cluster().isEmpty() || link.roster().cluster().isEmpty() || isOfKnownCluster(link);
+        return false;
+    }
+
+    /** For a member without a roster, only its certificate decides. */
+    boolean isOfOtherCluster(Link link) {
+        return !known.cluster().isEmpty() && !link.roster().cluster().isEmpty() && !isOfKnownCluster(link);
     }
 
     boolean isOfKnownCluster(Link link) {

@@ -141,7 +141,20 @@ final class Links {
     }
 
     private @Nullable Obstacle obstacle(Link link) {
-        return book.accepts(link) ? link.obstacle() : Obstacle.OTHER_CLUSTER;
+        return book.isOfOtherCluster(link) && !isRestored(link) ? Obstacle.OTHER_CLUSTER : link.obstacle();
+    }
+
+    /**
+     * Pods reuse addresses, and DNS may answer from a cache. So another cluster replaces the known one only
+     * in a lasting outage, in which the names lead to it and no longer to the known one.
+     */
+    private boolean isRestored(Link stranger) {
+        for (Link link : open.values()) {
+            if (book.isOfKnownCluster(link) && book.isNamed(link) && !link.hasFailed()) {
+                return false;
+            }
+        }
+        return outageLasts() && book.isNamed(stranger);
     }
 
     /** In the first rounds, a link that is still opening is no failure. */

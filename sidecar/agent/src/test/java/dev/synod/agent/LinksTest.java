@@ -131,6 +131,19 @@ final class LinksTest {
     }
 
     @Test
+    void aCachedAddressLeadsToNoOtherClusterWhileTheKnownOneAnswers() {
+        start("a", "b", "c");
+        Member gone = network.own();
+        network.members.forEach(member -> member.ready = false);
+        network.kill(gone);
+        network.add(gone.name).cluster = "theirs";
+
+        agent.pass(30 * SECOND);
+
+        assertThat(network.used).isZero();
+    }
+
+    @Test
     void aNewAddressDoesNotWaitForTheTimeoutsOfStaleOnes() {
         start("a", "b", "c");
         network.members.forEach(network::kill);
