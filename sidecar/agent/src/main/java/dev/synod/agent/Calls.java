@@ -66,6 +66,20 @@ final class Calls {
         }
     }
 
+    /** The agent no longer uses this link. Its calls get some time to end, unless it has failed. */
+    void left(long link, boolean hasFailed) {
+        for (Call call : List.copyOf(open.values())) {
+            if (call.request == 0 || call.link != link || call.completion != null) {
+                continue;
+            }
+            if (hasFailed) {
+                call.lost();
+            } else {
+                call.linger();
+            }
+        }
+    }
+
     /** Whether the member has only resumable calls among those that were sent before this time. */
     boolean canMove(long sentBeforeNanos) {
         for (Call call : open.values()) {
@@ -120,9 +134,17 @@ final class Calls {
             }
         }
 
-        /** The time to wait for a member, or the delay of a retry, has passed. */
+        void linger() {
+            timer.set(agent.now().nanos() + agent.times().lingerNanos());
+        }
+
+        /** The time at the previous member, the time to wait for one, or the delay of a retry has passed. */
         void due() {
-            if (blocked.containsKey(id)) {
+            if (request != 0 && session != null && session.whyOver() == null && !session.isAttached()) {
+                linger(); // until its session has moved, the end of a claim costs its place in the queue
+            } else if (request != 0) {
+                lost();
+            } else if (blocked.containsKey(id)) {
                 fail(Problem.NO_MEMBER);
             } else {
                 begin();

@@ -16,11 +16,8 @@ public sealed interface LinkEffect extends AgentEffect.OfLinks {
     /** New requests use this link from now on; 0 if the agent is not connected. */
     record Use(long link) implements LinkEffect {}
 
-    /**
-     * Ends the reports of a link now, and its calls after this time. The stream of a session stays until the
-     * session has moved, which takes as long as the disks need.
-     */
-    record Retire(long link, long lingerNanos) implements LinkEffect {}
+    /** Ends the reports and probes of a link now, and the link with its last request. */
+    record Retire(long link) implements LinkEffect {}
 
     /** Ends a link with all its requests. */
     record Close(long link) implements LinkEffect {}

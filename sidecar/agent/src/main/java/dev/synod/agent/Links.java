@@ -249,7 +249,8 @@ final class Links {
     void use(Link link) {
         if (used != null && used != link && open.remove(used.number) != null) {
             used.stop();
-            agent.emit(new LinkEffect.Retire(used.number, used.hasFailed() ? 0 : times.lingerNanos()));
+            agent.emit(new LinkEffect.Retire(used.number));
+            agent.calls().left(used.number, used.hasFailed());
         }
         used = link;
         closeOthers();

@@ -1,14 +1,11 @@
 package dev.synod.agent;
 
 import static dev.synod.agent.ScriptedAgent.SECOND;
-import static dev.synod.agent.ScriptedAgent.STREAM;
-import static dev.synod.agent.ScriptedAgent.TTL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.agent.AgentEvent.Ending;
 import dev.synod.agent.AgentEvent.Repetition;
 import dev.synod.agent.ScriptedNetwork.Member;
-import dev.synod.member.SessionStatus;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -208,17 +205,6 @@ final class LinksTest {
 
     // Old streams.
 
-    /** The application and the stream of its session work for this time. */
-    private void renew(int seconds) {
-        for (int i = 0; i < seconds; i++) {
-            agent.pass(SECOND);
-            agent.happens(new AgentEvent.Heartbeat(STREAM, i));
-            agent.memberSays(new SessionMessage.HeartbeatReply(
-                    agent.last(AgentEffect.SendHeartbeat.class).sequence(), SessionStatus.ACTIVE,
-                    TTL - SECOND));
-        }
-    }
-
     private void call() {
         agent.happens(new AgentEvent.Called(2, Repetition.HARMFUL, 0, Long.MAX_VALUE, false));
     }
@@ -230,9 +216,9 @@ final class LinksTest {
         network.own().answersProbes = false;
         call();
 
-        renew(7);
+        agent.renew(7);
         int heartbeats = agent.all(AgentEffect.SendHeartbeat.class).size();
-        renew(3);
+        agent.renew(3);
 
         assertThat(network.used).isZero();
         assertThat(obstacles()).contains(Obstacle.NO_NEW_CALLS);
@@ -243,11 +229,11 @@ final class LinksTest {
     void anIdleAgentProbesRarelyButNoticesSuchALink() {
         start("a");
         agent.open();
-        renew(60);
+        agent.renew(60);
         assertThat(agent.all(LinkEffect.Probe.class)).hasSize(2);
 
         network.own().answersProbes = false;
-        renew(40);
+        agent.renew(40);
 
         assertThat(network.used).isZero();
     }
@@ -277,7 +263,7 @@ final class LinksTest {
         agent.open();
         call();
 
-        renew(60);
+        agent.renew(60);
 
         assertThat(agent.all(LinkEffect.Use.class)).hasSize(1);
     }

@@ -93,6 +93,17 @@ final class ScriptedAgent {
         happens(new AgentEvent.Heard(last(AgentEffect.AttachSession.class).request(), 0, message));
     }
 
+    /** The application and the stream of its session work for this time. */
+    void renew(int seconds) {
+        for (int i = 0; i < seconds; i++) {
+            pass(SECOND);
+            happens(new AgentEvent.Heartbeat(STREAM, i));
+            memberSays(new SessionMessage.HeartbeatReply(
+                    last(AgentEffect.SendHeartbeat.class).sequence(), SessionStatus.ACTIVE,
+                    TTL - SECOND));
+        }
+    }
+
     void memberReports(SessionStatus status) {
         memberSays(new SessionMessage.StateChange(status, 0, false));
     }

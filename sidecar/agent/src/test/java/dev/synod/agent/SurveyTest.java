@@ -127,6 +127,24 @@ final class SurveyTest {
     }
 
     @Test
+    void aWatchEndsSoonAfterAMoveButAWaitOnlyWhenItsSessionHasFollowed() {
+        inZoneOf(second);
+        agent.open();
+        call(2, true);
+        var watch = new AgentEffect.Cancel(agent.last(AgentEffect.Forward.class).request());
+        agent.happens(
+                new AgentEvent.Called(3, Repetition.REMEMBERED, ScriptedAgent.SESSION, Long.MAX_VALUE, true));
+        var wait = new AgentEffect.Cancel(agent.last(AgentEffect.Forward.class).request());
+
+        agent.renew(30);
+        assertThat(agent.all(AgentEffect.Cancel.class)).containsExactly(watch);
+        agent.answerRead(1);
+        agent.confirm(2);
+
+        assertThat(agent.all(AgentEffect.Cancel.class)).contains(wait);
+    }
+
+    @Test
     void anAgentThatAlwaysHasACallMovesBetweenTwoOfThem() {
         inZoneOf(second);
         call(1, false);

@@ -106,7 +106,7 @@ final class ForwardedCall extends ServerCall.Listener<byte[]> {
         boolean maybeApplied = failure.maybeApplied();
         StatusRuntimeException why = switch (failure.problem()) {
             case MEMBER_LOST -> Errors.unreachable("the member %s was lost while it had this call: %s; %s"
-                    .formatted(attempt().member(), attempt().status().getDescription(), maybeApplied
+                    .formatted(attempt().member(), attempt().whyLost(), maybeApplied
                             ? "it may have been applied: check the result, or use request ids"
                             : "try again"),
                     maybeApplied);

@@ -3,7 +3,6 @@ package dev.synod.node.agent;
 import dev.synod.agent.LinkEvent;
 import dev.synod.agent.Roster;
 import dev.synod.agent.Target;
-import dev.synod.coordination.v1.SessionServiceGrpc;
 import dev.synod.node.core.HostPort;
 import dev.synod.node.socket.Sockets;
 import dev.synod.transport.v1.RosterServiceGrpc;
@@ -57,8 +56,6 @@ public final class Link {
     private final ManagedChannel channel;
     /** The context of the reports and the probes. */
     private final Context.CancellableContext reports = Context.ROOT.withCancellation();
-    /** The context of all other calls except the streams of sessions and tunnels. */
-    private final Context.CancellableContext calls = Context.ROOT.withCancellation();
     private @Nullable ManagedChannel tunnels;
 
     /** Connects, and asks for the reports of the member. */
@@ -132,7 +129,9 @@ public final class Link {
 
     private <Q, R> void ask(MethodDescriptor<Q, R> method, Q request, Consumer<R> answers,
             Consumer<MemberRequest.End> ended) {
-        ClientCall<Q, R> call = newCall(reports, method, CallOptions.DEFAULT);
+        Context before = reports.attach();
+        ClientCall<Q, R> call = newCall(method, CallOptions.DEFAULT);
+        reports.detach(before);
         call.start(new ClientCall.Listener<>() {
             @Override
             public void onMessage(R answer) {
@@ -150,18 +149,7 @@ public final class Link {
     }
 
     <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
-        String attach = SessionServiceGrpc.getAttachSessionMethod().getFullMethodName();
-        return newCall(method.getFullMethodName().equals(attach) ? Context.ROOT : calls, method, options);
-    }
-
-    private <Q, R> ClientCall<Q, R> newCall(Context context, MethodDescriptor<Q, R> method,
-            CallOptions options) {
-        Context before = context.attach();
-        try {
-            return channel.newCall(method, options);
-        } finally {
-            context.detach(before);
-        }
+        return channel.newCall(method, options);
     }
 
     /** The name of the member, for people. */
@@ -187,12 +175,10 @@ public final class Link {
     }
 
     /** See {@link dev.synod.agent.LinkEffect.Retire}. */
-    void retire(long lingerNanos) {
-        Status left = Status.UNAVAILABLE.withDescription("the agent has changed to another member");
-        reports.cancel(left.asException());
+    void retire() {
+        reports.cancel(null);
         channel.shutdown();
         endTunnels();
-        eventLoop.schedule(() -> calls.cancel(left.asException()), lingerNanos, TimeUnit.NANOSECONDS);
     }
 
     /** Ends every call except tunnels. */

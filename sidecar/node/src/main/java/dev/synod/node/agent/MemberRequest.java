@@ -81,9 +81,11 @@ final class MemberRequest<R> extends ClientCall.Listener<R> {
         return link.name();
     }
 
-    /** How the call ended; OK until then. */
-    Status status() {
-        return status;
+    /** Why the call has ended without its result, for errors. */
+    String whyLost() {
+        return status.isOk()
+                ? "the agent has changed to another member"
+                : String.valueOf(status.getDescription());
     }
 
     @Override

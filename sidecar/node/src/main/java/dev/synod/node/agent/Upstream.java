@@ -115,8 +115,7 @@ public final class Upstream {
             case LinkEffect.Open e -> open(e);
             case LinkEffect.Probe e -> Objects.requireNonNull(links.get(e.link())).probe(e.probe());
             case LinkEffect.Use e -> use(links.get(e.link()));
-            case LinkEffect.Retire e ->
-                    Objects.requireNonNull(links.remove(e.link())).retire(e.lingerNanos());
+            case LinkEffect.Retire e -> Objects.requireNonNull(links.remove(e.link())).retire();
             case LinkEffect.Close e -> Optional.ofNullable(links.remove(e.link())).ifPresent(Link::close);
             case LinkEffect.Unusable e -> outage.failed(e.name(), LinkFailure.of(e));
             case LinkEffect.RoundFailed e -> outage.roundFailed(e.lasts());

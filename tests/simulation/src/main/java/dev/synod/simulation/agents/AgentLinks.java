@@ -9,7 +9,6 @@ import dev.synod.simulation.check.Violation;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -82,7 +81,7 @@ final class AgentLinks {
             }
             case LinkEffect.Retire e -> ifOpen(links.remove(e.link()), link -> {
                 link.socket.send(new Frame.Watch(false));
-                pod.after(e.lingerNanos(), link::endCalls);
+                pod.after(0, link::closeWhenUnused);
             });
             case LinkEffect.Close e -> ifOpen(links.remove(e.link()), link -> pod.after(0, link::close));
             case LinkEffect.Moved e -> {
@@ -128,9 +127,6 @@ final class AgentLinks {
     void begin(long request, Frame frame) {
         Link link = Objects.requireNonNull(used);
         requests.put(request, link);
-        if (frame instanceof Frame.Attach) {
-            link.streams.add(request);
-        }
         link.begin(frame, () -> ended(new Frame.End(request, Ending.NOT_SENT, false)));
     }
 
@@ -152,8 +148,6 @@ final class AgentLinks {
         final long number;
         final Socket socket;
         final boolean isNear;
-        /** The requests that attach a session. */
-        final TreeSet<Long> streams = new TreeSet<>();
         boolean isBlocked;
         boolean failsAtOnce;
 
@@ -193,16 +187,9 @@ final class AgentLinks {
             }
         }
 
-        /** The streams of sessions keep the connection open until they end. */
-        void endCalls() {
-            for (long request : List.copyOf(requests.keySet())) {
-                if (requests.get(request) == this && !streams.contains(request)) {
-                    socket.send(new Frame.Cancel(request));
-                    ended(new Frame.End(request, Ending.LOST, false));
-                }
-            }
+        void closeWhenUnused() {
             if (requests.containsValue(this)) {
-                pod.after(pods.theme().times().beatNanos(), this::endCalls);
+                pod.after(pods.theme().times().beatNanos(), this::closeWhenUnused);
             } else {
                 close();
             }
