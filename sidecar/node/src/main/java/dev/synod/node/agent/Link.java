@@ -57,6 +57,7 @@ public final class Link {
     /** The context of the reports and the probes. */
     private final Context.CancellableContext reports = Context.ROOT.withCancellation();
     private @Nullable ManagedChannel tunnels;
+    private int openTunnels;
 
     /** Connects, and asks for the reports of the member. */
     Link(long number, Target target, Supplier<@Nullable SslContext> tls, EventLoop eventLoop,
@@ -157,8 +158,13 @@ public final class Link {
         return target.name();
     }
 
-    /** The connection for tunnels. It is closed when the link and the last tunnel have ended. */
-    public ManagedChannel tunnels() {
+    /** The connection for the tunnel of a client. It ends after the link and the last client. */
+    public ManagedChannel tunnels(Channel client) {
+        openTunnels++;
+        client.closeFuture().addListener(closed -> {
+            openTunnels--;
+            endTunnels();
+        });
         if (tunnels == null) {
             tunnels = channel.isShutdown() ? channel : connect();
             keepBusy(tunnels, eventLoop.newSucceededFuture(true));
@@ -188,7 +194,7 @@ public final class Link {
     }
 
     private void endTunnels() {
-        if (tunnels != null) {
+        if (tunnels != null && openTunnels == 0 && channel.isShutdown()) {
             tunnels.shutdown();
         }
     }

@@ -4,7 +4,7 @@ import io.grpc.Metadata;
 
 /**
  * The header with which a client states that it repeats its watches, campaigns and waits without a limit,
- * and that its application notices nothing. An agent may end such calls to move to a better member.
+ * without an error for its application. An agent may end such calls to move to a better member.
  */
 public final class Resumption {
     /** The name of the header in gRPC and HTTP. Its value is {@code true}. */

@@ -127,7 +127,7 @@ final class Tunnels {
                 return;
             }
             ClientCall<TunnelRequest, TunnelResponse> begun =
-                    member.tunnels().newCall(TunnelServiceGrpc.getTunnelMethod(), CallOptions.DEFAULT);
+                    member.tunnels(client).newCall(TunnelServiceGrpc.getTunnelMethod(), CallOptions.DEFAULT);
             call = begun;
             begun.start(new Answers(), TunnelFlow.headers());
             receive();
