@@ -2,6 +2,8 @@ package dev.synod.bench;
 
 import dev.synod.bench.cluster.Client;
 import dev.synod.bench.cluster.Cluster;
+import dev.synod.bench.cluster.SynodCluster;
+import dev.synod.bench.cluster.ZooKeeperCluster;
 import dev.synod.launcher.SlowDisk;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +24,8 @@ final class CloudBenchmark {
     private static final String CHART = "performance.svg";
     /** The higher rate gives enough values in this part of the time. */
     private static final int SHORTER = 3;
+    /** A client of ZooKeeper stays with a random member, so luck would decide the result of a few clients. */
+    private static final int ZOOKEEPER_CLIENTS = 60;
 
     private final Systems systems;
     private final Options options;
@@ -52,12 +56,18 @@ final class CloudBenchmark {
         }
         var report = new CloudReport(List.copyOf(columns.keySet()), syncMillis, roundTripMillis);
         measure(report);
-        List<String> conditions = List.of(Report.measured(clusters),
-                "3 members of each, agents and clients on one machine: %s.".formatted(machine),
+        List<String> conditions = new ArrayList<>(List.of(Report.measured(clusters),
+                "3 members of each, agents and clients in 3 zones on one machine: %s.".formatted(machine),
                 String.format(Locale.ROOT,
                         "With the delays and no load, a sync takes %.2f ms, and a round trip %.2f ms.",
                         syncMillis, roundTripMillis),
-                "The figures are from all operations of %s rounds.".formatted(options.rounds()));
+                "The figures are from all operations of %s rounds.".formatted(options.rounds())));
+        for (Cluster cluster : clusters) {
+            if (cluster instanceof SynodCluster synod) {
+                conditions.add("%s: %s of 3 agents used the member of their zone.".formatted(synod.name(),
+                        synod.nearAgents()));
+            }
+        }
         System.out.print(Text.plain(report.tables(), conditions));
         if (options.docs().isPresent()) {
             Path page = options.docs().get();
@@ -74,7 +84,8 @@ final class CloudBenchmark {
         for (SlowDisk disk : systems.disksOf(cluster)) {
             disk.delay(SYNC);
         }
-        List<Client> clients = new Clients(cluster, Scenario.Protocol.OWN).take(cluster.members());
+        List<Client> clients = new Clients(cluster, Scenario.Protocol.OWN)
+                .take(cluster instanceof ZooKeeperCluster ? ZOOKEEPER_CLIENTS : cluster.members());
         CloudLoad.prepare(clients.getFirst());
         columns.put(cluster.name(), clients);
         if (cluster.name().equals(Report.SYNOD)) {

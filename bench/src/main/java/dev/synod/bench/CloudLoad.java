@@ -17,7 +17,7 @@ import java.util.function.BiConsumer;
 
 /**
  * The load of {@code bench/run --cloud}. Of four operations, one writes, one reads, one takes a free lock,
- * and one waits for that lock at another member. Each holder works for a moment, and then releases the lock.
+ * and one waits for that lock in another zone. Each holder works for a moment, and then releases the lock.
  */
 final class CloudLoad {
     private static final int VALUES = 100;
@@ -30,13 +30,13 @@ final class CloudLoad {
     private static final double OPERATIONS_PER_ARRIVAL = 4.0 / KINDS;
     private static final int WARM_UP_THREADS = 24;
 
-    /** A measured time, and what it needs at least for a client of a follower, as most clients are. */
+    /** A measured time, and what it needs at least in the zone of a follower, where most clients are. */
     enum Time {
-        WRITE("a write", 1, 3),
-        LOCK("a free lock", 1, 3),
-        RELEASE("a release", 1, 3),
-        HANDOVER("from a release to the next holder", 1, 3),
-        READ("a linearizable read", 0, 2);
+        WRITE("a write", 1, 2),
+        LOCK("a free lock", 1, 2),
+        RELEASE("a release", 1, 2),
+        HANDOVER("from a release to the next holder", 1, 2),
+        READ("a linearizable read", 0, 1);
 
         final String title;
         final int syncs;
@@ -58,7 +58,7 @@ final class CloudLoad {
     /**
      * Use each instance once.
      *
-     * @param clients one for each member
+     * @param clients of each zone in turn
      * @param millis receives each measured time, on any thread
      */
     CloudLoad(List<Client> clients, BiConsumer<Time, Double> millis) {

@@ -35,11 +35,14 @@ final class CloudReport {
         values.computeIfAbsent(new Series(column, rate, time), _ -> new ArrayList<>()).add(millis);
     }
 
-    /** The lowest value that this share of all values does not exceed; NaN without values. */
-    private synchronized double millis(String column, int rate, Time time, double share) {
+    /** The mean, the median or the 99th percentile; NaN without values. */
+    private synchronized double millis(String column, int rate, Time time, Quantity quantity) {
         List<Double> sorted =
                 values.getOrDefault(new Series(column, rate, time), List.of()).stream().sorted().toList();
-        return sorted.isEmpty() ? Double.NaN : sorted.get((int) Math.ceil(share * sorted.size()) - 1);
+        if (quantity == Quantity.MEAN || sorted.isEmpty()) {
+            return sorted.stream().mapToDouble(Double::doubleValue).average().orElse(Double.NaN);
+        }
+        return sorted.get((int) Math.ceil((quantity == Quantity.P50 ? MEDIAN : TAIL) * sorted.size()) - 1);
     }
 
     /** One table for each rate. */
@@ -49,21 +52,19 @@ final class CloudReport {
         header.add("against the better peer");
         return RATES.stream()
                 .map(rate -> new Report.Table("%s operations in a second, ms".formatted(rate), header,
-                        Stream.of(MEDIAN, TAIL)
-                                .flatMap(
-                                        share -> Stream.of(Time.values()).map(time -> row(rate, time, share)))
+                        Stream.of(Quantity.MEAN, Quantity.P50, Quantity.P99)
+                                .flatMap(of -> Stream.of(Time.values()).map(time -> row(rate, time, of)))
                                 .toList()))
                 .toList();
     }
 
-    private List<String> row(int rate, Time time, double share) {
-        Quantity quantity = share == MEDIAN ? Quantity.P50 : Quantity.P99;
+    private List<String> row(int rate, Time time, Quantity quantity) {
         List<String> cells = new ArrayList<>(List.of(time.title + ": " + quantity.title,
                 Report.number(time.syncs * syncMillis + time.roundTrips * roundTripMillis, quantity)));
-        columns.forEach(column -> cells.add(Report.number(millis(column, rate, time, share), quantity)));
+        columns.forEach(column -> cells.add(Report.number(millis(column, rate, time, quantity), quantity)));
         double peer = PEERS.stream().filter(columns::contains)
-                .mapToDouble(column -> millis(column, rate, time, share)).min().orElse(Double.NaN);
-        cells.add(Ratio.text(peer / millis(Report.SYNOD, rate, time, share)));
+                .mapToDouble(column -> millis(column, rate, time, quantity)).min().orElse(Double.NaN);
+        cells.add(Ratio.text(peer / millis(Report.SYNOD, rate, time, quantity)));
         return cells;
     }
 
@@ -73,8 +74,8 @@ final class CloudReport {
         List<Chart.Bar> bars = new ArrayList<>();
         for (Time time : Time.values()) {
             columns.stream().filter(column -> column.equals(Report.SYNOD) || PEERS.contains(column)).forEach(
-                    column -> bars
-                            .add(new Chart.Bar(time.title, column, millis(column, rate, time, MEDIAN))));
+                    column -> bars.add(
+                            new Chart.Bar(time.title, column, millis(column, rate, time, Quantity.P50))));
         }
         return Chart.of(
                 "In a cloud, at %s operations in a second: median in ms, less is better".formatted(rate),

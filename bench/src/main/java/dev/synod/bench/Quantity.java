@@ -4,6 +4,7 @@ import java.util.List;
 
 /** A measured quantity of a scenario, with its unit. */
 enum Quantity {
+    MEAN("mean", "ms", false),
     P50("median", "ms", false),
     P99("99th percentile", "ms", false),
     P999("99.9th percentile", "ms", false),

@@ -23,8 +23,9 @@ final class CloudReportTest {
     @Test
     void eachRowHasItsLimitAndItsOwnBetterPeer() {
         assertThat(report.tables().getFirst().rows())
-                .contains(List.of("a write: median", "9.00", "50.0", "100", "120", "2.00×"))
-                .contains(List.of("a linearizable read: 99th percentile", "4.00", "99.0", "198", "169",
+                .contains(List.of("a write: mean", "7.00", "50.5", "101", "121", "2.00×"))
+                .contains(List.of("a write: median", "7.00", "50.0", "100", "120", "2.00×"))
+                .contains(List.of("a linearizable read: 99th percentile", "2.00", "99.0", "198", "169",
                         "1.71×"));
     }
 

@@ -55,7 +55,7 @@ public interface Cluster extends AutoCloseable {
         return Map.of(Counter.SYNCS, (double) syncs(member));
     }
 
-    /** Connects a client with its own session to one member. */
+    /** Connects a client with its own session to one member; with zones, from its zone to all members. */
     Client connect(int member) throws Exception;
 
     /**

@@ -9,7 +9,9 @@ import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.lite.ProtoLiteUtils;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -35,14 +37,22 @@ final class EtcdClient implements Client {
 
     private static final long CALL_SECONDS = 60;
 
-    private final ManagedChannel channel;
+    private final List<ManagedChannel> channels;
     private final EtcdLeases leases;
     private final long lease;
 
-    EtcdClient(ManagedChannel channel) {
-        this.channel = channel;
-        leases = new EtcdLeases(channel);
+    EtcdClient(List<ManagedChannel> channels) {
+        this.channels = channels;
+        leases = new EtcdLeases(channel());
         lease = leases.grant();
+    }
+
+    /**
+     * Spreads calls evenly over the members, as the client of etcd does. It takes turns, but with a load that
+     * also repeats, each kind of call would always go to the same member.
+     */
+    private ManagedChannel channel() {
+        return channels.get(ThreadLocalRandom.current().nextInt(channels.size()));
     }
 
     static MethodDescriptor<UnknownFieldSet, UnknownFieldSet> method(String name) {
@@ -75,22 +85,23 @@ final class EtcdClient implements Client {
         CompletableFuture<UnknownFieldSet> answer = new CompletableFuture<>();
         CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)
                 .withWaitForReady();
-        ClientCalls.asyncUnaryCall(channel.newCall(method, options), request.build(), new StreamObserver<>() {
-            @Override
-            public void onNext(UnknownFieldSet value) {
-                answer.complete(value);
-            }
+        ClientCalls.asyncUnaryCall(channel().newCall(method, options), request.build(),
+                new StreamObserver<>() {
+                    @Override
+                    public void onNext(UnknownFieldSet value) {
+                        answer.complete(value);
+                    }
 
-            @Override
-            public void onError(Throwable failure) {
-                answer.completeExceptionally(failure);
-            }
+                    @Override
+                    public void onError(Throwable failure) {
+                        answer.completeExceptionally(failure);
+                    }
 
-            @Override
-            public void onCompleted() {
-                // The only answer has arrived.
-            }
-        });
+                    @Override
+                    public void onCompleted() {
+                        // The only answer has arrived.
+                    }
+                });
         return answer;
     }
 
@@ -138,7 +149,7 @@ final class EtcdClient implements Client {
     public void watch(String key, Runnable changed) {
         CompletableFuture<Boolean> created = new CompletableFuture<>();
         StreamObserver<UnknownFieldSet> requests = ClientCalls.asyncBidiStreamingCall(
-                channel.newCall(WATCH, CallOptions.DEFAULT), new StreamObserver<>() {
+                channel().newCall(WATCH, CallOptions.DEFAULT), new StreamObserver<>() {
                     @Override
                     public void onNext(UnknownFieldSet answer) {
                         if (answer.hasField(3)) {
@@ -164,6 +175,6 @@ final class EtcdClient implements Client {
     @Override
     public void close() {
         leases.close();
-        channel.shutdownNow();
+        channels.forEach(ManagedChannel::shutdownNow);
     }
 }

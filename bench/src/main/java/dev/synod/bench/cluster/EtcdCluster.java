@@ -139,7 +139,8 @@ public final class EtcdCluster extends ProcessCluster {
 
     @Override
     public Client connect(int member) {
-        return new EtcdClient(channel(member));
+        return new EtcdClient(network.addresses(member, members(), CLIENT_PORT).stream()
+                .map(address -> Grpc.newChannelBuilder(address, security).build()).toList());
     }
 
     @Override

@@ -27,13 +27,18 @@ public final class OwnUser {
         return canChangeUser(Files.readString(Path.of("/proc/self/uid_map")));
     }
 
+    /** The number of a new user. */
+    static int next() {
+        return FIRST + STARTED.getAndIncrement();
+    }
+
     /** Returns a command that runs {@code command} as a new user, or {@code command} if that needs root. */
     static List<String> command(List<String> command) throws IOException {
-        if (!isAllowed()) {
-            return command;
-        }
-        List<String> changed = new ArrayList<>(List.of("setpriv",
-                "--reuid=" + (FIRST + STARTED.getAndIncrement()),
+        return isAllowed() ? command(next(), command) : command;
+    }
+
+    static List<String> command(int user, List<String> command) {
+        List<String> changed = new ArrayList<>(List.of("setpriv", "--reuid=" + user,
                 "--inh-caps=" + CAPABILITIES, "--ambient-caps=" + CAPABILITIES));
         changed.addAll(command);
         return changed;

@@ -167,7 +167,8 @@ public final class SynodCluster implements Cluster {
         SidecarProcess.formCluster(members);
         if (network == Network.DISTANT) {
             for (SidecarProcess member : members) {
-                launchAgent(List.of(member));
+                List<String> prefix = Zone.enter(member.port(Port.PEERS));
+                launchAgent(distribution.startedBy(prefix, work.resolve("zone-of-" + member)));
             }
             agents.forEach(SidecarProcess::awaitReady);
         }
@@ -220,6 +221,15 @@ public final class SynodCluster implements Cluster {
         return counters;
     }
 
+    /** With zones, the number of agents that have sent most of their bytes to the member of their zone. */
+    public int nearAgents() throws IOException {
+        int near = 0;
+        for (int i = 0; i < members.size(); i++) {
+            near += Zone.busiestPort(agents.get(i).handle()) == members.get(i).port(Port.PEERS) ? 1 : 0;
+        }
+        return near;
+    }
+
     /** The address of the native API of a member. */
     public String endpoint(int member) {
         return members.get(member).endpoint();
@@ -234,14 +244,14 @@ public final class SynodCluster implements Cluster {
 
     /** Starts another agent of the members with these additional flags. It is not ready yet. */
     public SidecarProcess launchAgent(String... additional) throws IOException {
-        return launchAgent(members, additional);
+        return launchAgent(distribution, additional);
     }
 
-    private synchronized SidecarProcess launchAgent(List<SidecarProcess> known, String... additional)
+    private synchronized SidecarProcess launchAgent(Distribution of, String... additional)
             throws IOException {
-        List<String> flags = new ArrayList<>(SidecarProcess.agentFlags(known));
+        List<String> flags = new ArrayList<>(SidecarProcess.agentFlags(members));
         flags.addAll(List.of(additional));
-        SidecarProcess agent = sidecar(distribution, "agent-" + agents.size(), flags);
+        SidecarProcess agent = sidecar(of, "agent-" + agents.size(), flags);
         agents.add(agent);
         agent.start(new Distribution.Start.Shipped());
         return agent;
@@ -262,7 +272,7 @@ public final class SynodCluster implements Cluster {
         return connect(entrance(member));
     }
 
-    /** Distant clients reach a member through an agent that knows no other one. */
+    /** With zones, a client calls the agent of its zone, which chooses a member. */
     private SidecarProcess entrance(int member) {
         return (network == Network.DISTANT ? agents : members).get(member);
     }

@@ -132,8 +132,9 @@ public final class ZooKeeperCluster extends ProcessCluster {
 
     @Override
     public Client connect(int member) throws Exception {
-        int port = member + (ofClients instanceof Certificate ? TLS_PORT : CLIENT_PORT);
-        return new ZooKeeperClient(network.dialled + ":" + port, ofClients, true);
+        int port = ofClients instanceof Certificate ? TLS_PORT : CLIENT_PORT;
+        return new ZooKeeperClient(String.join(",", network.addresses(member, members(), port)), ofClients,
+                true);
     }
 
     @Override
