@@ -21,6 +21,7 @@ kind: ConfigMap
 metadata: {name: coredns, namespace: kube-system}
 data:
   # Two blocks, because in one of them template would answer before kubernetes. Names outside do not exist.
+  # The cache is that of many real clusters: it keeps addresses, and also missing names, for 30 s.
   Corefile: |
     cluster.local:1053 in-addr.arpa:1053 ip6.arpa:1053 {
       errors
@@ -30,8 +31,9 @@ data:
       ready
       kubernetes cluster.local in-addr.arpa ip6.arpa {
         pods insecure
-        ttl 5
+        ttl 30
       }
+      cache 30
     }
     .:1053 {
       errors
