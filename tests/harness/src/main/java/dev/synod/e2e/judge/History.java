@@ -94,6 +94,16 @@ public final class History {
         }).max(Comparator.comparingLong(Grant::token).thenComparingLong(grant -> -grant.wallMillis()));
     }
 
+    /** The last report of the holder about a grant of this lock or election. */
+    public synchronized Entry.Held lastReport(String name, Grant grant) {
+        return lines().<Entry.Held>mapMulti((line, reports) -> {
+            if (line.entry() instanceof Entry.Held held && held.name().equals(name)
+                    && held.token() == grant.token()) {
+                reports.accept(held);
+            }
+        }).toList().getLast();
+    }
+
     /** The sessions that were open at that moment and have expired since. */
     public synchronized List<Long> expiredSince(Moment from) {
         Set<Long> alive = new TreeSet<>();

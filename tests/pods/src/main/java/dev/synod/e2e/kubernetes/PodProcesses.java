@@ -3,6 +3,7 @@ package dev.synod.e2e.kubernetes;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -45,19 +46,24 @@ public final class PodProcesses {
      * @return false if its process does not run on this machine
      */
     public boolean inNetworkOf(String pod, String... command) {
-        Optional<ProcessHandle> inside = process(pod, ClusterUnderTest.SIDECAR);
+        return outputInNetworkOf(pod, ClusterUnderTest.SIDECAR, List.of(command)).isPresent();
+    }
+
+    /** The same for any container, and a command that prints at most a few lines. */
+    Optional<String> outputInNetworkOf(String pod, String container, List<String> command) {
+        Optional<ProcessHandle> inside = process(pod, container);
         if (inside.isEmpty()) {
-            return false;
+            return Optional.empty();
         }
         try {
             List<String> line = new ArrayList<>(
                     List.of("nsenter", "-t", Long.toString(inside.get().pid()), "-n"));
-            line.addAll(List.of(command));
-            Process process = new ProcessBuilder(line).inheritIO().start();
+            line.addAll(command);
+            Process process = new ProcessBuilder(line).redirectError(ProcessBuilder.Redirect.INHERIT).start();
             if (!process.waitFor(10, TimeUnit.SECONDS) || process.exitValue() != 0) {
                 throw new AssertionError(line + " failed: " + process);
             }
-            return true;
+            return Optional.of(new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException ended) {

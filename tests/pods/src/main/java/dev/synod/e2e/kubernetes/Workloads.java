@@ -105,11 +105,16 @@ public final class Workloads {
 
     /** Adds an agent to the pods in a manifest with synodctl inject. */
     public static String besideAgent(String manifest, String cluster) {
+        return besideAgent(manifest, cluster, Stage.sidecarImage());
+    }
+
+    /** The same with the agent of this image. */
+    public static String besideAgent(String manifest, String cluster, String image) {
         try {
             Process inject = new ProcessBuilder(
                     Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-cp",
                     System.getProperty("java.class.path"), dev.synod.cli.Main.class.getName(), "inject", "-f",
-                    "-", "--cluster", cluster, "--image", Stage.sidecarImage())
+                    "-", "--cluster", cluster, "--image", image)
                     .redirectError(ProcessBuilder.Redirect.INHERIT).start();
             try (var input = inject.getOutputStream()) {
                 input.write(manifest.getBytes(StandardCharsets.UTF_8));

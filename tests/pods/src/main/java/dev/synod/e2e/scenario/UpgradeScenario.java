@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import dev.synod.crd.CoordinationClusterStatus.Truth;
 import dev.synod.crd.CoordinationClusterStatus.Upgrade;
 import dev.synod.e2e.kubernetes.ClusterUnderTest;
+import dev.synod.e2e.kubernetes.Keeper;
 import dev.synod.e2e.kubernetes.Scenario;
 import dev.synod.e2e.kubernetes.Stage;
 import dev.synod.e2e.kubernetes.Waiting;
+import dev.synod.e2e.kubernetes.Workloads;
 import dev.synod.state.Level;
 import java.time.Duration;
 import java.util.Map;
@@ -31,12 +33,22 @@ final class UpgradeScenario extends Scenario {
     /** The level of release 0.2.0. */
     private static final int SECOND_LEVEL = 4;
 
-    @SuppressWarnings("NullAway.Init") // each scenario begins with upgradeAndReturn
+    @SuppressWarnings("NullAway.Init") // each scenario begins with create
     private ClusterUnderTest cluster;
 
+    /** An application behind an agent of that release keeps its lock, although DNS gives stale addresses. */
     @Test
     void aClusterIsUpgradedFromThePreviousReleaseAndReturnsToIt() {
-        upgradeAndReturn("previous", PREVIOUS_LEVEL);
+        String image = create("previous", PREVIOUS_LEVEL);
+        cluster.applyWorkload(stage().namespace(),
+                Workloads.besideAgent(Workloads.keepers(1, "", ""), cluster.name(), image));
+        try {
+            Keeper keeper = new Keeper(cluster);
+            rollBothWays("previous", PREVIOUS_LEVEL);
+            keeper.assertKeepsTheLock();
+        } finally {
+            stage().client().apps().deployments().inNamespace(stage().namespace()).delete();
+        }
     }
 
     @Test
@@ -86,8 +98,14 @@ final class UpgradeScenario extends Scenario {
         judge(cluster);
     }
 
-    /** Creates a cluster of a release that keeps its level. Returns the image of that release. */
     private String upgradeAndReturn(String release, int level) {
+        String image = create(release, level);
+        rollBothWays(release, level);
+        return image;
+    }
+
+    /** Creates a cluster of a release that keeps its level. Returns the image of that release. */
+    private String create(String release, int level) {
         String image = Stage.releasedSidecarImage(release);
         assumeThat(image).as("an image of the %s release", release).isNotEmpty();
         if (cluster != null) {
@@ -96,15 +114,18 @@ final class UpgradeScenario extends Scenario {
         cluster = cluster(release, 3);
         cluster.create(3, "image: " + image + "\nupgrade: {level: " + level + "}");
         cluster.awaitReady(3);
+        return image;
+    }
+
+    private void rollBothWays(String release, int level) {
         measureFromHere();
         Map<String, String> members = cluster.memberIds();
         figure("upgrade to this release", roll(Stage.sidecarImage()));
         awaitLevels(level, Level.KNOWN);
-        figure("return to the " + release + " release", roll(image));
+        figure("return to the " + release + " release", roll(Stage.releasedSidecarImage(release)));
         awaitLevels(level, level);
         assertThat(cluster.memberIds()).isEqualTo(members);
         judge(cluster);
-        return image;
     }
 
     private Duration roll(String image) {
