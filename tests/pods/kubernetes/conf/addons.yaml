@@ -86,6 +86,17 @@ spec:
     - {name: dns, port: 53, targetPort: dns, protocol: UDP}
     - {name: dns-tcp, port: 53, targetPort: dns-tcp, protocol: TCP}
 ---
+# The DNS of added nodes. A scenario can select pods that fail, and does not disturb the scenarios on the first node.
+apiVersion: v1
+kind: Service
+metadata: {name: kube-dns-added, namespace: kube-system}
+spec:
+  clusterIP: @ADDED_DNS@
+  selector: {k8s-app: kube-dns}
+  ports:
+    - {name: dns, port: 53, targetPort: dns, protocol: UDP}
+    - {name: dns-tcp, port: 53, targetPort: dns-tcp, protocol: TCP}
+---
 apiVersion: storage.k8s.io/v1
 kind: StorageClass
 metadata:

@@ -94,7 +94,7 @@ boot_node() {
     (($$ == 1)) || usage_error "unknown command 'boot'"
     local path
     node=node$1 node_address=198.18.$1.1 node_pods=198.18.$1.0/24 api_address=$machine_address api_port=6443
-    home=$home/$node cgroup=$cgroup/$node
+    home=$home/$node cgroup=$cgroup/$node dns_address=$added_dns_address
     conf=$home/conf pki=$home/pki containerd_socket=$home/containerd/run/containerd.sock
     rm -rf "$home"/{pids/*,cni,containerd/{run,runc}} # a machine loses these when it restarts
     for path in /var/lib/{kubelet,cni} /var/log/containers /run/containerd; do # all nodes would share these
@@ -110,7 +110,7 @@ boot_node() {
     sysctl -qw net.ipv4.ip_forward=1 net.bridge.bridge-nf-call-iptables=1
     [[ -f $home/kubeconfig/provisioner ]] || certify_node
     configure_node
-    start_containers pause
+    start_containers pause coredns
     start_node_components --node-labels=synod.e2e/added=true --register-with-taints=synod.e2e/added:NoSchedule
     if [[ -n $policies ]]; then
         start policies "$(stored policies)" -kubeconfig "$KUBECONFIG" -node "$node" -services "$services"

@@ -10,6 +10,7 @@ pods=198.18.0.0/16
 node_pods=198.18.0.0/24
 services=198.19.0.0/16
 dns_address=198.19.0.10
+added_dns_address=198.19.0.11
 bridge=synod0
 
 conf=$home/conf
@@ -63,7 +64,7 @@ port() { awk -v name="$1" '$1 == name {print $2}' "$home/ports"; }
 filled() {
     sed -e "s|@HOME@|$home|g" -e "s|@NODE@|$node|g" -e "s|@NODE_ADDRESS@|$node_address|g" \
         -e "s|@PODS@|$pods|g" -e "s|@NODE_PODS@|$node_pods|g" -e "s|@DNS@|$dns_address|g" \
-        -e "s|@BRIDGE@|$bridge|g" -e "s|@CGROUP@|$cgroup|g" \
+        -e "s|@ADDED_DNS@|$added_dns_address|g" -e "s|@BRIDGE@|$bridge|g" -e "s|@CGROUP@|$cgroup|g" \
         -e "s|@PAUSE_IMAGE@|$(image_name pause)|g" -e "s|@COREDNS_IMAGE@|$(image_name coredns)|g" \
         "$kubernetes/conf/$1"
 }

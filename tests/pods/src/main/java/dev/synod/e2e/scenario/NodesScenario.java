@@ -7,6 +7,8 @@ import dev.synod.e2e.judge.History.Grant;
 import dev.synod.e2e.judge.Moment;
 import dev.synod.e2e.kubernetes.AddedNodes;
 import dev.synod.e2e.kubernetes.ClusterUnderTest;
+import dev.synod.e2e.kubernetes.Keeper;
+import dev.synod.e2e.kubernetes.NameServers;
 import dev.synod.e2e.kubernetes.Scenario;
 import dev.synod.e2e.kubernetes.Terminal;
 import dev.synod.e2e.kubernetes.Waiting;
@@ -15,6 +17,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -25,8 +28,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
- * Three voters on three nodes, which fail in the ways of real machines. In the long form, two applications
- * with agents also compete for a lock that one of them keeps.
+ * Three voters and two DNS pods on three nodes, which fail in the ways of real machines. In the long form,
+ * two applications with agents also compete for a lock that one of them keeps.
  */
 @EnabledIfSystemProperty(named = "synod.e2e.own", matches = "true")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -35,13 +38,16 @@ final class NodesScenario extends Scenario {
     private static final Duration PATIENCE = Duration.ofMinutes(5);
 
     private AddedNodes nodes;
+    private NameServers dns;
     private ClusterUnderTest cluster;
 
     @BeforeAll
     void spreadOverThreeNodes() {
         nodes = new AddedNodes(stage().client());
+        dns = new NameServers(stage().client());
         cluster = cluster("spread", 3);
         nodes.add("sidecar", "workload");
+        dns.start();
         cluster.create(3, "scheduling:\n" + (AddedNodes.PLACEMENT + "spread: {nodes: Required}").indent(2));
         cluster.awaitReady(3);
         if (FULL) {
@@ -57,6 +63,7 @@ final class NodesScenario extends Scenario {
     void removeTheNodes() {
         cluster.watchVoters(0);
         cluster.resource().delete();
+        dns.close();
         nodes.close();
     }
 
@@ -65,8 +72,11 @@ final class NodesScenario extends Scenario {
     void theNodeOfTheLeaderLosesPower() {
         String node = nodeOf(cluster.leader());
         Map<String, String> members = cluster.memberIds();
+        dns.runOneOn(node);
+        Optional<Keeper> spared = keeperOutside(node);
         nodes.cutPower(List.of(node));
         awaitServiceWithout(node);
+        spared.ifPresent(Keeper::assertKeepsTheLock);
         nodes.switchOn(List.of(node));
         judgeWhenAllAreBack(members);
     }
@@ -78,6 +88,7 @@ final class NodesScenario extends Scenario {
         Grant held = cluster.awaitKeeperAfter(0);
         String node = nodeOf(held.pod());
         Map<String, String> members = cluster.memberIds();
+        dns.runOneOn(node);
         Moment cut = Moment.now();
         nodes.cutPower(List.of(node));
         awaitAnotherHolder(held, cut);
@@ -86,16 +97,63 @@ final class NodesScenario extends Scenario {
         judgeWhenAllAreBack(members);
     }
 
-    /** The applications on the isolated node keep running, so the history shows what they believed. */
+    /** Until Kubernetes gives up the node, half of all DNS queries get no answer. */
     @Test
     @Order(3)
+    @Tag(LONG)
+    void aHolderKeepsItsLockWhenItsMemberAndADnsPodLosePower() {
+        Keeper keeper = new Keeper(cluster);
+        Map<String, String> members = cluster.memberIds();
+        String healthy = nodeOf(keeper.pod());
+        dns.runOnAllBut(healthy);
+        String member = keeper.member();
+        if (nodeOf(member).equals(healthy)) {
+            restartMember(member);
+        }
+        String node = nodeOf(keeper.member());
+        assertThat(node).as("the node of the holder's member").isNotEqualTo(healthy);
+        nodes.cutPower(List.of(node));
+        try {
+            awaitServiceWithout(node);
+            keeper.assertKeepsTheLock();
+        } finally {
+            nodes.switchOn(List.of(node));
+        }
+        judgeWhenAllAreBack(members);
+    }
+
+    /** The agent moves twice. The second time, the quorum needs the member that started without DNS. */
+    @Test
+    @Order(4)
+    @Tag(LONG)
+    void aHolderKeepsItsLockForFiveMinutesWithoutDnsWhileItsMembersFail() {
+        Keeper keeper = new Keeper(cluster);
+        Map<String, String> members = cluster.memberIds();
+        dns.runOnAllBut(nodeOf(keeper.pod()));
+        dns.silence();
+        try {
+            keeper.assertKeepsTheLockFor(Duration.ofMinutes(1));
+            restartMember(keeper.member());
+            keeper.assertKeepsTheLockFor(Duration.ofMinutes(3));
+            cluster.deletePod(keeper.member(), false);
+            keeper.assertKeepsTheLockFor(Duration.ofMinutes(1));
+            cluster.awaitOperations(keeper.pod(), Moment.now());
+        } finally {
+            dns.answerAgain();
+        }
+        judgeWhenAllAreBack(members);
+    }
+
+    /** The applications on the isolated node keep running, so the history shows what they believed. */
+    @Test
+    @Order(5)
     @Tag(LONG)
     void theNodeOfTheLeaderIsPartitioned() {
         partition(nodeOf(cluster.leader()));
     }
 
     @Test
-    @Order(4)
+    @Order(6)
     @Tag(LONG)
     void theNodeOfAHolderIsPartitioned() {
         partition(nodeOf(cluster.awaitKeeperAfter(0).pod()));
@@ -104,6 +162,8 @@ final class NodesScenario extends Scenario {
     private void partition(String node) {
         Grant held = cluster.awaitKeeperAfter(0);
         Map<String, String> members = cluster.memberIds();
+        dns.runOneOn(node);
+        Optional<Keeper> spared = keeperOutside(node);
         Moment cut = Moment.now();
         nodes.isolate(node);
         if (nodeOf(held.pod()).equals(node)) {
@@ -114,6 +174,7 @@ final class NodesScenario extends Scenario {
         awaitDegraded(node); // Kubernetes needs most of a minute to give up the node
         Moment to = Moment.now();
         nodes.connect(node);
+        spared.ifPresent(Keeper::assertKeepsTheLock);
         judgeWhenAllAreBack(members);
         assertThat(podsOn(node)).isNotEmpty().allSatisfy(pod -> assertThat(
                 cluster.history().acknowledged(pod, from, to)).as("operations of " + pod).isZero());
@@ -121,7 +182,7 @@ final class NodesScenario extends Scenario {
 
     /** A volume keeps its pod on its node, so the pod returns only after the node is uncordoned. */
     @Test
-    @Order(5)
+    @Order(7)
     @Tag(LONG)
     void eachNodeIsDrainedInTurnAndNeverTwoAtOnce() {
         Map<String, String> members = cluster.memberIds();
@@ -130,7 +191,8 @@ final class NodesScenario extends Scenario {
                 String pod = "spread-" + place;
                 String node = nodeOf(pod);
                 cluster.announceDeletion(pod);
-                terminal.type("kubectl drain " + node + " --delete-emptydir-data --timeout=3m");
+                terminal.type(
+                        "kubectl drain --ignore-daemonsets --delete-emptydir-data --timeout=3m " + node);
                 awaitServiceWithout(node);
                 assertThat(cluster.evict("spread-" + (place + 1) % 3)).as("a second eviction").isFalse();
                 terminal.type("kubectl uncordon " + node);
@@ -141,7 +203,7 @@ final class NodesScenario extends Scenario {
     }
 
     @Test
-    @Order(6)
+    @Order(8)
     @Tag(LONG)
     void allNodesLosePowerAndReturnWithoutAnOperator() {
         Map<String, String> members = cluster.memberIds();
@@ -156,7 +218,7 @@ final class NodesScenario extends Scenario {
 
     /** Follows docs/operate/replace-a-member.md, and then the status, because only two nodes are left. */
     @Test
-    @Order(7)
+    @Order(9)
     @Tag(LONG)
     void aNodeIsLostForGoodAndItsMemberIsReplacedOnAnother() {
         String pod = cluster.leader();
@@ -180,6 +242,17 @@ final class NodesScenario extends Scenario {
         assertThat(cluster.is("FaultTolerant", Truth.False)).as(cluster.why("FaultTolerant")).isTrue();
         awaitServiceWithout(node);
         judge(cluster);
+    }
+
+    private Optional<Keeper> keeperOutside(String node) {
+        return FULL
+                ? Optional.of(new Keeper(cluster)).filter(keeper -> !nodeOf(keeper.pod()).equals(node))
+                : Optional.empty();
+    }
+
+    private void restartMember(String pod) {
+        assertThat(cluster.killProcess(pod, ClusterUnderTest.SIDECAR)).isTrue();
+        cluster.awaitOperations(pod, Moment.now());
     }
 
     private void awaitAnotherHolder(Grant lost, Moment cut) {
