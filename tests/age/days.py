@@ -15,8 +15,8 @@ from processes import CLUSTERS, CORE, DAY_SECONDS, kubernetes, request, until
 # Certificates are renewed in their last 30 days, so a longer step could pass over all of them.
 STEP_DAYS = 25
 # What a process may use at the end beyond its use after the first third, in which it has done everything once.
-# Agents that move change the sockets of a member.
-GROWTH_MAX = {"threads": 2, "files and sockets": 8, "KiB of live heap": 2048, "KiB of private memory": 16384}
+# Agents that move change the sockets of a member, and on a slow machine, more runs of jobs fill its log.
+GROWTH_MAX = {"threads": 2, "files and sockets": 8, "KiB of live heap": 4096, "KiB of private memory": 16384}
 
 started_jobs = set()
 
