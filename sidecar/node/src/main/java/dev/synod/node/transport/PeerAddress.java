@@ -4,7 +4,7 @@ import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where to dial a peer: at the last address of its name, or at the one that it has announced itself. Either
+ * Where to dial a peer: at the last address of its name, or at the one that a member has announced. Either
  * may be stale, so the newer one comes first, and a failure changes to the other. A failed lookup changes
  * nothing.
  */
@@ -32,7 +32,7 @@ final class PeerAddress {
         named = address;
     }
 
-    /** The peer has opened a link. An address that has failed before stays second: there may be a proxy. */
+    /** An address that has failed before stays second: there may be a proxy. */
     void announced(InetSocketAddress address) {
         if (!address.equals(announced)) {
             next = address;

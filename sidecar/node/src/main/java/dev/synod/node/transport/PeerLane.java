@@ -200,7 +200,7 @@ final class PeerLane {
         if (!Objects.equals(now, address)) {
             address = now;
             known = new PeerAddress();
-            learnAnnounced();
+            learn(announced);
             if (now != null && state != State.IDLE) {
                 dropOwn("its address is " + now + " now");
                 state = State.IDLE;
@@ -245,13 +245,18 @@ final class PeerLane {
     /** The peer has opened a link for consensus, and has named this address. */
     void announced(String literal) {
         announced = literal;
-        learnAnnounced();
+        mayBeAt(literal);
+    }
+
+    /** The peer or a third member has named this address; empty for none. */
+    void mayBeAt(String literal) {
+        learn(literal);
         dial();
     }
 
     /** A peer that is configured by its IP address is dialed only there. */
-    private void learnAnnounced() {
-        InetSocketAddress literal = HostPort.literal(announced);
+    private void learn(String hint) {
+        InetSocketAddress literal = HostPort.literal(hint);
         if (literal != null && address != null && !address.isLiteral()) {
             known.announced(literal);
         }
@@ -329,6 +334,7 @@ final class PeerLane {
                     return;
                 }
                 opened();
+                links.learnPeers(message.getHello());
             } else if (message.hasFrame()) {
                 arrived(Wire.frame(message.getFrame()));
             }

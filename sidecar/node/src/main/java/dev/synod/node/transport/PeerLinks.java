@@ -281,7 +281,23 @@ public final class PeerLinks implements FrameSender {
         if (own == null) {
             throw new IllegalStateException("no link can be opened before the volume is formatted");
         }
-        return Wire.hello(own.cluster(), own.self(), meantFor, lane);
+        Hello.Builder hello = Wire.hello(own.cluster(), own.self(), meantFor, lane).toBuilder();
+        if (listening != null) {
+            peers.forEach(
+                    (id, peer) -> hello.putPeerAddresses(id.toString(), peer.consensus().currentAddress()));
+        }
+        return hello.build();
+    }
+
+    /** Tries the addresses that a peer has for members without a link to this one. */
+    void learnPeers(Hello checked) {
+        Map.copyOf(peers).forEach((id, peer) -> {
+            if (!connected(id)) {
+                String address = checked.getPeerAddressesOrDefault(id.toString(), "");
+                peer.consensus().mayBeAt(address);
+                peer.bulk().mayBeAt(address);
+            }
+        });
     }
 
     /** Where a peer reaches this member over the network of this connection; empty if that is unknown. */
@@ -304,6 +320,7 @@ public final class PeerLinks implements FrameSender {
             String address = HostPort.text(HostPort.literal(hello.getAddress()));
             peer.consensus().announced(address);
             peer.bulk().announced(address);
+            learnPeers(hello);
             publishRoster();
         }
     }

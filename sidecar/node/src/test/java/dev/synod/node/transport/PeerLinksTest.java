@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.synod.node.Certificates;
+import dev.synod.node.core.HostPort;
 import dev.synod.node.core.Resolver;
 import dev.synod.node.socket.Sockets;
 import dev.synod.node.socket.SpareBuffers;
@@ -35,6 +36,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,6 +44,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -240,6 +243,23 @@ final class PeerLinksTest {
 
         await().atMost(PATIENCE).until(() -> two.messages.get() > 0);
         lost.complete(address);
+    }
+
+    @Test
+    void twoMembersWithoutNamesFindEachOtherThroughAThird() throws Exception {
+        Side one = side();
+        Side two = side();
+        Side third = side();
+        var voters = Configuration.initial(List.of(one.uuid, two.uuid, third.uuid),
+                List.of("one:7401", "two:7401", third.address()));
+        for (Side side : sides) {
+            side.resolver = name -> Optional.ofNullable(HostPort.literal(name.toString()))
+                    .orElseThrow(UnknownHostException::new);
+            side.links.listensAt((InetSocketAddress) side.server.getListenSockets().getFirst());
+            side.configured(CLUSTER, voters);
+        }
+
+        awaitUp(one, two);
     }
 
     @Test
