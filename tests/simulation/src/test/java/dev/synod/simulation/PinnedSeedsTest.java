@@ -44,6 +44,9 @@ final class PinnedSeedsTest {
                     memberships=0 transfers=0 overloads=0 lastingFaults=1 rho=10 margin=20ms sessionTtl=10s \
                     renewal=1s appSilence=20s waiting=4096 podFaults=0 jobs=0 failpoints=0, minority, \
                     the simulated check of a stale token failed instead of answering
+                    0x3ced16b263, safety=40s offered=67 frameBytes=262144 chunkBytes=131072 \
+                    segmentBytes=1048576 snapshotEvery=100 historyRevisions=50 oldStarts=0 levelAfter=2s, \
+                    coordination, the reference set the clock of the tree with a refused command
                     """)
     void passes(String seed, String knobs, String subject, String fault) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();

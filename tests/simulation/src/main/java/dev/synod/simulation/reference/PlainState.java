@@ -235,8 +235,11 @@ public final class PlainState {
         return switch (command) {
             case TreeCommand.ChangeTree c -> level < TREE_LEVEL ? refused(Refusal.MALFORMED) : change(c);
             case TreeCommand.SetTreeClock c -> {
+                if (level < TREE_LEVEL) {
+                    yield refused(Refusal.MALFORMED);
+                }
                 tree.setClock(c.millis());
-                yield level < TREE_LEVEL ? refused(Refusal.MALFORMED) : new Reply.Done(true);
+                yield new Reply.Done(true);
             }
             case TreeCommand.PruneTree c -> level < TREE_LEVEL ? refused(Refusal.MALFORMED) : prune(c);
             case TreeCommand.PlantTree c ->
