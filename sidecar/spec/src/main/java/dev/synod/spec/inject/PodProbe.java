@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.synod.job.HttpHeader;
 import dev.synod.job.InvalidJobException;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.util.ArrayList;
@@ -27,6 +29,7 @@ public record PodProbe(boolean isLiveness, int port, String path, int timeoutSec
 
     private static final Pattern TEXT =
             Pattern.compile("(liveness|readiness) [1-9]\\d{0,4} /[!-~]*( [1-9]\\d{0,8}){3}( .*)?");
+    private static final Pattern UNESCAPED = Pattern.compile("[ \"<>\\\\^`{|}\\x80-\\xff]");
     private static final int FIRST_HEADER = 6;
 
     /** The value of the variable for these containers. It leaves out what an agent cannot repeat. */
@@ -78,6 +81,43 @@ public record PodProbe(boolean isLiveness, int port, String path, int timeoutSec
         return Optional.of(new PodProbe(words[0].equals("liveness"), Integer.parseInt(words[1]), words[2],
                 Integer.parseInt(words[3]), Integer.parseInt(words[4]), Integer.parseInt(words[5]), headers))
                 .filter(probe -> probe.port <= 65_535);
+    }
+
+    /**
+     * The next request of a kubelet after this response; empty if the response is the result. A kubelet
+     * follows redirects only to the address of the pod.
+     *
+     * <p>An agent sends no HTTPS. To the same port, that fails at the kubelet, and here the redirects do not
+     * end. A redirect to HTTPS at another port passes.
+     */
+    public Optional<PodProbe> redirected(String address, int status, String location) {
+        if (!List.of(301, 302, 303, 307, 308).contains(status) || location.isEmpty()) {
+            return Optional.empty();
+        }
+        String host = address.contains(":") ? "[" + address + "]" : address;
+        // URI would drop the last part of the path before a query that stands alone.
+        String target = location.startsWith("?") ? path.replaceFirst("\\?.*", "") + location : location;
+        URI next;
+        try {
+            next = uri("http://" + host + ":" + port + path).resolve(uri(target));
+        } catch (URISyntaxException e) {
+            return Optional.empty();
+        }
+        int nextPort = next.getPort() < 0 ? 80 : next.getPort();
+        boolean isPlain = "http".equalsIgnoreCase(next.getScheme());
+        if (!host.equals(next.getHost()) || nextPort > 65_535 || !isPlain && next.getPort() != port) {
+            return Optional.empty();
+        }
+        String nextPath = (next.getRawPath().isEmpty() ? "/" : next.getRawPath())
+                + (next.getRawQuery() == null ? "" : "?" + next.getRawQuery());
+        return Optional.of(new PodProbe(isLiveness, nextPort, nextPath, timeoutSeconds, periodSeconds,
+                failureThreshold, headers));
+    }
+
+    /** Escapes the characters that a kubelet accepts, but the class URI does not. */
+    private static URI uri(String text) throws URISyntaxException {
+        return new URI(UNESCAPED.matcher(text)
+                .replaceAll(found -> "%%%02X".formatted((int) found.group().charAt(0))));
     }
 
     /** The readiness probe of a port. */
