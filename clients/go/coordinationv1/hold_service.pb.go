@@ -620,6 +620,7 @@ type HoldRequest_Drop struct {
 	// Why the run did not start or succeed. The first 200 bytes of the first line are kept. Needs job_control.
 	Error string `protobuf:"bytes,3,opt,name=error,proto3" json:"error,omitempty"`
 	// With LOST: the work was interrupted because its process was asked to stop. Needs job_control.
+	// With NOT_STARTED: the run was meant for another client, so the error replaces no earlier one.
 	Graceful      bool `protobuf:"varint,4,opt,name=graceful,proto3" json:"graceful,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

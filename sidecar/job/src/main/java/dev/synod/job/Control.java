@@ -16,7 +16,7 @@ public enum Control {
     RESUME,
     /** Stops the current run. Without one, it cancels a trigger or a repetition that waits. */
     STOP,
-    /** The same, also if the client of the run cannot end its work. */
+    /** The same, also if the client of the run cannot end its work, or has lost its lock. */
     FORCE_STOP;
 
     private static final int BY_BYTES_MAX = 100;
@@ -70,6 +70,9 @@ public enum Control {
             runs.addFirst(Run.unstarted(Outcome.STOPPED, trigger, why));
             asked = asked.with(null);
         } else if (record.repeatMillis(nowSeconds) != 0) {
+            runs.set(0, runs.getFirst().stopped(stop, runs.getFirst().details().error()));
+        }
+        if (stop == Run.Stop.FORCED && record.mayHaveLostRequest()) {
             runs.set(0, runs.getFirst().stopped(stop, runs.getFirst().details().error()));
         }
         return record.with(asked, runs);

@@ -171,6 +171,14 @@ public final class JobClaim {
         handle(lock::reattached);
     }
 
+    /**
+     * Whether the record may have a run of this claim, which would be lost with the session. No session ends
+     * without a quorum, so it is worth waiting for one.
+     */
+    public boolean mayHaveRun() {
+        return token != 0;
+    }
+
     /** Stops a claim whose session ends. This stores and releases nothing. */
     public void stop() {
         phase = Phase.STOPPED;

@@ -140,6 +140,23 @@ public record JobRecord(JobSettings.Stored settings, String writer, long mark, l
                         Details.of(before.trigger(), before.losses() + 1, before.failures())));
     }
 
+    /** Whether somebody has forced a stop since the run with this token began. */
+    boolean wasForcedSince(long token) {
+        for (Run run : runs) {
+            if (run.details().stop() == Run.Stop.FORCED || run.token() == token) {
+                return run.details().stop() == Run.Stop.FORCED;
+            }
+        }
+        return false;
+    }
+
+    /** Whether a pod may still wait for the answer to a run that has lost its lock. */
+    boolean mayHaveLostRequest() {
+        return !runs.isEmpty() && !refusal.isEmpty() || runs.stream()
+                .anyMatch(run -> run.token() != 0 && run.durationMillis() == 0 && !wasForcedSince(run.token())
+                        && (run.outcome() == Outcome.LOST || run.outcome() == Outcome.STOPPED));
+    }
+
     private JobRecord withNewest(Run run) {
         List<Run> all = new ArrayList<>(runs);
         all.set(0, run);
@@ -179,7 +196,7 @@ public record JobRecord(JobSettings.Stored settings, String writer, long mark, l
             return withNewest(run.ended(Outcome.STOPPED, durationMillis, before));
         }
         if (report.outcome() == Outcome.NOT_STARTED) {
-            return givenBack(run, report.error().isEmpty()
+            return givenBack(run, report.error().isEmpty() || report.isGraceful() && !refusal.isEmpty()
                     ? refusal
                     : RecordText.firstLine("%.63s refused a run at %s: %s".formatted(client.identity,
                             Instant.ofEpochSecond(client.nowMillis / 1_000), report.error()),

@@ -5,7 +5,8 @@ package dev.synod.job;
  *
  * @param outcome SUCCEEDED, FAILED, LOST or NOT_STARTED
  * @param error any text, of which the beginning of the first line is kept
- * @param isGraceful whether the work was lost because its client was asked to stop
+ * @param isGraceful whether the work was lost because its client was asked to stop. For NOT_STARTED,
+ *     whether the run was meant for another client, whose reason is more important
  */
 public record Report(Run.Outcome outcome, String error, boolean isGraceful) {
     private static final int ERROR_BYTES_MAX = 200;

@@ -3,7 +3,9 @@ package dev.synod.node;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.synod.coordination.v1.BreakLockRequest;
 import dev.synod.coordination.v1.ControlJobRequest;
 import dev.synod.coordination.v1.Job;
 import dev.synod.coordination.v1.JobAction;
@@ -11,12 +13,15 @@ import dev.synod.coordination.v1.JobOutcome;
 import dev.synod.coordination.v1.JobRun;
 import dev.synod.coordination.v1.JobServiceGrpc;
 import dev.synod.coordination.v1.ListJobsRequest;
+import dev.synod.coordination.v1.LockServiceGrpc;
+import dev.synod.node.loop.ThreadPause;
 import dev.synod.node.settings.Setting;
 import dev.synod.node.settings.Settings;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -48,6 +53,7 @@ final class PodJobsTest {
     private WholeMember member;
     @SuppressWarnings("NullAway.Init") private AgentNode agent;
     @SuppressWarnings("NullAway.Init") private ServerSocket application;
+    private String host = "127.0.0.1";
 
     /** A request whose head has been read. */
     private record Request(Socket socket, List<String> head) {
@@ -64,7 +70,7 @@ final class PodJobsTest {
 
     private void start(String settings, Map<Setting, String> more) throws Exception {
         member = new WholeMember(folder);
-        application = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+        application = new ServerSocket(0, 0, InetAddress.ofLiteral(host));
         application.setSoTimeout((int) Cluster.PATIENCE.toMillis());
         Map<Setting, String> all = new HashMap<>(more);
         all.put(Setting.LISTEN_FINISH, "127.0.0.1:0");
@@ -234,9 +240,66 @@ final class PodJobsTest {
     }
 
     @Test
+    void aRunWithoutASignalAndItsOutcomeOutlastAnOutage() throws Exception {
+        start("signal=none attempts=2");
+        Request run = nextRun();
+
+        try (HoldLines other = new HoldLines(agent.ports().ofHttp()).open("other", "14s", true)) {
+            ThreadPause outage = member.standStill();
+            try {
+                // This stream has a longer TTL, so it gives up later than that of the job would.
+                await().atMost(Cluster.PATIENCE.multipliedBy(2)).until(() -> {
+                    other.send("{'ping':{'sequence':1}}");
+                    return other.next().has("error");
+                });
+            } finally {
+                outage.end();
+            }
+        }
+        run.answer(OK);
+
+        assertThat(awaitOutcome(JobOutcome.JOB_OUTCOME_SUCCEEDED).getAttempt()).isEqualTo(1);
+    }
+
+    @Test
+    void aRequestThatHasLostItsLockBlocksItsPodUntilAStopIsForced() throws Exception {
+        start("signal=none attempts=2");
+        Request lost = nextRun();
+
+        LockServiceGrpc.newBlockingStub(member.channel)
+                .breakLock(BreakLockRequest.newBuilder().setName("report").build());
+        awaitProblem("its server has not answered a lost run");
+        control(JobAction.JOB_ACTION_FORCE_STOP);
+
+        assertThat(lost.socket.getInputStream().read()).isEqualTo(-1);
+        control(JobAction.JOB_ACTION_TRIGGER);
+        nextRun().answer(OK);
+        awaitOutcome(JobOutcome.JOB_OUTCOME_SUCCEEDED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"::1", "127.0.0.7"})
+    void theCheckFollowsRedirectsAndFindsAServerAtAnotherAddress(String address) throws Exception {
+        assumeTrue(NetworkInterface.getByInetAddress(InetAddress.ofLiteral("::1")) != null, "needs IPv6");
+        host = address;
+        start("", Map.of(Setting.POD_PROBES_ADDRESS, "127.0.0.7", Setting.POD_PROBES,
+                "readiness PORT /up 60 10 3"));
+
+        for (String answer : List.of("HTTP/1.1 503 Starting\r\n\r\n", OK)) {
+            next().answer("HTTP/1.1 301 Moved\r\nLocation: /up/\r\n\r\n");
+            Request redirected = next();
+            assertThat(redirected.head).startsWith("GET /up/ HTTP/1.1");
+            redirected.answer(answer);
+        }
+
+        nextRun().answer(OK);
+        awaitOutcome(JobOutcome.JOB_OUTCOME_SUCCEEDED);
+    }
+
+    @Test
     void aRunHasItsHeadersAndItsCheckThoseOfTheKubelet(@TempDir Path secrets) throws Exception {
         start("method=GET header='host: shop' header='Cookie: a=b; t=${secret:jobs/token}'",
-                Map.of(Setting.JOBS_SECRETS, secrets.toString(), Setting.POD_PROBES_ADDRESS, "192.0.2.7",
+                Map.of(Setting.JOBS_SECRETS, secrets.toString(), Setting.POD_PROBES_ADDRESS, "127.0.0.7",
                         Setting.POD_PROBES, "readiness PORT /up 60 10 3 X-Probe%3Aa+b"));
         awaitProblem("the Secret jobs/token is missing");
         Files.writeString(Files.createDirectory(secrets.resolve("jobs")).resolve("token"),
@@ -247,7 +310,7 @@ final class PodJobsTest {
         Request run = nextRun();
         run.answer("HTTP/1.1 403 No\r\n\r\n<html>\n<style>p {}</style>\n<p>wrong: open&#47;$esame</p>");
 
-        assertThat(check.head).contains("Host: 192.0.2.7:" + application.getLocalPort(), "X-Probe: a b");
+        assertThat(check.head).contains("Host: 127.0.0.7:" + application.getLocalPort(), "X-Probe: a b");
         assertThat(run.head).startsWith("GET /run HTTP/1.1")
                 .contains("host: shop", "Cookie: a=b; t=open/$esame")
                 .noneMatch(line -> line.startsWith("Host") || line.startsWith("Connection"));

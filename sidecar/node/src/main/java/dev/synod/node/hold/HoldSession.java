@@ -190,7 +190,8 @@ final class HoldSession implements LocalStream.Receiver<AttachSessionResponse>, 
         }
         isGuaranteed = reply.getState() == SessionState.SESSION_STATE_ACTIVE
                 || reply.getState() == SessionState.SESSION_STATE_SUSPENDED;
-        if (!isGuaranteed && System.nanoTime() - unguaranteedSinceNanos > patienceNanos) {
+        if (!isGuaranteed && System.nanoTime() - unguaranteedSinceNanos > patienceNanos
+                && !stream.outlastsOutage()) {
             // Without this, a client that waits for a lock would never learn that there is no quorum.
             stream.fail(Hold.noLeader());
             return;

@@ -96,6 +96,13 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
         return System.nanoTime() - heardNanos < AWAKE_NANOS;
     }
 
+    /** Whether the agent itself is the client, and the end of the stream would cost it a run. */
+    boolean outlastsOutage() {
+        return LocalClient.isThisProcess(call.getAttributes())
+                && byOwner.values().stream()
+                        .anyMatch(hold -> hold instanceof JobHold job && job.mayHaveRun());
+    }
+
     // From the client.
 
     /** Continues with the next message of the client, if it can be handled now. */

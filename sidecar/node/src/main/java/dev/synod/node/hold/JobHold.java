@@ -75,6 +75,10 @@ final class JobHold extends Hold implements JobOwner {
         claim.begin();
     }
 
+    boolean mayHaveRun() {
+        return claim.mayHaveRun();
+    }
+
     void pinged(int holds) {
         claim.pinged(holds);
     }

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.synod.job.HttpHeader;
 import dev.synod.node.core.HostPort;
 import dev.synod.node.socket.Sockets;
-import dev.synod.spec.inject.PodProbe;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -28,7 +27,7 @@ import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import java.io.ByteArrayOutputStream;
-import java.net.InetSocketAddress;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -91,36 +90,40 @@ public final class Exchange extends SimpleChannelInboundHandler<HttpObject> {
         return request;
     }
 
-    /** The request of a kubelet for a probe of the pod with this address. */
-    public static FullHttpRequest request(PodProbe probe, String address) {
-        return request("GET", new HostPort(address, probe.port()), probe.path(), "kube-probe/1.0",
-                probe.headers());
-    }
-
-    /** Sends a request; without one, it only connects, which counts as the status 200. */
-    public static Exchange start(EventLoopGroup loops, InetSocketAddress server,
+    /**
+     * Sends a request to the first of these hosts that accepts a connection. Without a request, it only
+     * connects, which counts as the status 200.
+     */
+    public static Exchange start(EventLoopGroup loops, List<InetAddress> hosts, int port,
             @Nullable FullHttpRequest request, Consumer<Result> done) {
         var exchange = new Exchange(done);
+        exchange.connect(loops, hosts, 0, port, request);
+        return exchange;
+    }
+
+    private void connect(EventLoopGroup loops, List<InetAddress> hosts, int index, int port,
+            @Nullable FullHttpRequest request) {
         // No other client shares the connection, so lenient parsing cannot mix up responses.
         var lenient = new HttpDecoderConfig().setStrictLineParsing(false).setValidateHeaders(false)
                 .setAllowDuplicateContentLengths(true).setMaxHeaderSize(HEAD_BYTES_MAX);
         ChannelFuture connecting = new Bootstrap().group(loops)
                 .channelFactory((ChannelFactory<Channel>) Sockets.of(loops)::newClient)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
-                .handler(new HttpClientCodec(lenient, false, false)).connect(server);
-        exchange.channel = connecting.channel();
+                .handler(new HttpClientCodec(lenient, false, false)).connect(hosts.get(index), port);
+        channel = connecting.channel();
         var _ = connecting.addListener(connected -> {
-            if (!connected.isSuccess()) {
-                exchange.end("nothing listens at " + new HostPort(server.getHostString(), server.getPort()));
+            if (!connected.isSuccess() && !isOver && index + 1 < hosts.size()) {
+                connect(loops, hosts, index + 1, port, request);
+            } else if (!connected.isSuccess()) {
+                end("nothing listens at " + new HostPort(hosts.getFirst().getHostAddress(), port));
             } else if (request == null) {
-                exchange.status = 200;
-                exchange.end("");
-            } else if (!exchange.isOver) {
-                exchange.wasSent = true;
-                var _ = connecting.channel().pipeline().addLast(exchange).writeAndFlush(request);
+                status = 200;
+                end("");
+            } else if (!isOver) {
+                wasSent = true;
+                var _ = connecting.channel().pipeline().addLast(this).writeAndFlush(request);
             }
         });
-        return exchange;
     }
 
     /** Ends the exchange after this time at the latest. */

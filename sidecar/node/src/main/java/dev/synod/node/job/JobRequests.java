@@ -4,15 +4,18 @@ import dev.synod.api.TextFile;
 import dev.synod.coordination.v1.HoldResponse;
 import dev.synod.job.HttpHeader;
 import dev.synod.job.HttpJob;
+import dev.synod.job.Report;
+import dev.synod.job.Run;
 import dev.synod.node.core.HostPort;
 import dev.synod.node.http.Exchange;
+import dev.synod.node.http.KubeletProbe;
 import dev.synod.node.settings.Setting;
 import dev.synod.node.settings.Settings;
 import dev.synod.spec.inject.PodProbe;
+import io.netty.channel.EventLoopGroup;
 import io.netty.handler.codec.http.FullHttpRequest;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Comparator;
@@ -21,35 +24,41 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
-/** Makes the requests of one job, and describes their results without its secrets. */
+/** Sends the requests of one job, and describes their results without its secrets. */
 final class JobRequests {
+    private static final Logger LOG = LoggerFactory.getLogger(JobRequests.class);
     private static final int CHECK_SECONDS = 5;
     private static final Pattern MARKUP =
             Pattern.compile("(?is)<(style|script)\\b.*?(</\\1>|\\z)|<[^<>]*>|&nbsp;");
 
     private final HttpJob job;
     private final Settings settings;
+    private final EventLoopGroup loops;
+    /** Loopback comes first, because a server may accept runs only from there. */
+    private final List<InetAddress> hosts;
     /** The readiness probe, unless the job names another check. */
     private final Optional<PodProbe> probe;
     private final Map<String, String> secrets = new HashMap<>();
 
-    JobRequests(HttpJob job, Settings settings) {
+    JobRequests(HttpJob job, Settings settings, EventLoopGroup loops) {
         this.job = job;
         this.settings = settings;
+        this.loops = loops;
+        this.hosts = Stream.of("127.0.0.1", "::1", settings.text(Setting.POD_PROBES_ADDRESS))
+                .map(InetAddress::ofLiteral).distinct().toList();
         this.probe = PodProbe.readiness(PodProbe.parseAll(settings.text(Setting.POD_PROBES)), job.port())
                 .filter(it -> job.check().isEmpty() || job.check().equals(it.path()));
     }
 
-    InetSocketAddress server() {
-        return new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), job.port());
-    }
-
     /** Reads the secrets for the next requests. Returns why one cannot be used, or an empty text. */
-    String readSecrets() {
+    private String readSecrets() {
         for (String key : job.secrets()) {
             try {
                 String value = TextFile.read(Path.of(settings.text(Setting.JOBS_SECRETS), key)).strip();
@@ -65,21 +74,23 @@ final class JobRequests {
         return "";
     }
 
-    /** Null if a connection is enough. */
-    @Nullable
-    FullHttpRequest check() {
-        if (probe.isPresent()) {
-            return Exchange.request(probe.get(), settings.text(Setting.POD_PROBES_ADDRESS));
+    /** Reports why the application can take no run, or an empty text. */
+    void check(Consumer<String> checked) {
+        Consumer<Exchange.Result> done = result -> checked.accept(
+                result.passes() ? "" : (result.wasSent() ? "the check has failed: " : "") + describe(result));
+        String missing = readSecrets();
+        if (!missing.isEmpty()) {
+            checked.accept(missing);
+        } else if (probe.isPresent()) {
+            new KubeletProbe(loops, hosts, settings.text(Setting.POD_PROBES_ADDRESS)).send(probe.get(), done);
+        } else {
+            FullHttpRequest request = job.check().isEmpty() ? null : request("GET", job.check());
+            Exchange.start(loops, hosts, job.port(), request, done)
+                    .limit(loops, TimeUnit.SECONDS.toNanos(CHECK_SECONDS));
         }
-        return job.check().isEmpty() ? null : request("GET", job.check());
     }
 
-    long checkNanos() {
-        return TimeUnit.SECONDS
-                .toNanos(Math.max(CHECK_SECONDS, probe.map(PodProbe::timeoutSeconds).orElse(0)));
-    }
-
-    FullHttpRequest run(HoldResponse.Granted granted) {
+    Exchange run(HoldResponse.Granted granted, Consumer<Report> answered) {
         FullHttpRequest request = request(job.method(), job.path());
         request.headers().set("Synod-Job", job.name())
                 .set("Synod-Planned-Time",
@@ -87,7 +98,20 @@ final class JobRequests {
                 .set("Synod-Fencing-Token", Long.toString(granted.getFencingToken()))
                 .set("Synod-Attempt", Integer.toString(granted.getAttempt()))
                 .set("Synod-Triggered", Boolean.toString(granted.getTriggered()));
-        return request;
+        LOG.info("the run of the job {} for {} starts, with the token {}", job.name(),
+                Instant.ofEpochSecond(granted.getPlanned().getSeconds()), granted.getFencingToken());
+        return Exchange.start(loops, hosts, job.port(), request,
+                result -> answered.accept(new Report(outcome(result), describe(result), false)));
+    }
+
+    private Run.Outcome outcome(Exchange.Result result) {
+        if (!result.failure().isEmpty()) {
+            return result.wasSent() ? Run.Outcome.LOST : Run.Outcome.NOT_STARTED;
+        }
+        boolean hasSucceeded = result.status() < 300;
+        LOG.atLevel(hasSucceeded ? Level.INFO : Level.WARN)
+                .log("the run of the job {} has ended with the status {}", job.name(), result.status());
+        return hasSucceeded ? Run.Outcome.SUCCEEDED : Run.Outcome.FAILED;
     }
 
     private FullHttpRequest request(String method, String path) {
@@ -96,7 +120,7 @@ final class JobRequests {
     }
 
     /** One line for the record and the log. */
-    String describe(Exchange.Result result) {
+    private String describe(Exchange.Result result) {
         if (!result.failure().isEmpty()) {
             return result.failure();
         }

@@ -3,6 +3,7 @@ package dev.synod.node.job;
 import com.google.protobuf.util.Durations;
 import dev.synod.coordination.v1.HoldRequest;
 import dev.synod.job.HttpJob;
+import dev.synod.job.HttpRunner;
 import dev.synod.job.InvalidJobException;
 import dev.synod.node.core.ExitCode;
 import dev.synod.node.core.StartException;
@@ -101,7 +102,7 @@ public final class PodJobs implements AutoCloseable {
         HookPort hooks = finishWithin.isZero() ? null : new HookPort(address);
         LocalClient client = LocalClient.ofThisProcess(api);
         HoldRequest.Open open =
-                HoldRequest.Open.newBuilder().setTtl(Durations.fromNanos(JobRunner.TTL_NANOS))
+                HoldRequest.Open.newBuilder().setTtl(Durations.fromNanos(HttpRunner.TTL_NANOS))
                         .setIdentity(settings.memberName())
                         .setNamespace(settings.text(Setting.JOBS_NAMESPACE)).build();
         var started = new PodJobs(

@@ -83,8 +83,9 @@ final class ApplicationCheck {
         FullHttpRequest request =
                 path.isEmpty() ? null : Exchange.request("GET", host, path, "synod-check", List.of());
         var results = new ArrayBlockingQueue<Exchange.Result>(1);
-        loop.execute(() -> Exchange.start(loop, address, request, results::add).limit(loop,
-                endNanos - System.nanoTime()));
+        loop.execute(() -> Exchange
+                .start(loop, List.of(address.getAddress()), address.getPort(), request, results::add)
+                .limit(loop, endNanos - System.nanoTime()));
         Exchange.Result result = results.take();
         if (result.passes()) {
             return null;

@@ -235,6 +235,10 @@ public final class Campaign implements AutoCloseable {
         return candidate.status(now());
     }
 
+    boolean admits() {
+        return candidate.admits();
+    }
+
     private void tick() {
         if (stream != null) {
             stream.ping();

@@ -4,13 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.JsonObject;
 import dev.synod.agent.CampaignRules.Status;
+import dev.synod.job.RunnerHost.Role;
 import dev.synod.node.probe.ProbeAnswer;
 import dev.synod.node.probe.Probes;
 import dev.synod.node.settings.Setting;
 import dev.synod.node.settings.Settings;
 import java.net.URLEncoder;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -38,10 +38,13 @@ public final class LeadingRoute implements Probes.Routes {
         this.others = others;
     }
 
-    /** Whether this pod leads; empty if the agent cannot tell now. Call it on the event loop. */
-    public CompletableFuture<Optional<Boolean>> leads() {
-        return answer("GET", "/v1/leading").thenApply(given -> Optional.of(given.status())
-                .filter(status -> status == YES || status == NO).map(status -> status == YES));
+    /** The role of this pod for its jobs. Call it on the event loop. */
+    public CompletableFuture<Role> role() {
+        return answer("GET", "/v1/leading").thenApply(given -> switch (given.status()) {
+            case YES -> campaign == null || campaign.admits() ? Role.LEADER : Role.LEAVING;
+            case NO -> Role.STANDBY;
+            default -> Role.UNKNOWN;
+        });
     }
 
     @Override

@@ -1,10 +1,10 @@
 package dev.synod.node.leader;
 
-import dev.synod.node.http.Exchange;
+import dev.synod.node.http.KubeletProbe;
 import dev.synod.spec.inject.PodProbe;
 import io.netty.channel.EventLoopGroup;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -37,12 +37,11 @@ final class LivenessCheck {
     }
 
     private void check() {
-        Exchange.start(loop, new InetSocketAddress(InetAddress.ofLiteral(address), probe.port()),
-                Exchange.request(probe, address), result -> {
-                    hasPassed |= result.passes();
-                    failures = result.passes() ? 0 : failures + 1;
-                    hangs.accept(hasPassed && failures >= probe.failureThreshold());
-                    repeat();
-                }).limit(loop, TimeUnit.SECONDS.toNanos(probe.timeoutSeconds()));
+        new KubeletProbe(loop, List.of(InetAddress.ofLiteral(address)), address).send(probe, result -> {
+            hasPassed |= result.passes();
+            failures = result.passes() ? 0 : failures + 1;
+            hangs.accept(hasPassed && failures >= probe.failureThreshold());
+            repeat();
+        });
     }
 }

@@ -30,6 +30,7 @@ public final class LocalClient {
     private final Metadata headers = new Metadata();
     private @Nullable Caller caller;
     private boolean checksNextCall;
+    private boolean isThisProcess;
 
     /** Creates the clients of some services. */
     public static final class Factory {
@@ -80,8 +81,16 @@ public final class LocalClient {
     public static LocalClient ofThisProcess(ServedApi agent) {
         Attributes connection =
                 agent.transportFilter().transportReady(Connection.OF_AGENTS.transportReady(Attributes.EMPTY));
-        return new Factory(agent.services(), agent.common())
+        LocalClient client = new Factory(agent.services(), agent.common())
                 .client(connection, Resumption.state(new Metadata()), null);
+        client.isThisProcess = true;
+        return client;
+    }
+
+    /** Whether the call with these attributes comes from {@link #ofThisProcess}. */
+    public static boolean isThisProcess(Attributes call) {
+        LocalClient client = of(call);
+        return client != null && client.isThisProcess;
     }
 
     /** The client that makes a call with these attributes; null for a call from the network. */

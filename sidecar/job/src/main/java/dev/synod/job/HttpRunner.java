@@ -1,0 +1,292 @@
+package dev.synod.job;
+
+import dev.synod.job.Run.Outcome;
+import dev.synod.job.RunnerHost.Role;
+import dev.synod.job.RunnerHost.Stage;
+import java.util.function.Consumer;
+
+/**
+ * Decides when a pod asks for a run of an HTTP job, sends its request, and closes it.
+ *
+ * <ol>
+ *   <li>It asks also while the application does not answer, so that the job exists and can become overdue.
+ *   <li>It checks the application and the leadership before each run. If that fails, it gives the run back
+ *   with the reason. It asks again when a check has passed, or to repeat the reason.
+ *   <li>It signals a run by closing its connection. The application cannot say when its work has ended, so
+ *   the lock is kept for one more TTL.
+ *   <li>With {@code signal=none}, closing would only hide that the work continues. So it keeps the connection
+ *   until the answer, a forced stop, or the end of the agent. If the lock is lost before that, it refuses all
+ *   runs, and looks for a forced stop in the record.
+ * </ol>
+ *
+ * <p>Not thread-safe.
+ */
+public final class HttpRunner {
+    /** The TTL of its sessions. */
+    public static final long TTL_NANOS = 10_000_000_000L;
+
+    private static final long SECOND_NANOS = 1_000_000_000;
+    /** The time for a run to stop before its guarantee ends. */
+    private static final long MARGIN_NANOS = TTL_NANOS / 20;
+    /** A run of another pod removes the reason from the record, and the reason may change. */
+    private static final long REFUSE_AGAIN_NANOS = JobRecord.REFRESH_SECONDS * SECOND_NANOS;
+
+    private enum Phase {
+        IDLE,
+        /** Waits for a check, with or without a grant. */
+        CHECKING,
+        WAITING,
+        RUNNING,
+        /** Has closed the connection, and keeps the lock. */
+        SETTLING,
+        DROPPING,
+        RETIRED
+    }
+
+    private final HttpJob job;
+    private final RunnerHost host;
+    private Phase phase = Phase.IDLE;
+    /** The end of the pause in IDLE, or of SETTLING. */
+    private long untilNanos;
+    private boolean hasHold;
+    private String lastEnding = "";
+    /** The token of the run that may start; 0 for none. */
+    private long granted;
+    /** The token of the run whose request is open; 0 for none. Outside RUNNING, it has lost its lock. */
+    private long requested;
+    private Runnable closeRequest = () -> {};
+    private boolean isReading;
+    private Report interruption = Report.of(Outcome.LOST);
+    /** Why this pod takes no run; empty if its last check has passed. */
+    private String obstacle = "";
+    private long refuseAgainNanos;
+
+    /** Creates a runner that does nothing until {@link #tick}. */
+    public HttpRunner(HttpJob job, RunnerHost host) {
+        this.job = job;
+        this.host = host;
+        this.untilNanos = host.nowNanos();
+        this.refuseAgainNanos = untilNanos;
+    }
+
+    /** Whether the application has a request that it has not answered. */
+    public boolean hasRequest() {
+        return requested != 0;
+    }
+
+    /** Whether a request is open, or may be sent at the next event. */
+    public boolean isBusy() {
+        return hasRequest() || phase == Phase.CHECKING;
+    }
+
+    // ---- events -------------------------------------------------------------------------------------------
+
+    /** Call it after each ping of the session. Returns the time until the next one. */
+    public long tick() {
+        long token = requested;
+        if (phase == Phase.RUNNING && job.needsLeader() && job.settings().hasSignal()) {
+            host.role(role -> {
+                if (requested == token && role == Role.STANDBY) {
+                    interrupt("this pod no longer leads its election", false);
+                }
+            });
+        } else if (phase != Phase.RUNNING && hasRequest() && !isReading) {
+            isReading = true;
+            host.read(record -> {
+                isReading = false;
+                if (requested == token && record.wasForcedSince(token)) {
+                    close("somebody has given it up");
+                }
+            });
+        }
+        advance();
+        long leftNanos = leftNanos();
+        return leftNanos > 0 ? Math.min(leftNanos, SECOND_NANOS) : SECOND_NANOS;
+    }
+
+    /** The hold has got a run. */
+    public void granted(long token) {
+        granted = token;
+        advance();
+    }
+
+    /** The run must end, or must not start. */
+    public void stopped(String why) {
+        granted = 0;
+        interrupt(why, false);
+        if (phase == Phase.WAITING) {
+            drop(Report.of(Outcome.NOT_STARTED));
+        }
+    }
+
+    /** The hold has ended with this reason of the API, perhaps with its session. */
+    public void holdEnded(String reason, String message) {
+        hasHold = false;
+        granted = 0;
+        boolean isDropped = reason.equals("DROPPED");
+        if (!isDropped && phase != Phase.RUNNING && !reason.equals(lastEnding)) {
+            host.warn("the job %s has ended with %s, and keeps trying: %s".formatted(job.name(), reason,
+                    message));
+        }
+        lastEnding = reason;
+        if (phase == Phase.RUNNING && !job.settings().hasSignal()) {
+            host.warn("the run of the job %s continues without its lock: %s".formatted(job.name(), message));
+            idle(TTL_NANOS); // the next hold would close a session that may still keep other pods away
+        } else if (phase == Phase.WAITING || phase == Phase.DROPPING) {
+            idle(isDropped ? 0 : SECOND_NANOS);
+        } else {
+            interrupt(message, false);
+        }
+    }
+
+    /** Call it after a change of the stage, and before and after a change of the guarantee. */
+    public void advance() {
+        Stage stage = host.stage();
+        boolean hasWaited = host.nowNanos() - untilNanos >= 0;
+        boolean hasSignal = job.settings().hasSignal();
+        if (phase == Phase.IDLE && stage != Stage.SERVING) {
+            phase = Phase.RETIRED;
+            host.retire();
+        } else if (phase == Phase.IDLE && hasWaited && obstacle.isEmpty()) {
+            hold();
+        } else if (phase == Phase.IDLE && hasWaited) {
+            checkObstacle();
+        } else if (phase == Phase.WAITING && stage != Stage.SERVING) {
+            drop(Report.of(Outcome.NOT_STARTED));
+        } else if (phase == Phase.WAITING && granted != 0 && leftNanos() > 0) {
+            phase = Phase.CHECKING;
+            // The role comes last, because it may change during the check.
+            check(problem -> role(role -> startOrRefuse(problem, role)));
+        } else if (phase == Phase.RUNNING
+                && (stage == Stage.ENDING || stage == Stage.OUT_OF_TIME && hasSignal)) {
+            interrupt("this pod stops", true);
+        } else if (phase == Phase.RUNNING && hasSignal && leftNanos() <= 0) {
+            interrupt("its session was not renewed in time", false);
+        } else if (phase == Phase.SETTLING && (hasWaited || stage == Stage.ENDING)) {
+            drop(interruption);
+        }
+    }
+
+    // ---- before a run -------------------------------------------------------------------------------------
+
+    private long leftNanos() {
+        return hasHold ? host.guaranteedNanos() - MARGIN_NANOS : 0;
+    }
+
+    private void idle(long nanos) {
+        phase = Phase.IDLE;
+        untilNanos = host.nowNanos() + nanos;
+        advance();
+    }
+
+    private void hold() {
+        phase = Phase.WAITING;
+        hasHold = true;
+        host.hold();
+    }
+
+    private void role(Consumer<Role> found) {
+        if (job.needsLeader()) {
+            host.role(found);
+        } else {
+            found.accept(Role.LEADER);
+        }
+    }
+
+    private void check(Consumer<String> checked) {
+        if (hasRequest()) {
+            checked.accept("its server has not answered a lost run; wait, or use job stop --force");
+        } else {
+            host.check(checked);
+        }
+    }
+
+    /** Finds out, without a hold, whether the pod could take a run again. */
+    private void checkObstacle() {
+        phase = Phase.CHECKING;
+        role(role -> {
+            if (role != Role.LEADER) {
+                refuseAgainNanos = host.nowNanos();
+                idle(SECOND_NANOS); // the server of a standby gets no requests
+                return;
+            }
+            check(problem -> {
+                obstacle = problem;
+                if (problem.isEmpty() || host.nowNanos() - refuseAgainNanos >= 0) {
+                    hold();
+                    advance();
+                } else {
+                    idle(SECOND_NANOS);
+                }
+            });
+        });
+    }
+
+    private void startOrRefuse(String problem, Role role) {
+        boolean isStandby = role != Role.LEADER;
+        if (isStandby || !problem.isEmpty()) {
+            refuse(problem.isEmpty() ? "it does not lead its election" : problem, isStandby);
+            return;
+        }
+        obstacle = "";
+        if (granted == 0 || host.stage() != Stage.SERVING || leftNanos() <= 0) {
+            drop(Report.of(Outcome.NOT_STARTED));
+            return;
+        }
+        long token = granted;
+        phase = Phase.RUNNING;
+        requested = token;
+        closeRequest = host.send(report -> answered(token, report));
+    }
+
+    private void refuse(String why, boolean isStandby) {
+        if (obstacle.isEmpty()) {
+            host.warn("this pod takes no run of the job %s for now: %s".formatted(job.name(), why));
+        }
+        obstacle = why;
+        refuseAgainNanos = host.nowNanos() + (isStandby ? 0 : REFUSE_AGAIN_NANOS);
+        drop(new Report(Outcome.NOT_STARTED, why, isStandby));
+    }
+
+    // ---- the end of a run ---------------------------------------------------------------------------------
+
+    private void answered(long token, Report report) {
+        if (requested == token) {
+            requested = 0;
+        }
+        if (phase != Phase.RUNNING && phase != Phase.SETTLING) {
+            return; // without the lock, the outcome cannot be stored
+        }
+        switch (report.outcome()) {
+            case NOT_STARTED -> refuse(report.error(), false);
+            // The work may continue without its connection.
+            case LOST -> interrupt(report.error(), host.stage() != Stage.SERVING);
+            default -> drop(report);
+        }
+    }
+
+    private void close(String why) {
+        host.warn("the run of the job %s is interrupted: %s".formatted(job.name(), why));
+        requested = 0;
+        closeRequest.run();
+    }
+
+    private void interrupt(String why, boolean isGraceful) {
+        if (phase == Phase.RUNNING) {
+            close(why);
+            interruption = new Report(Outcome.LOST, why, isGraceful);
+            phase = Phase.SETTLING;
+            untilNanos = host.nowNanos() + TTL_NANOS;
+            advance();
+        }
+    }
+
+    private void drop(Report report) {
+        if (hasHold) {
+            phase = Phase.DROPPING;
+            host.drop(report);
+        } else {
+            idle(obstacle.isEmpty() ? 0 : SECOND_NANOS);
+        }
+    }
+}
