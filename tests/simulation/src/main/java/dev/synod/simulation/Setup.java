@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 record Setup(@Nullable SubjectKind subject, String knobs, @Nullable List<Fault> faults) {
     /**
      * The subject of a seed: by default the whole member for odd seeds, agents for every fourth even one,
-     * slowness, a bad minority and reach for every eighth each, and the core for the others.
+     * slowness, a bad minority, reach and jobs for every eighth each, and the core for the others.
      */
     SubjectKind kind(long seed) {
         SubjectKind told = subject;
@@ -36,6 +36,9 @@ record Setup(@Nullable SubjectKind subject, String knobs, @Nullable List<Fault> 
         }
         if ((seed & 15) == 8) {
             return SubjectKind.REACH;
+        }
+        if ((seed & 15) == 10) {
+            return SubjectKind.JOBS;
         }
         return (seed & 7) == 6 ? SubjectKind.AGENTS : SubjectKind.REGISTER;
     }

@@ -26,7 +26,9 @@ enum SubjectKind {
     /** Applications, agents and members, of which a minority stays bad to the end. */
     MINORITY,
     /** Applications and agents, whose ways to a working cluster fail. */
-    REACH;
+    REACH,
+    /** Agents that run an HTTP job. */
+    JOBS;
 
     /** All subjects, for a batch without {@code --subject}. */
     static final List<SubjectKind> ALL = List.of(values());
@@ -50,6 +52,7 @@ enum SubjectKind {
             case SLOWNESS -> new SlownessSubject();
             case MINORITY -> new AgentsSubject(Theme.MINORITY);
             case REACH -> new AgentsSubject(Theme.REACH);
+            case JOBS -> new AgentsSubject(Theme.JOBS);
         };
     }
 
@@ -57,7 +60,7 @@ enum SubjectKind {
     String clientText(byte[] request) {
         return switch (this) {
             case REGISTER -> RegisterCodec.decodeRequest(request).input().toString();
-            case COORDINATION, AGENTS, SLOWNESS, MINORITY, REACH -> CoordinationText.of(request);
+            case COORDINATION, AGENTS, SLOWNESS, MINORITY, REACH, JOBS -> CoordinationText.of(request);
         };
     }
 }

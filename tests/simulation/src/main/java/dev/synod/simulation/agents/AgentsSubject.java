@@ -46,6 +46,7 @@ public final class AgentsSubject implements Subject {
                     slowEpisodes=0 lastingFaults=1 safety=70s clients=1 offered=2 clientTimeout=5s podFaults=0
                     waiting=4096 failpoints=0 windowEntries=32""");
             calm = theme == Theme.REACH ? calm.with("lastingFaults=0 safety=130s offered=1 members=3") : calm;
+            calm = theme == Theme.JOBS ? calm.with("lastingFaults=0 safety=400s offered=1 members=3") : calm;
             return calm.with(Knob.MEMBERS, Math.clamp(calm.get(Knob.MEMBERS), 3, 5));
         }
         Knobs knobs = Knobs.draw(seed)
@@ -101,6 +102,9 @@ public final class AgentsSubject implements Subject {
             List<String> effects = new ArrayList<>(ReachFaults.EPISODES);
             effects.addAll(List.of(Addresses.LOST, Addresses.SLOW, AgentLinks.MOVES));
             return effects;
+        }
+        if (theme == Theme.JOBS) {
+            return HttpFaults.episodes();
         }
         if (theme == Theme.MINORITY) {
             return MinorityOracle.EFFECTS;

@@ -53,7 +53,9 @@ final class Application implements ClaimSession {
     private final List<Worker> workers = new ArrayList<>();
     /** The receivers of the open calls. */
     private final TreeMap<Long, Consumer<Frame>> calls = new TreeMap<>();
-    private @Nullable JobWorker job;
+    /** The agent that has this session for its HTTP job, and for nothing else. */
+    private final @Nullable HttpAgent owner;
+    private @Nullable JobClient job;
     private @Nullable Socket socket;
     private long lastId;
     private long session;
@@ -62,7 +64,8 @@ final class Application implements ClaimSession {
     private long guaranteedUntilNanos;
     private boolean isDenied;
 
-    Application(Pods pods, Pod pod, PromiseOracle oracle) {
+    Application(Pods pods, Pod pod, PromiseOracle oracle, @Nullable HttpAgent owner) {
+        this.owner = owner;
         this.pods = pods;
         this.pod = pod;
         this.oracle = oracle;
@@ -132,7 +135,7 @@ final class Application implements ClaimSession {
         if (socket != null) {
             previous.add(socket);
         }
-        Socket next = pods.connect(pod, pods.anySidecar(), direct);
+        Socket next = pods.connect(pod, owner == null ? pods.anySidecar() : owner.process(), direct);
         next.receiveBy(frame -> {
             if (socket == next) {
                 receive(frame);
@@ -216,7 +219,9 @@ final class Application implements ClaimSession {
     private void streamEnded(boolean sessionGone) {
         stream = 0;
         attached = false;
-        if (sessionGone) {
+        if (sessionGone && owner != null) {
+            owner.stream().fail("SESSION_NOT_FOUND");
+        } else if (sessionGone) {
             pods.replace(this);
         }
     }
@@ -272,6 +277,10 @@ final class Application implements ClaimSession {
         if (frame instanceof Frame.Answer(long _, Reply.Attached opened, boolean _)) {
             session = opened.session();
             attach();
+            if (owner != null) {
+                job = owner.stream();
+                return;
+            }
             for (Domain domain : List.of(Domain.LOCK, Domain.LOCK, Domain.ELECTION)) {
                 if (!pods.hasBadMinority() || !isUndisturbed && pods.random().chance(0.5)) {
                     workers.add(new Worker(pods, this, oracle, domain, "worker-" + workers.size()));
@@ -284,6 +293,8 @@ final class Application implements ClaimSession {
         }
         if (session == 0) {
             pod.after(0, this::move); // no heartbeat would notice a dead connection
+        } else if (owner != null) {
+            return;
         }
         workLater();
     }

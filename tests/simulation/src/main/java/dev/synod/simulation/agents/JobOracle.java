@@ -30,7 +30,7 @@ final class JobOracle {
     /** The runs that a graceful stop has interrupted, which use up no attempt. */
     private final TreeMap<Long, Integer> interruptions = new TreeMap<>();
     private final TreeSet<Long> finished = new TreeSet<>();
-    private final List<JobWorker> running = new ArrayList<>();
+    private final List<JobClient> running = new ArrayList<>();
     private JobRecord previous = JobRecord.NONE;
     private long lastToken;
     private @Nullable Violation ofRecord;
@@ -46,7 +46,7 @@ final class JobOracle {
     }
 
     /** A worker begins the work of a run. */
-    void starts(JobWorker worker, Run run) {
+    void starts(JobClient worker, Run run) {
         long cause = cause(run);
         int before = attempts.getOrDefault(cause, 0);
         if (run.attempt() <= before || finished.contains(cause)

@@ -1,32 +1,16 @@
 package dev.synod.simulation.agents;
 
-import dev.synod.bytes.Bytes;
 import dev.synod.claim.CallError;
 import dev.synod.claim.Claim;
 import dev.synod.job.Control;
 import dev.synod.job.InvalidJobException;
 import dev.synod.job.JobClaim;
-import dev.synod.job.JobOwner;
 import dev.synod.job.JobRecord;
 import dev.synod.job.JobSettings;
 import dev.synod.job.Report;
 import dev.synod.job.Run;
 import dev.synod.job.SteadyClock;
 import dev.synod.simulation.port.Knob;
-import dev.synod.state.Claimant;
-import dev.synod.state.Command;
-import dev.synod.state.Compare;
-import dev.synod.state.Domain;
-import dev.synod.state.Fence;
-import dev.synod.state.KeyRange;
-import dev.synod.state.KeyValue;
-import dev.synod.state.Operation;
-import dev.synod.state.Outcome;
-import dev.synod.state.Reply;
-import dev.synod.state.Request;
-import java.nio.charset.StandardCharsets;
-import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * is wrong, and jumps in both directions. It cancels some holds, and sometimes controls or deletes the job.
  * In the second phase it drops its hold, and asks for no more.
  */
-final class JobWorker implements JobOwner {
+final class JobWorker extends JobClient {
     static final String STARTS = "job run starts";
     static final String GIVES_BACK = "job run is given back";
     static final String TRIGGERED = "triggered job run starts";
@@ -42,19 +26,12 @@ final class JobWorker implements JobOwner {
     static final String REPEATS = "job run is repeated";
 
     private static final long MILLISECOND_NANOS = 1_000_000;
-    private static final long EPOCH_MILLIS = 1_900_000_000_000L;
     private static final long TIME_LIMIT_MILLIS = 1_500;
     private static final long LONG_TIME_LIMIT_MILLIS = 600_000;
-    private static final Operation READ = new Operation.Range(KeyRange.of(JobOracle.KEY), 1, false);
-    private static final CallError MISMATCH = new CallError("ABORTED", "REVISION_MISMATCH", "", false, null);
 
-    private final Pods pods;
-    private final Application application;
     private final JobOracle oracle;
     private final SteadyClock clock = new SteadyClock();
     private long skewMillis;
-    private long holds;
-    private @Nullable JobClaim claim;
     /** The run whose work it is doing. */
     private @Nullable Run run;
     /** The run that it has reported as ended, until its hold has ended. */
@@ -64,22 +41,15 @@ final class JobWorker implements JobOwner {
     private boolean isDropped;
 
     JobWorker(Pods pods, Application application, JobOracle oracle) {
-        this.pods = pods;
-        this.application = application;
+        super(pods, application);
         this.oracle = oracle;
         setClock();
         pingLater();
     }
 
-    /** Whether it considers itself the only client that runs the job. */
+    @Override
     boolean isRunning() {
         return run != null && application.reliesForNanos() > 0;
-    }
-
-    void reattached() {
-        if (claim != null) {
-            claim.reattached();
-        }
     }
 
     private void setClock() {
@@ -173,8 +143,7 @@ final class JobWorker implements JobOwner {
                         : pods.random().chance(0.7) ? Control.STOP : Control.PAUSE;
         try {
             JobRecord changed = control.apply(record, value.revision(), trueMillis() / 1_000, "somebody");
-            commit(put(Request.unremembered(application.session()), changed.text(), value.revision(),
-                    List.of()), committed -> {}, error -> {});
+            replace(value, changed);
         } catch (InvalidJobException e) {
             throw new IllegalStateException(e);
         }
@@ -185,84 +154,13 @@ final class JobWorker implements JobOwner {
         JobRecord record = JobRecord.parse(value.text());
         JobRecord rest = record == null ? null : record.deleted(trueMillis() / 1_000);
         if (rest != null) {
-            commit(put(Request.unremembered(application.session()), rest.text(), value.revision(), List.of()),
-                    committed -> {}, error -> {});
+            replace(value, rest);
         }
-    }
-
-    @Override
-    public Runnable send(Claim.Call call) {
-        return Worker.send(application, call, Domain.LOCK, JobOracle.NAME,
-                new Claimant(application.session(), "job-" + holds));
-    }
-
-    /** Whether a command stands for a linearizable read, which a member that lags cannot answer. */
-    static boolean isRead(Command command) {
-        return command instanceof Command.Commit commit
-                && commit.equals(Command.Commit.of(commit.request(), READ));
-    }
-
-    /** The model has no reads of values, so a transaction reads. */
-    @Override
-    public Runnable read(Consumer<Value> answered, Consumer<CallError> failed) {
-        return commit(Command.Commit.of(Request.unremembered(application.session()), READ), committed -> {
-            List<KeyValue> values = ((Outcome.Found) committed.outcomes().getFirst()).values();
-            answered.accept(values.isEmpty()
-                    ? new Value("", 0)
-                    : new Value(JobOracle.text(values.getFirst()), values.getFirst().modRevision()));
-        }, failed);
-    }
-
-    @Override
-    public Runnable write(Write write, Runnable stored, Consumer<CallError> failed) {
-        var request = new Request(application.session(), write.requestId(), write.ackedBelow());
-        var fence = new Fence(Domain.LOCK, JobOracle.NAME, write.token());
-        return commit(put(request, write.text(), write.revision(), List.of(fence)), committed -> {
-            if (committed.succeeded()) {
-                stored.run();
-            } else {
-                failed.accept(MISMATCH);
-            }
-        }, failed);
-    }
-
-    private static Command.Commit put(Request request, String text, long revision, List<Fence> fences) {
-        return new Command.Commit(request,
-                List.of(new Compare.OfNumber(JobOracle.KEY, Compare.Target.MOD_REVISION,
-                        Compare.Relation.EQUAL, revision)),
-                List.of(new Operation.Put(JobOracle.KEY, Bytes.of(text.getBytes(StandardCharsets.UTF_8)), 0)),
-                List.of(), fences);
-    }
-
-    /** Like a unary call, it has one result, at its end. */
-    private Runnable commit(Command.Commit command, Consumer<Reply.Committed> answered,
-            Consumer<CallError> failed) {
-        Reply.Committed[] reply = new Reply.Committed[1];
-        // As in a sidecar, only the member limits the time of a read.
-        long waitNanos = isRead(command) ? Claim.UNLIMITED : 0;
-        return application.call(command, waitNanos, frame -> {
-            if (frame instanceof Frame.Answer(long _, Reply.Committed committed, boolean _)) {
-                reply[0] = committed;
-            } else if (frame instanceof Frame.End end && reply[0] == null) {
-                failed.accept(end.error());
-            } else if (frame instanceof Frame.End) {
-                answered.accept(reply[0]);
-            }
-        });
-    }
-
-    private long trueMillis() {
-        return EPOCH_MILLIS + pods.outside().facts().nowNanos() / MILLISECOND_NANOS;
     }
 
     @Override
     public long nowMillis() {
         return clock.millis(trueMillis() + skewMillis, application.nowNanos());
-    }
-
-    @Override
-    public boolean isGuaranteed() {
-        return application.reliesForNanos() > 0;
     }
 
     @Override
@@ -301,11 +199,6 @@ final class JobWorker implements JobOwner {
     }
 
     @Override
-    public void delayed(CallError error) {
-        // the claim tries again
-    }
-
-    @Override
     public void unconfirmed(CallError error) {
         drop(Run.Outcome.LOST);
     }
@@ -326,10 +219,5 @@ final class JobWorker implements JobOwner {
     @Override
     public void idle() {
         claim = null;
-    }
-
-    @Override
-    public String toString() {
-        return "the job of " + application.pod();
     }
 }

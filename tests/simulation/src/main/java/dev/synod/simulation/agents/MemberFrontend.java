@@ -214,7 +214,7 @@ final class MemberFrontend implements Frontend, Sidecar, Host {
                 case Frame.ReadGeneration f -> ask(
                         id -> new MemberEvent.Read(id, Consistency.linearizable(), timeoutNanos()),
                         answer -> read(f, answer));
-                case Frame.Call f when JobWorker.isRead(f.command()) -> callAfterRead(f);
+                case Frame.Call f when JobClient.isRead(f.command()) -> callAfterRead(f);
                 case Frame.Call f -> call(f);
                 case Frame.Cancel f -> cancel(f.id());
                 case Frame.Closed f -> {

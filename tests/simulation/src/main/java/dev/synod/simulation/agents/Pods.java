@@ -66,6 +66,11 @@ final class Pods {
     }
 
     void begin() {
+        if (theme == Theme.JOBS) {
+            new HttpFaults(this, oracle).begin();
+            updateAddresses();
+            return;
+        }
         for (int i = 0; i < (theme == Theme.REACH ? 3 : 1) * AGENTS; i++) {
             startAgent();
         }
@@ -158,15 +163,20 @@ final class Pods {
         members.add(member);
     }
 
+    /** A process with a name that no other has. */
+    Pod newPod(String kind) {
+        return new Pod(outside, kind + "-" + ++lastNumber);
+    }
+
     private void startAgent() {
         List<String> names = theme == Theme.REACH && random().chance(0.5)
                 ? List.of("m0", "m1", "m2")
                 : List.of(Addresses.ALL);
-        agents.add(new AgentProcess(this, new Pod(outside, "agent-" + ++lastNumber), names));
+        agents.add(new AgentProcess(this, newPod("agent"), names));
     }
 
     private void startApplication() {
-        applications.add(new Application(this, new Pod(outside, "app-" + ++lastNumber), oracle));
+        applications.add(new Application(this, newPod("app"), oracle, null));
     }
 
     /** Ends an application, and starts another one. */
@@ -177,7 +187,7 @@ final class Pods {
     }
 
     /** The kernel closes the sockets of a process that ends. */
-    private void kill(Pod pod) {
+    void kill(Pod pod) {
         pod.kill();
         for (Socket socket : sockets) {
             if (socket.host() == pod) {

@@ -9,7 +9,9 @@ public enum Theme {
     /** A minority of the members stays bad, nothing else fails, and the timing is the default. */
     MINORITY,
     /** The cluster works with the default timing, but names, addresses and the links of agents fail. */
-    REACH;
+    REACH,
+    /** Agents run an HTTP job with the default timing, through outages, handovers and rollouts. */
+    JOBS;
 
     private static final long SHORT_BEAT_NANOS = 250_000_000;
 

@@ -54,7 +54,7 @@ final class Worker implements ClaimOwner {
         this.restMillisMax = switch (pods.theme()) {
             case ALL_FAULTS -> 600;
             case MINORITY -> 600L << pods.random().below(8);
-            case REACH -> 5_000;
+            case REACH, JOBS -> 5_000;
         };
         workLater();
     }

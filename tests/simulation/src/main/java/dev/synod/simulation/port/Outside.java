@@ -26,6 +26,9 @@ public interface Outside {
     /** Runs {@code call} as a part of the current process of a machine: later if that is paused, or never. */
     void enter(int machine, Runnable call);
 
+    /** Pauses the process of a machine. */
+    void pause(int machine, long nanos);
+
     /** Records an event: {@code value} for the hash of the run, and {@code text} for the trace. */
     void note(long value, Supplier<String> text);
 }

@@ -52,6 +52,11 @@ record SimOutside(World world, Healer healer, SeededRandom random) implements Ou
     }
 
     @Override
+    public void pause(int machine, long nanos) {
+        world.lifecycle().pause(world.machine(machine), nanos);
+    }
+
+    @Override
     public void note(long value, Supplier<String> text) {
         Journal journal = world.journal();
         journal.note(TraceKind.OUTSIDE, -1, -1, value, journal.isTraced() ? text.get() : "", null);

@@ -1,0 +1,189 @@
+package dev.synod.simulation.agents;
+
+import dev.synod.job.Control;
+import dev.synod.job.HttpJob;
+import dev.synod.job.InvalidJobException;
+import dev.synod.job.JobRecord;
+import dev.synod.job.RunnerHost;
+import dev.synod.job.RunnerHost.Role;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.TreeMap;
+
+/**
+ * The pods of {@link Theme#JOBS}, and their faults: one episode at a time. The first pod leads. The election
+ * itself is a model, and so is the person who answers an alert with a forced stop.
+ */
+final class HttpFaults {
+    private static final long MILLISECOND_NANOS = 1_000_000;
+    private static final int MEMBERS = 3;
+
+    private enum Episode {
+        QUORUM_IS_LOST,
+        POD_IS_CUT_OFF,
+        LEADER_HANDS_OVER,
+        POD_STOPS,
+        AGENT_RESTARTS,
+        LEADER_IS_NOT_READY,
+        STOP_IS_FORCED;
+
+        String text() {
+            return "job: " + name().toLowerCase(Locale.ROOT).replace('_', ' ');
+        }
+    }
+
+    private final Pods pods;
+    private final PromiseOracle promises;
+    private final HttpJob job;
+    private final HttpOracle oracle;
+    private final List<HttpAgent> agents = new ArrayList<>();
+    private boolean isCalm = true;
+
+    HttpFaults(Pods pods, PromiseOracle promises) {
+        this.pods = pods;
+        this.promises = promises;
+        String line = "%s schedule='@every %ss' port=80 path=/ attempts=%s retries=%s time-limit=20s%s%s"
+                .formatted(JobOracle.NAME, JobOracle.PERIOD_SECONDS, JobOracle.ATTEMPTS, JobOracle.RETRIES,
+                        pods.random().chance(0.75) ? " signal=none" : "",
+                        pods.random().chance(0.6) ? " replica=leader" : "");
+        try {
+            this.job = HttpJob.parseAll(line, new TreeMap<>()).getFirst();
+        } catch (InvalidJobException e) {
+            throw new IllegalStateException(e);
+        }
+        this.oracle = new HttpOracle(job);
+    }
+
+    /** The names under which the episodes are counted. */
+    static List<String> episodes() {
+        return Arrays.stream(Episode.values()).map(Episode::text).toList();
+    }
+
+    void begin() {
+        promises.onEvent(oracle::happened);
+        for (long left = pods.random().between(1, 3); left > 0; left--) {
+            agents.add(new HttpAgent(pods, job, promises, oracle));
+        }
+        agents.getFirst().role = Role.LEADER;
+        after(15_000, this::strike);
+        watch();
+    }
+
+    private void watch() {
+        if (pods.outside().isHealed()) {
+            return;
+        }
+        if (isCalm) {
+            oracle.calmSecond();
+        }
+        long nowSeconds = agents.getFirst().stream().trueMillis() / 1_000;
+        if (oracle.record().state(nowSeconds) == JobRecord.State.OVERDUE && pods.random().chance(0.2)) {
+            force();
+        }
+        after(1_000, this::watch);
+    }
+
+    private void force() {
+        HttpStream stream = pods.any(agents).stream();
+        if (!stream.isGuaranteed()) {
+            return;
+        }
+        stream.read(value -> {
+            JobRecord record = JobRecord.parse(value.text());
+            try {
+                if (record != null) {
+                    stream.replace(value, Control.FORCE_STOP.apply(record, value.revision(),
+                            stream.trueMillis() / 1_000, "somebody"));
+                }
+            } catch (InvalidJobException e) {
+                throw new IllegalStateException(e);
+            }
+        }, error -> {});
+    }
+
+    private void strike() {
+        if (pods.outside().isHealed()) {
+            return;
+        }
+        Episode episode = pods.any(List.of(Episode.values()));
+        HttpAgent agent = agents.stream().filter(HttpAgent::hasRequest).findFirst().orElse(pods.any(agents));
+        pods.count(episode.text());
+        pods.outside().note(episode.ordinal(), () -> "!! " + episode.text() + "; " + agent);
+        long millis = pods.random().between(1_000, 30_000);
+        isCalm = false;
+        switch (episode) {
+            case QUORUM_IS_LOST -> {
+                int spared = pods.random().below(MEMBERS + 1);
+                for (int machine = 0; machine < MEMBERS; machine++) {
+                    if (machine != spared) {
+                        pods.outside().pause(machine, millis * MILLISECOND_NANOS);
+                    }
+                }
+                endAfter(millis, () -> {});
+            }
+            case POD_IS_CUT_OFF -> {
+                agent.process().links().cutOff(true);
+                pods.cutAll(agent.process().host(), true);
+                endAfter(millis, () -> agent.process().links().cutOff(false));
+            }
+            case LEADER_HANDS_OVER -> {
+                agents.getFirst().role = Role.LEAVING;
+                endAfter(millis / 3, this::handOver);
+            }
+            case POD_STOPS -> {
+                agent.stage = RunnerHost.Stage.FINISHING;
+                after(millis / 6, () -> agent.stage = RunnerHost.Stage.OUT_OF_TIME);
+                after(millis / 4, () -> agent.stage = RunnerHost.Stage.ENDING);
+                endAfter(millis / 3, () -> restart(agent));
+            }
+            case AGENT_RESTARTS -> endAfter(0, () -> restart(agent));
+            case LEADER_IS_NOT_READY -> failChecks(agents.getFirst());
+            case STOP_IS_FORCED -> endAfter(0, this::force);
+        }
+    }
+
+    private void handOver() {
+        agents.getFirst().role = Role.STANDBY;
+        agents.add(agents.removeFirst());
+        agents.getFirst().role = Role.LEADER;
+    }
+
+    private void restart(HttpAgent agent) {
+        var next = new HttpAgent(pods, job, promises, oracle);
+        next.role = agent.role;
+        agents.set(agents.indexOf(agent), next);
+        agent.kill();
+    }
+
+    /** A new standby refuses a run too, after the leader. */
+    private void failChecks(HttpAgent leader) {
+        leader.isReady = false;
+        after(12_000, () -> {
+            boolean isChecked = job.needsLeader() && agents.size() > 1
+                    && agents.stream().noneMatch(HttpAgent::hasRequest);
+            if (isChecked) {
+                restart(agents.getLast());
+            }
+            endAfter(isChecked ? 20_000 : 0, () -> {
+                if (isChecked && !pods.outside().isHealed()) {
+                    oracle.hasRefused(leader);
+                }
+                leader.isReady = true;
+            });
+        });
+    }
+
+    private void endAfter(long millis, Runnable last) {
+        after(millis, () -> {
+            last.run();
+            isCalm = true;
+            after(pods.random().between(10_000, 25_000), this::strike);
+        });
+    }
+
+    private void after(long millis, Runnable step) {
+        pods.outside().at(pods.outside().facts().nowNanos() + millis * MILLISECOND_NANOS, step);
+    }
+}
