@@ -76,14 +76,15 @@ groups:
         annotations:
           summary: "A volume is full, as {{ $labels.namespace }}/{{ $labels.pod }} reports. Writes are or will be refused."
           runbook_url: docs/operate/alerts.md#synoddiskfull
+      # With several namespaces, the first writes are refused at 66 %.
       - alert: SynodStateNearlyFull
         expr: |-
-          synod_state_bytes / synod_state_bytes_max > 0.8
-          or synod_state_memory_bytes / synod_state_memory_bytes_max > 0.8
-        for: 10m
+          synod_state_bytes / synod_state_bytes_max > 0.6
+          or synod_state_memory_bytes / synod_state_memory_bytes_max > 0.6
+        for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "The state of {{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} is 80 % full."
+          summary: "The state of {{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} is {{ $value | humanizePercentage }} full. Writes can be refused from 66 %."
           runbook_url: docs/operate/alerts.md#synodstatenearlyfull
       - alert: SynodSlowDisk
         expr: synod_wal_sync_seconds_max > 0.5

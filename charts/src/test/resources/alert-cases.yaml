@@ -49,11 +49,11 @@ SynodDiskFull:
     - ['synod_disk_full{MEMBER} 0']
 SynodStateNearlyFull:
   fires:
-    - ['synod_state_bytes{MEMBER} 81', 'synod_state_bytes_max{MEMBER} 100']
-    - ['synod_state_memory_bytes{MEMBER} 81', 'synod_state_memory_bytes_max{MEMBER} 100']
+    - ['synod_state_bytes{MEMBER} 61', 'synod_state_bytes_max{MEMBER} 100']
+    - ['synod_state_memory_bytes{MEMBER} 61', 'synod_state_memory_bytes_max{MEMBER} 100']
   silent:
-    - ['synod_state_bytes{MEMBER} 79', 'synod_state_bytes_max{MEMBER} 100']
-    - ['synod_state_memory_bytes{MEMBER} 79', 'synod_state_memory_bytes_max{MEMBER} 100']
+    - ['synod_state_bytes{MEMBER} 59', 'synod_state_bytes_max{MEMBER} 100']
+    - ['synod_state_memory_bytes{MEMBER} 59', 'synod_state_memory_bytes_max{MEMBER} 100']
 SynodSlowDisk:
   fires:
     - ['synod_wal_sync_seconds_max{MEMBER} 0.6']

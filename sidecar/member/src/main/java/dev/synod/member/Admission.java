@@ -25,8 +25,11 @@ import org.jspecify.annotations.Nullable;
  *   proposed before: a refusal would wrongly tell the client that it had no effect.
  *   <li>The last eighth is reserved for sessions, locks and elections, so that an application can still lock
  *   when values have filled the rest.
- *   <li>Once three quarters are used, a namespace that already has an equal share or more cannot grow. A
- *   single namespace may use all the space.
+ *   <li>Once three quarters of a limit are used, a namespace that already has an equal share or more cannot
+ *   grow. A single namespace may use all the space. For values, that begins at 66 % of the state, so the
+ *   alert {@code SynodStateNearlyFull} must fire below that.
+ *   <li>A job that exists is not limited by a share, and may use half of the reserve. A run replaces its
+ *   record and releases its lock, so it needs hardly any lasting space.
  * </ol>
  */
 final class Admission {
@@ -35,6 +38,12 @@ final class Admission {
 
     /** Namespaces are limited to equal shares only while the last part of this many is being filled. */
     private static final int SHARED_PART = 4;
+
+    /** Locks are shared among at most this many namespaces, because abandoned ones would leave no share. */
+    private static final int LOCK_SHARES_MAX = 16;
+
+    /** More than the largest record of a job needs. */
+    private static final int JOB_COMMAND_BYTES_MAX = 16 << 10;
 
     /** A command that was admitted, with the bytes that it adds to the state. */
     private record Admitted(Growth growth, int bytes) {}
@@ -90,7 +99,7 @@ final class Admission {
     Reply.@Nullable Refused refusalOf(Bytes command) {
         Growth growth = context.state().growthOf(command);
         String reason = growth.grows() ? reasonAgainst(growth, command.length()) : null;
-        if (reason == null || isRepeat(growth)) {
+        if (reason == null || isRepeat(growth) || fitsAsJob(growth, command)) {
             next.add(admitted(growth, command));
             return null;
         }
@@ -126,6 +135,18 @@ final class Admission {
             }
         }
         return false;
+    }
+
+    private boolean fitsAsJob(Growth growth, Bytes command) {
+        StateMachine state = context.state();
+        long memory = state.memoryBytes() + memoryUnderWay + growth.memoryBytes();
+        return command.length() <= JOB_COMMAND_BYTES_MAX
+                && state.bytes() + bytesUnderWay + command.length() <= forJobs(state.bytesMax())
+                && memory <= forJobs(Limits.memoryMax(state.bytesMax())) && state.continuesJob(command);
+    }
+
+    private static long forJobs(long whole) {
+        return whole - whole / RESERVE_PART / 2;
     }
 
     private @Nullable String reasonAgainst(Growth growth, int commandBytes) {
@@ -171,13 +192,14 @@ final class Admission {
         StateMachine state = context.state();
         long own = state.memoryBytesOf(growth.namespace());
         int namespaces = state.namespaces() + (own == 0 ? 1 : 0);
-        long share = max / namespaces;
+        boolean isLock = growth.kind() == Growth.Kind.KEEPS_ALIVE;
+        long share = max / (isLock ? Math.min(namespaces, LOCK_SHARES_MAX) : namespaces);
         if (namespaces == 1 || own + growth.memoryBytes() <= share) {
             return null;
         }
         return """
                 the state is nearly full, and namespace "%s" takes %s bytes of memory; each of %s namespaces \
-                may have %s; delete some of its values, or raise the size of the state"""
+                may have %s; delete values or unused jobs in any namespace, or raise the size of the state"""
                 .formatted(growth.namespace(), own, namespaces, share);
     }
 

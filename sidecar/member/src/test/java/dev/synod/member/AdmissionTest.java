@@ -129,11 +129,59 @@ final class AdmissionTest {
     void inAStateThatIsNearlyFullANamespaceDoesNotGrowBeyondItsShare() {
         node.reply(put(Request.NONE, "modest", 1, LARGE));
         assertThat(fill("greedy", Limits.OPERATIONS_MAX, SMALL).text()).contains("namespace \"greedy\"");
+        assertThat(Math.max((double) state().bytes() / state().bytesMax(),
+                (double) state().memoryBytes() / Limits.memoryMax(state().bytesMax())))
+                .as("the first refusal comes well after SynodStateNearlyFull, at 60 %").isGreaterThan(0.65);
 
         assertThat(node.reply(put(Request.NONE, "modest", Limits.OPERATIONS_MAX, SMALL)))
                 .isInstanceOf(Reply.Committed.class);
         assertThat(node.reply(put(Request.NONE, "new", Limits.OPERATIONS_MAX, SMALL)))
                 .isInstanceOf(Reply.Committed.class);
+    }
+
+    private Reply write(String key, int bytes) {
+        return node.reply(Command.Commit.of(Request.NONE, new Operation.Put(key, Bytes.of(new byte[bytes]))));
+    }
+
+    private void fillWithPreviews() {
+        for (int bytes : List.of(50_000, 1_000)) {
+            Reply reply;
+            do {
+                reply = write("preview-" + ++puts + "/left", bytes);
+            } while (reply instanceof Reply.Committed);
+        }
+    }
+
+    @Test
+    void aJobThatExistsContinuesWhenOtherNamespacesHaveFilledTheState() {
+        write("shop/_synod-job/report", 1_000);
+        write("shop/colour", 1_000);
+        for (int i = 0; i < 3; i++) {
+            write("shop/" + i, LARGE);
+        }
+        fillWithPreviews();
+
+        long session = node.open(10_000);
+        assertThat(node.reply(lock(session, "shop/report"))).isInstanceOf(Reply.Granted.class);
+        assertThat(write("shop/_synod-job/report", 8_000)).isInstanceOf(Reply.Committed.class);
+        assertThat(List.of(node.reply(lock(session, "shop/new")), write("shop/_synod-job/new", 1_000),
+                write("shop/colour", 1_000), write("shop/_synod-job/report", 20_000)))
+                .hasOnlyElementsOfType(Reply.Refused.class);
+    }
+
+    @Test
+    void abandonedNamespacesAndGrowingJobsLeaveSpaceForTheLocksOfASmallTeam() {
+        write("shop/colour", LARGE / 2);
+        for (int i = 0; i < 200; i++) {
+            write("greedy/_synod-job/" + i, 1);
+        }
+        fillWithPreviews();
+        for (int i = 0; i < 200; i++) {
+            write("greedy/_synod-job/" + i, 12_000);
+        }
+
+        assertThat(state().bytes()).isBetween(14L << 20, (15L << 20) + 1_000);
+        assertThat(node.reply(lock(node.open(10_000), "shop/lock"))).isInstanceOf(Reply.Granted.class);
     }
 
     @Test

@@ -17,6 +17,9 @@ final class Quota {
     /** Bytes in a stored reply for the reply itself, and for each outcome without values. */
     private static final int OUTCOME_BYTES = 16;
 
+    /** In a namespace, the record of a job has this prefix before the name of its lock. */
+    private static final String JOB_PREFIX = "/_synod-job/";
+
     private final Ledger ledger;
     private final Locks locks;
     private final Elections elections;
@@ -84,6 +87,29 @@ final class Quota {
         boolean remembered = commit.request().isRemembered();
         long bytes = Math.max(ofBranch(commit.success(), remembered), ofBranch(commit.failure(), remembered));
         return new Growth(commit.request(), namespace, Growth.Kind.DATA, bytes);
+    }
+
+    /** Whether a command only claims the lock of a job that exists, or only replaces its record. */
+    boolean continuesJob(Command command) {
+        String key = switch (command) {
+            case Command.AcquireLock lock -> lock.name().replaceFirst("/", JOB_PREFIX);
+            case Command.Commit commit -> onlyKeyOf(commit);
+            default -> "";
+        };
+        return key.startsWith(JOB_PREFIX, key.indexOf('/'))
+                && !values.first(KeyRange.of(key), 1, 0).isEmpty();
+    }
+
+    /** The key if a commit writes one value, and nothing else; otherwise empty. */
+    private static String onlyKeyOf(Command.Commit commit) {
+        for (Operation operation : commit.failure()) {
+            if (operation instanceof Operation.Put) {
+                return "";
+            }
+        }
+        return commit.success().size() == 1 && commit.success().getFirst() instanceof Operation.Put put
+                ? put.key()
+                : "";
     }
 
     private long ofBranch(Iterable<Operation> operations, boolean remembered) {

@@ -221,6 +221,11 @@ public final class StateMachine {
         return growth == null ? Growth.NONE : growth;
     }
 
+    /** Whether a command only claims the lock of a job that exists, or only replaces its record. */
+    public boolean continuesJob(Bytes command) {
+        return CommandCodec.decode(command, storeTypes) instanceof Command c && quota.continuesJob(c);
+    }
+
     // Reading.
 
     /** The index of the last applied or skipped entry; 0 if there is none. */
