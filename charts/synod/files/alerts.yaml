@@ -1,5 +1,6 @@
 # The alert rules of Synod. Prometheus reads this file as it is, and the chart puts it into a PrometheusRule.
 # The rules need the labels that the PodMonitors of the chart add.
+# The chart also replaces the namespace and the name of the operator with those of its release.
 groups:
   - name: synod
     rules:
@@ -9,6 +10,27 @@ groups:
           max by (namespace, synod_dev_cluster) (label_replace(
             coordinationcluster_condition{type="Hibernated", reason=~"Hibernating|Hibernated|Waking"},
             "namespace", "$1", "cluster_namespace", "(.+)"))
+      - record: synod:agents_hibernating
+        expr: label_replace(synod:cluster_hibernating, "synod_dev_agent_of", "$1", "synod_dev_cluster", "(.+)")
+      # Clusters that should have members. Without an active operator, the rule keeps its last result.
+      - record: synod:cluster_expected
+        expr: |-
+          group by (namespace, cluster_namespace, synod_dev_cluster) (coordinationcluster_available)
+          or (synod:cluster_expected{namespace="synod-system"}
+            unless on () coordination_operator_active{namespace="synod-system", pod=~"synod-operator.+"} == 1)
+      # Each job that the leader names, and a series without a name for the further jobs of a client.
+      - record: synod:job_state
+        expr: |-
+          max by (namespace, synod_dev_cluster, client, state, job_namespace, job_name) (synod_job_state)
+          or max by (namespace, synod_dev_cluster, client, state) (
+            synod_jobs > 0 unless synod_jobs <= count without (job_namespace, job_name) (synod_job_state))
+      - alert: SynodNoOperator
+        expr: absent(coordination_operator_active{namespace="synod-system", pod=~"synod-operator.+"} == 1)
+        for: 2m
+        labels: {severity: critical, namespace: "synod-system"}
+        annotations:
+          summary: "No pod of {{ $labels.namespace }}/synod-operator is active. New pods with an agent may be refused, and the leader's label does not move."
+          runbook_url: docs/operate/alerts.md#synodnooperator
       - alert: SynodNoLeader
         expr: |-
           max by (namespace, synod_dev_cluster) (synod_member_has_leader) == 0
@@ -21,14 +43,40 @@ groups:
       - alert: SynodNoMember
         expr: |-
           max by (namespace, synod_dev_cluster) (label_replace(
-            coordinationcluster_available,
-            "namespace", "$1", "cluster_namespace", "(.+)")) == 0
+            synod:cluster_expected unless on (cluster_namespace, synod_dev_cluster) coordinationcluster_available == 1,
+            "namespace", "$1", "cluster_namespace", "(.+)"))
           unless max by (namespace, synod_dev_cluster) (synod_member_voters)
         for: 2m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} has no quorum, and Prometheus reaches no member."
           runbook_url: docs/operate/alerts.md#synodnomember
+      # The pod with the label must lead, or have a route to a pod that leads, or campaign itself without a gate.
+      # The second line leaves out pods that Prometheus may not reach at all.
+      - alert: SynodServiceWithoutLeader
+        expr: |-
+          group by (namespace, synod_dev_agent_of, synod_dev_election) (up{synod_dev_election!=""})
+          and on (namespace, synod_dev_agent_of, synod_dev_election) max_over_time(up{synod_dev_election!=""}[6h]) == 1
+          unless on (namespace, synod_dev_agent_of, synod_dev_election) (
+            synod_gate_leading{synod_dev_leader="true"} == 1
+            or (synod_route_timeouts_total{synod_dev_leader="true"}
+              and on (namespace, synod_dev_agent_of, synod_dev_election) synod_gate_leading == 1)
+            or (synod_agent_connected{synod_dev_leader="true"} == 1 unless synod_gate_leading))
+          unless on (namespace, synod_dev_agent_of) synod:agents_hibernating
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "The Service for the election {{ $labels.synod_dev_election }} in {{ $labels.namespace }} has no leader."
+          runbook_url: docs/operate/alerts.md#synodservicewithoutleader
+      - alert: SynodRouteFailing
+        expr: |-
+          sum by (namespace, synod_dev_agent_of, synod_dev_election) (rate(synod_route_timeouts_total[2m])) > 0
+          unless on (namespace, synod_dev_agent_of) synod:agents_hibernating
+        for: 3m
+        labels: {severity: critical}
+        annotations:
+          summary: "Clients of the election {{ $labels.synod_dev_election }} in {{ $labels.namespace }} are reset, because they reach no leader."
+          runbook_url: docs/operate/alerts.md#synodroutefailing
       # Without targets for its members, most other rules stay silent for a cluster.
       - alert: SynodMembersNotScraped
         expr: |-
@@ -107,11 +155,19 @@ groups:
         annotations:
           summary: "The work of {{ $labels.namespace }}/{{ $labels.pod }} starts {{ $value | humanizeDuration }} late. Remove its CPU limit, or raise its CPU request."
           runbook_url: docs/operate/alerts.md#synodmemberstarved
+      - alert: SynodAgentDown
+        expr: |-
+          up{synod_dev_agent_of!=""} == 0
+          unless on (namespace, synod_dev_agent_of) synod:agents_hibernating
+        for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: "Prometheus cannot reach the agent in {{ $labels.namespace }}/{{ $labels.pod }}."
+          runbook_url: docs/operate/alerts.md#synodagentdown
       - alert: SynodAgentNotConnected
         expr: |-
           synod_agent_connected == 0
-          unless on (namespace, synod_dev_agent_of)
-          label_replace(synod:cluster_hibernating, "synod_dev_agent_of", "$1", "synod_dev_cluster", "(.+)")
+          unless on (namespace, synod_dev_agent_of) synod:agents_hibernating
         for: 2m
         labels: {severity: warning}
         annotations:
@@ -124,6 +180,34 @@ groups:
         annotations:
           summary: "Pods in {{ $labels.namespace }} ask for Synod, but cannot use it: {{ $labels.reason }}."
           runbook_url: docs/operate/alerts.md#synodpodunserved
+      - alert: SynodPodsRefused
+        expr: |-
+          max by (namespace, workload) (label_replace(
+            coordination_pods_refused_seconds > 120, "namespace", "$1", "pod_namespace", "(.+)"))
+        for: 30s
+        labels: {severity: warning}
+        annotations:
+          summary: "Synod refuses the new pods of {{ $labels.namespace }}/{{ $labels.workload }}."
+          runbook_url: docs/operate/alerts.md#synodpodsrefused
+      # Only the API server knows that its calls do not arrive.
+      - alert: SynodWebhookUnreachable
+        expr: |-
+          sum by (name) (increase(
+            apiserver_admission_webhook_rejection_count{name="inject.synod.dev", error_type="calling_webhook_error"}[5m])) > 2
+        for: 1m
+        labels: {severity: warning, namespace: "synod-system"}
+        annotations:
+          summary: "The API server cannot call the webhook {{ $labels.name }}, and refuses new pods with an agent."
+          runbook_url: docs/operate/alerts.md#synodwebhookunreachable
+      - alert: SynodCallsRefused
+        expr: |-
+          sum by (namespace, synod_dev_cluster, client, code) (rate(
+            synod_calls_refused_total{synod_dev_cluster!="", code=~"PERMISSION_DENIED|UNAUTHENTICATED|RESOURCE_EXHAUSTED"}[2m])) > 0
+        for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} keeps refusing calls of the client {{ $labels.client }} with {{ $labels.code }}."
+          runbook_url: docs/operate/alerts.md#synodcallsrefused
       - alert: SynodCertificateExpiring
         expr: |-
           synod_certificate_end_timestamp_seconds - time() < clamp_max(
@@ -154,15 +238,26 @@ groups:
         annotations:
           summary: "The operator cannot apply the spec of {{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} without you."
           runbook_url: docs/operate/alerts.md#synodclusterstalled
+      - alert: SynodMajorityOnOneNode
+        expr: |-
+          max by (namespace, synod_dev_cluster) (label_replace(
+            coordinationcluster_condition{type="FaultTolerant", reason="NodeHasMajority"},
+            "namespace", "$1", "cluster_namespace", "(.+)")) == 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "One node has a majority of the voters of {{ $labels.namespace }}/{{ $labels.synod_dev_cluster }}."
+          runbook_url: docs/operate/alerts.md#synodmajorityononenode
       - alert: SynodNotFaultTolerant
         expr: |-
           max by (namespace, synod_dev_cluster) (label_replace(
-            coordinationcluster_condition{type="FaultTolerant", reason!="SingleVoter"},
+            coordinationcluster_condition{type="FaultTolerant", reason="ZoneHasMajority"}
+            and ignoring (type, reason) coordinationcluster_zones > 1,
             "namespace", "$1", "cluster_namespace", "(.+)")) == 0
         for: 30m
         labels: {severity: info}
         annotations:
-          summary: "One node or zone has a majority of the voters of {{ $labels.namespace }}/{{ $labels.synod_dev_cluster }}."
+          summary: "{{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} runs in several zones, but one has a majority of the voters."
           runbook_url: docs/operate/alerts.md#synodnotfaulttolerant
       # The chart replaces the threshold with the value prometheusRule.lockAgeSecondsMax.
       - alert: SynodLockHeldTooLong
@@ -173,23 +268,30 @@ groups:
           summary: "The client {{ $labels.client }} has held a lock of {{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} for {{ $value | humanizeDuration }}."
           runbook_url: docs/operate/alerts.md#synodlockheldtoolong
       - alert: SynodJobFailed
-        expr: max by (namespace, synod_dev_cluster, client) (synod_jobs{state="failed"}) > 0
+        expr: synod:job_state{state="failed"}
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "The last run of a job of the client {{ $labels.client }} in {{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} has failed."
+          summary: "{{ if $labels.job_name }}The job {{ $labels.job_namespace }}/{{ $labels.job_name }}{{ else }}A job{{ end }} of the client {{ $labels.client }} in {{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} failed in its last run."
           runbook_url: docs/operate/alerts.md#synodjobfailed
       - alert: SynodJobLost
-        expr: max by (namespace, synod_dev_cluster, client) (synod_jobs{state="lost"}) > 0
+        expr: synod:job_state{state="lost"}
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "The last run of a job of the client {{ $labels.client }} in {{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} was interrupted."
+          summary: "{{ if $labels.job_name }}The job {{ $labels.job_namespace }}/{{ $labels.job_name }}{{ else }}A job{{ end }} of the client {{ $labels.client }} in {{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} was interrupted in its last run."
           runbook_url: docs/operate/alerts.md#synodjoblost
+      - alert: SynodJobNotStopping
+        expr: max by (namespace, synod_dev_cluster, job_namespace, job_name) (synod_job_stopping)
+        for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: "A run of the job {{ $labels.job_namespace }}/{{ $labels.job_name }} in {{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} was asked to stop, but still holds its lock."
+          runbook_url: docs/operate/alerts.md#synodjobnotstopping
       - alert: SynodJobOverdue
-        expr: max by (namespace, synod_dev_cluster, client, state) (synod_jobs{state=~"overdue|missed|ahead|invalid|uncounted"}) > 0
+        expr: synod:job_state{state=~"overdue|missed|ahead|invalid|uncounted"}
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "A job of the client {{ $labels.client }} in {{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} may not run on time: it is {{ $labels.state }}."
+          summary: "{{ if $labels.job_name }}The job {{ $labels.job_namespace }}/{{ $labels.job_name }}{{ else }}A job{{ end }} of the client {{ $labels.client }} in {{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} may not run on time: it is {{ $labels.state }}."
           runbook_url: docs/operate/alerts.md#synodjoboverdue

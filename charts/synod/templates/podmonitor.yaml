@@ -16,7 +16,7 @@ spec:
       path: /metrics
       interval: {{ .Values.podMonitor.interval }}
 {{- end }}
-{{- range $kind, $labels := dict "members" (list "synod.dev/cluster" "synod.dev/set") "agents" (list "synod.dev/agent-of") }}
+{{- range $kind, $labels := dict "members" (list "synod.dev/cluster" "synod.dev/set") "agents" (list "synod.dev/agent-of" "synod.dev/leader") }}
 {{- if (get $.Values.podMonitor $kind | default dict).enabled }}
 {{- range $namespace := $.Values.podMonitor.namespaces | default (list $.Release.Namespace) }}
 {{- with $ }}
@@ -48,6 +48,12 @@ spec:
     - port: synod-probes
       path: /metrics
       interval: {{ .Values.podMonitor.interval }}
+      {{- if eq $kind "agents" }}
+      relabelings:
+        - action: replace
+          sourceLabels: [__meta_kubernetes_pod_annotation_synod_dev_election]
+          targetLabel: synod_dev_election
+      {{- end }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -1,5 +1,35 @@
 # For each alert: series with which it fires, and series with which it stays silent. AlertsTest runs them with promtool.
-# A value is constant for an hour. MEMBER, PEER, AGENT and OPERATOR stand for the labels of these targets.
+# A value is constant, or has promtool's notation with a step of a minute. Words in capitals stand for the labels of
+# targets. No alert fires at any time in a case under "healthy".
+healthy:
+  # One zone, and a rollout in which the operator, an agent and the leader are away for a minute.
+  - - 'coordination_operator_active{ACTIVE} 1 0 1x40'
+    - 'coordinationcluster_available{OPERATOR} 1 stale 1x40'
+    - 'coordinationcluster_condition{OPERATOR, type="FaultTolerant", reason="ZoneHasMajority"} 0'
+    - 'coordinationcluster_zones{OPERATOR} 1'
+    - 'up{MEMBER} 1 0 1x40'
+    - 'synod_member_voters{MEMBER} 1 stale 1x40'
+    - 'up{LABELLED} 1 0 1x40'
+    - 'synod_gate_leading{LABELLED} 1 stale 1x40'
+  # A hibernation.
+  - - 'coordination_operator_active{ACTIVE} 1'
+    - 'coordinationcluster_available{OPERATOR} 1 stale'
+    - 'coordinationcluster_condition{OPERATOR, type="Hibernated", reason="Hibernated"} _ 1x40'
+    - 'up{LABELLED} 1'
+    - 'synod_agent_connected{LABELLED} 0'
+    - 'synod_gate_leading{LABELLED} 0'
+    - 'synod_route_timeouts_total{LABELLED} 0+5x40'
+  # A cluster is deleted with its applications.
+  - - 'coordination_operator_active{ACTIVE} 1'
+    - 'coordinationcluster_available{OPERATOR} 1 stale'
+    - 'synod_member_voters{MEMBER} 1 stale'
+    - 'up{LABELLED} 1 stale'
+SynodNoOperator:
+  fires:
+    - []
+    - ['coordination_operator_active{ACTIVE} 0', 'coordination_operator_active{namespace="other", pod="synod-operator-0"} 1']
+  silent:
+    - ['coordination_operator_active{ACTIVE} 1']
 SynodNoLeader:
   fires:
     - ['synod_member_has_leader{MEMBER} 0', 'synod_member_has_leader{PEER} 0']
@@ -9,9 +39,33 @@ SynodNoLeader:
 SynodNoMember:
   fires:
     - ['coordinationcluster_available{OPERATOR} 0']
+    # The operator is gone too.
+    - ['coordinationcluster_available{OPERATOR} 1 stale', 'synod_member_voters{MEMBER} 3 stale']
   silent:
+    - ['coordinationcluster_available{OPERATOR} 1 stale', 'synod_member_voters{MEMBER} 3']
+    # The cluster was deleted before the operator failed, or while it was away.
+    - ['coordinationcluster_available{OPERATOR} 1 stale', 'coordination_operator_active{ACTIVE} 1 1 stale']
+    - ['coordinationcluster_available{OPERATOR} 1 stale', 'coordination_operator_active{ACTIVE} 1 0 1x40']
     - ['coordinationcluster_available{OPERATOR} 1']
     - ['coordinationcluster_available{OPERATOR} 0', 'synod_member_voters{MEMBER} 3']
+SynodServiceWithoutLeader:
+  fires:
+    - ['up{LABELLED} 1', 'synod_gate_leading{LABELLED} 0', 'synod_route_timeouts_total{LABELLED} 0', 'synod_agent_connected{LABELLED} 1']
+    # No pod has the label, or a standby without a route has it.
+    - ['up{CANDIDATE} 1', 'synod_gate_leading{CANDIDATE} 1', 'synod_route_timeouts_total{CANDIDATE} 0']
+    - ['up{CANDIDATE} 1', 'synod_gate_leading{CANDIDATE} 1', 'synod_gate_leading{LABELLED} 0']
+    - ['up{LABELLED} 1 0x40']
+    - ['up{LABELLED} 1', 'synod_agent_connected{LABELLED} 0']
+  silent:
+    - ['up{LABELLED} 1', 'synod_gate_leading{LABELLED} 1', 'synod_gate_leading{CANDIDATE} 0']
+    - ['up{LABELLED} 1', 'synod_gate_leading{LABELLED} 0', 'synod_route_timeouts_total{LABELLED} 0', 'synod_gate_leading{CANDIDATE} 1']
+    - ['up{LABELLED} 1', 'synod_agent_connected{LABELLED} 1']
+    - ['up{LABELLED} 0', 'up{AGENT} 1']
+SynodRouteFailing:
+  fires:
+    - ['synod_route_timeouts_total{CANDIDATE} 0+1x40']
+  silent:
+    - ['synod_route_timeouts_total{CANDIDATE} 0 0 50x40']
 SynodMembersNotScraped:
   fires:
     - ['coordinationcluster_available{OPERATOR} 1', 'up{namespace="synod-system"} 1', 'up{AGENT} 1']
@@ -70,6 +124,11 @@ SynodMemberStarved:
     - ['synod_loop_lateness_seconds{MEMBER} 0.08']
   silent:
     - ['synod_loop_lateness_seconds{MEMBER} 0.01']
+SynodAgentDown:
+  fires:
+    - ['up{AGENT} 0']
+  silent:
+    - ['up{AGENT} 1', 'up{MEMBER} 0']
 SynodAgentNotConnected:
   fires:
     - ['synod_agent_connected{AGENT} 0']
@@ -84,6 +143,24 @@ SynodPodUnserved:
     - ['coordination_pods_unserved{pod_namespace="shop", reason="AgentMissing"} 2']
   silent:
     - ['synod_agent_connected{AGENT} 1']
+SynodPodsRefused:
+  fires:
+    # A ReplicaSet doubles its pauses.
+    - ['coordination_pods_refused_seconds{ACTIVE, pod_namespace="shop", workload="web"} 0 41 82 164x40']
+  silent:
+    - ['coordination_pods_refused_seconds{ACTIVE, pod_namespace="shop", workload="web"} 82']
+SynodWebhookUnreachable:
+  fires:
+    - ['apiserver_admission_webhook_rejection_count{name="inject.synod.dev", error_type="calling_webhook_error"} 12+1x40']
+  silent:
+    - ['apiserver_admission_webhook_rejection_count{name="inject.synod.dev", error_type="no_error"} 12+1x40']
+    - ['apiserver_admission_webhook_rejection_count{name="inject.synod.dev", error_type="calling_webhook_error"} 12 13x40']
+SynodCallsRefused:
+  fires:
+    - ['synod_calls_refused_total{MEMBER, client="billing", code="PERMISSION_DENIED"} 0+1x40']
+  silent:
+    - ['synod_calls_refused_total{MEMBER, client="billing", code="PERMISSION_DENIED"} 0 0 9x40']
+    - ['synod_calls_refused_total{MEMBER, client="billing", code="ABORTED"} 0+1x40']
 SynodCertificateExpiring:
   fires:
     # 13 of 90 days are left, and then 3 of 24 hours.
@@ -106,9 +183,14 @@ SynodClusterStalled:
     - ['coordinationcluster_condition{OPERATOR, type="Stalled"} 1']
   silent:
     - ['coordinationcluster_condition{OPERATOR, type="Stalled"} 0', 'coordinationcluster_condition{OPERATOR, type="Degraded"} 1']
+SynodMajorityOnOneNode:
+  fires:
+    - ['coordinationcluster_condition{OPERATOR, type="FaultTolerant", reason="NodeHasMajority"} 0']
+  silent:
+    - ['coordinationcluster_condition{OPERATOR, type="FaultTolerant", reason="SingleVoter"} 0']
 SynodNotFaultTolerant:
   fires:
-    - ['coordinationcluster_condition{OPERATOR, type="FaultTolerant", reason="ZoneHasMajority"} 0']
+    - ['coordinationcluster_condition{OPERATOR, type="FaultTolerant", reason="ZoneHasMajority"} 0', 'coordinationcluster_zones{OPERATOR} 2']
   silent:
     - ['coordinationcluster_condition{OPERATOR, type="FaultTolerant", reason="Spread"} 1']
     - ['coordinationcluster_condition{OPERATOR, type="FaultTolerant", reason="SingleVoter"} 0']
@@ -128,6 +210,11 @@ SynodJobLost:
     - ['synod_jobs{MEMBER, client="billing", state="lost"} 1', 'synod_jobs{PEER, client="billing", state="lost"} 1']
   silent:
     - ['synod_jobs{MEMBER, client="billing", state="failed"} 1']
+SynodJobNotStopping:
+  fires:
+    - ['synod_job_stopping{MEMBER, job_name="report"} 1']
+  silent:
+    - ['synod_job_stopping{MEMBER, job_name="report"} 1 1 stale']
 SynodJobOverdue:
   fires:
     # All replicas are gone, so only the members have series.

@@ -12,6 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +25,12 @@ final class AlertsTest {
     private static final String RULES = "charts/synod/files/alerts.yaml";
     private static final JsonNode CASES = yaml("charts/src/test/resources/alert-cases.yaml");
     private static final List<JsonNode> ALERTS = yaml(RULES).findParents("alert");
+    /** These warn of a risk. All others report that something has stopped. */
+    private static final Set<String> LATER = Set.of("SynodMembersNotScraped", "SynodCertificateExpiring",
+            "SynodBackupStale", "SynodMajorityOnOneNode", "SynodNotFaultTolerant");
+    private static final Set<String> OF_THE_OPERATOR = Set.of("SynodNoOperator", "SynodWebhookUnreachable");
+
+    @TempDir Path folder;
 
     private static JsonNode yaml(String file) {
         return Serialization.unmarshal(Chart.text(file), JsonNode.class);
@@ -42,45 +51,88 @@ final class AlertsTest {
     }
 
     @Test
-    void eachAlertFiresAndStaysSilentInItsCases(@TempDir Path folder) throws IOException {
-        assumeTrue(Program.run("", List.of("sh", "-c", "command -v promtool")).status() == 0,
-                "promtool is missing: install the package prometheus");
+    void eachAlertFiresInTimeAndStaysSilentInItsCases() throws IOException {
         List<Map<String, Object>> tests = new ArrayList<>();
         for (String alert : names()) {
-            for (String outcome : List.of("fires", "silent")) {
-                assertThat(CASES.path(alert).path(outcome)).as("%s: %s", alert, outcome).isNotEmpty();
-                CASES.path(alert).path(outcome)
-                        .forEach(series -> tests.add(test(alert, series, outcome.equals("fires"))));
-            }
+            JsonNode cases = CASES.path(alert);
+            assertThat(List.of(cases.path("fires"), cases.path("silent"))).as(alert)
+                    .noneMatch(JsonNode::isEmpty);
+            String firing = "ALERTS{alertname='%s', alertstate='firing'}".formatted(alert);
+            String where = "count by (namespace) (%s)".formatted(firing);
+            String labels = OF_THE_OPERATOR.contains(alert) ? "namespace='synod-system'" : "namespace='shop'";
+            int minute = LATER.contains(alert) ? 30 : 5;
+            cases.path("fires").forEach(series -> tests.add(test(series, List.of(at(0, where),
+                    at(minute, where, labels), at(minute + 10, where, labels)))));
+            cases.path("silent").forEach(series -> tests.add(test(series, never(firing, minute + 10))));
         }
+        run(tests);
+    }
+
+    @Test
+    void aHealthyInstallationFiresNoAlert() throws IOException {
+        run(CASES.path("healthy").valueStream()
+                .map(series -> test(series, never("ALERTS{alertstate='firing'}", 40))).toList());
+    }
+
+    @Test
+    void eachFailedJobHasItsOwnAlertAndThoseWithoutANameShareOne() throws IOException {
+        JsonNode series = Serialization.unmarshal("""
+                all:
+                - synod_jobs{MEMBER, client="billing", state="failed"} 1x4 2x4 9x4
+                - synod_job_state{MEMBER, client="billing", state="failed", job_name="weekly"} 1
+                - synod_job_state{MEMBER, client="billing", state="failed", job_name="daily"} _x5 1x9
+                """, JsonNode.class).path("all");
+        String jobs = "count by (job_name) (ALERTS{alertname='SynodJobFailed', alertstate='firing'})";
+        run(List.of(test(series, List.of(at(4, jobs, "job_name='weekly'"),
+                at(9, jobs, "job_name='weekly'", "job_name='daily'"),
+                at(14, jobs, "job_name='weekly'", "job_name='daily'", "")))));
+    }
+
+    @Test
+    void eachOutageNamesAlertsThatExist() {
+        assertThat(
+                Chart.text("docs/operate/outages.md").lines().filter(line -> line.startsWith("| ")).skip(1))
+                .isNotEmpty().allSatisfy(row -> assertThat(
+                        Pattern.compile("`(Synod\\w+)`").matcher(row).results().map(it -> it.group(1)))
+                        .isNotEmpty().isSubsetOf(names()));
+    }
+
+    private void run(List<Map<String, Object>> tests) throws IOException {
+        assumeTrue(Program.run("", List.of("sh", "-c", "command -v promtool")).status() == 0,
+                "promtool is missing: install the package prometheus");
+        assertThat(tests).isNotEmpty();
         Path file = Files.writeString(folder.resolve("tests.yaml"), Serialization.asJson(
                 Map.of("rule_files", List.of(Chart.tree().resolve(RULES).toString()), "tests", tests)));
         Program promtool = Program.run("", List.of("promtool", "test", "rules", file.toString()));
         assertThat(promtool.status()).as(promtool.out() + promtool.err()).isZero();
     }
 
-    /** No alert fires at once. After an hour it does, with the namespace of the cluster. */
-    private static Map<String, Object> test(String alert, JsonNode series, boolean fires) {
+    private static Map<String, Object> test(JsonNode series, List<Map<String, Object>> checks) {
         List<Map<String, String>> input = new ArrayList<>();
         for (JsonNode one : series) {
-            String text = withLabels(one.asText());
-            int value = text.lastIndexOf(' ');
-            input.add(Map.of("series", text.substring(0, value), "values",
-                    text.substring(value + 1) + "+0x60"));
+            String[] parts = withLabels(one.asText()).split("(?<=}) ", 2);
+            input.add(Map.of("series", parts[0], "values", parts[1].replaceFirst("^[-.\\d]+$", "$0+0x40")));
         }
-        String firing = "count by (namespace) (ALERTS{alertname='%s', alertstate='firing'})".formatted(alert);
-        return Map.of("name", alert + " " + series, "interval", "1m", "input_series", input,
-                "promql_expr_test",
-                List.of(Map.of("expr", firing, "eval_time", "0m", "exp_samples", List.of()),
-                        Map.of("expr", firing, "eval_time", "1h", "exp_samples",
-                                fires
-                                        ? List.of(Map.of("labels", "{namespace='shop'}", "value", 1))
-                                        : List.of())));
+        return Map.of("name", series.toString(), "interval", "1m", "input_series", input, "promql_expr_test",
+                checks);
+    }
+
+    /** Checks that a query has exactly the series with these labels. */
+    private static Map<String, Object> at(int minute, String query, String... labels) {
+        return Map.of("expr", query, "eval_time", minute + "m", "exp_samples",
+                Stream.of(labels).map(it -> Map.of("labels", "{" + it + "}", "value", 1)).toList());
+    }
+
+    private static List<Map<String, Object>> never(String series, int minutes) {
+        return List.of(at(minutes, "count_over_time(%s[1h])".formatted(series)));
     }
 
     private static String withLabels(String series) {
         String voter = "namespace='shop', synod_dev_cluster='orders', synod_dev_set='voter', pod=";
         return series.replace("MEMBER", voter + "'orders-0'").replace("PEER", voter + "'orders-1'")
+                .replace("LABELLED", "CANDIDATE, synod_dev_leader='true'")
+                .replace("CANDIDATE", "AGENT, synod_dev_election='web'")
+                .replace("ACTIVE", "namespace='synod-system', pod='synod-operator-0'")
                 .replace("AGENT", "namespace='shop', synod_dev_agent_of='orders', pod='app-0'")
                 .replace("OPERATOR",
                         "namespace='synod-system', cluster_namespace='shop', synod_dev_cluster='orders'");

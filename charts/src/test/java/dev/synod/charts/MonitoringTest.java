@@ -36,6 +36,15 @@ final class MonitoringTest {
     }
 
     @Test
+    void theRulesLookForTheOperatorOfTheirOwnRelease() {
+        Rendered other = Chart.rendered("--set", "prometheusRule.enabled=true,fullnameOverride=second",
+                "--namespace", "platform");
+        assertThat(tree(other.ofKind("PrometheusRule").getFirst()).findValuesAsText("expr"))
+                .anyMatch(query -> query.contains("{namespace=\"platform\", pod=~\"second-operator.+\"}"))
+                .noneMatch(query -> query.contains("synod-system") || query.contains("synod-operator"));
+    }
+
+    @Test
     void theAgeOfALockThatRaisesAnAlertIsAValueWhichEarlierReleasesLack() {
         String values = "prometheusRule.enabled=true,prometheusRule.lockAgeSecondsMax=";
         assertThat(rules(values + "2592000").findValuesAsText("expr"))
@@ -69,6 +78,6 @@ final class MonitoringTest {
         assertThat(Chart.rendered("--set", "podMonitor.members.enabled=true,podMonitor.agents.enabled=true")
                 .ofKind("PodMonitor")).map(monitor -> tree(monitor).at("/spec/podTargetLabels").toString())
                 .containsExactlyInAnyOrder("[\"synod.dev/cluster\",\"synod.dev/set\"]",
-                        "[\"synod.dev/agent-of\"]");
+                        "[\"synod.dev/agent-of\",\"synod.dev/leader\"]");
     }
 }

@@ -3,9 +3,11 @@ package dev.synod.operator;
 import dev.synod.crd.CoordinationClusterStatus;
 import dev.synod.crd.CoordinationClusterStatus.Condition;
 import dev.synod.crd.CoordinationClusterStatus.Truth;
+import dev.synod.operator.inject.RefusedPods.Workload;
 import dev.synod.operator.model.Names;
 import dev.synod.operator.observe.ObjectReader;
 import dev.synod.operator.status.HibernationReport;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.MultiGauge.Row;
 import io.micrometer.core.instrument.Tags;
@@ -15,11 +17,13 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
- * Adds the clusters to the operator's metrics. Members cannot report that none of them runs, and a deleted
- * cluster looks the same to Prometheus. Only the thread that serves the metrics may call this class.
+ * Adds what the alerts need to the operator's metrics. Members cannot report that none of them runs, and a
+ * deleted cluster looks the same to Prometheus. Only the thread that serves the metrics may call this class.
  */
 final class ClusterMetrics {
     private final PrometheusMeterRegistry registry;
@@ -27,11 +31,15 @@ final class ClusterMetrics {
     private final MultiGauge available;
     private final MultiGauge conditions;
     private final MultiGauge backupAge;
+    private final MultiGauge zones;
+    private final MultiGauge refused;
+    private final Supplier<Map<Workload, Duration>> refusals;
     private final InstantSource clock;
 
     /** Uses the clusters that exist at each scrape. */
     ClusterMetrics(PrometheusMeterRegistry registry, Supplier<Map<Names, CoordinationClusterStatus>> clusters,
-            InstantSource clock) {
+            BooleanSupplier leads, Supplier<Map<Workload, Duration>> refusals, InstantSource clock) {
+        this.refusals = refusals;
         this.clock = clock;
         this.registry = registry;
         this.clusters = clusters;
@@ -41,6 +49,13 @@ final class ClusterMetrics {
                 .description("1 if a condition is True, 0 if it is False").register(registry);
         this.backupAge = MultiGauge.builder("coordinationcluster.backup.age.seconds")
                 .description("age of the newest backup").register(registry);
+        this.zones = MultiGauge.builder("coordinationcluster.zones")
+                .description("known zones in which members run").register(registry);
+        this.refused = MultiGauge.builder("coordination.pods.refused.seconds")
+                .description("for how long the webhook has refused the pods of a workload")
+                .register(registry);
+        Gauge.builder("coordination.operator.active", () -> leads.getAsBoolean() ? 1 : 0)
+                .description("1 while this operator may act").register(registry);
     }
 
     /** All metrics in Prometheus' text format. */
@@ -48,10 +63,13 @@ final class ClusterMetrics {
         List<Row<?>> ofAvailable = new ArrayList<>();
         List<Row<?>> ofConditions = new ArrayList<>();
         List<Row<?>> ofBackups = new ArrayList<>();
+        List<Row<?>> ofZones = new ArrayList<>();
         clusters.get().forEach((names, status) -> {
             // Prometheus replaces a label "namespace" with that of the operator's pod.
             Tags cluster =
                     Tags.of("cluster.namespace", names.namespace(), "synod.dev.cluster", names.cluster());
+            ofZones.add(Row.of(cluster, status.members().stream()
+                    .flatMap(member -> Stream.ofNullable(member.zone())).distinct().count()));
             var backup = status.backup();
             ObjectReader.time(backup == null ? null : backup.lastSuccessTime()).ifPresent(
                     at -> ofBackups.add(Row.of(cluster, Duration.between(at, clock.instant()).toSeconds())));
@@ -69,6 +87,12 @@ final class ClusterMetrics {
         available.register(ofAvailable, true);
         conditions.register(ofConditions, true);
         backupAge.register(ofBackups, true);
+        zones.register(ofZones, true);
+        List<Row<?>> ofRefused = new ArrayList<>();
+        refusals.get().forEach((workload, time) -> ofRefused.add(Row.of(
+                Tags.of("pod.namespace", workload.namespace(), "workload", workload.name()),
+                time.toSeconds())));
+        refused.register(ofRefused, true);
         return registry.scrape();
     }
 }

@@ -38,6 +38,7 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -152,7 +153,9 @@ final class Running {
                                 InstantSource.system());
         ProbeServer probes = ProbeServer.start(config.listen(), () -> notLive(passes, lease),
                 () -> phase.started ? notReady(passes, lease, webhook) : "the operator is starting",
-                new ClusterMetrics(registry, reconciler::statuses, InstantSource.system())::scrape);
+                new ClusterMetrics(registry, reconciler::statuses, leads,
+                        webhook == null ? Map::of : webhook.refused()::durations,
+                        InstantSource.system())::scrape);
         LOG.info("probes and metrics are served on {}:{}", probes.address().getHostString(),
                 probes.address().getPort());
         operator.start();
@@ -165,7 +168,8 @@ final class Running {
         bindings.start(leads);
         LeaderLabels labels = LeaderLabels.start(client, config.watched(), config.pod(), leads);
         var survey = new AgentSurvey(client, config.watched(),
-                new Events(client, InstantSource.system(), config.pod()), registry);
+                new Events(client, InstantSource.system(), config.pod()), registry,
+                webhook == null ? pod -> {} : webhook.refused()::exists);
         survey.start(leads);
         return new Running(client, members, operator, probes, registry, lease, reconciler, bindings, labels,
                 phase, survey, webhook);

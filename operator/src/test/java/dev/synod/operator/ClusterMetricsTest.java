@@ -3,10 +3,12 @@ package dev.synod.operator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.crd.CoordinationClusterStatus;
+import dev.synod.operator.inject.RefusedPods.Workload;
 import dev.synod.operator.model.Names;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
@@ -19,6 +21,7 @@ final class ClusterMetricsTest {
     private final Map<Names, CoordinationClusterStatus> clusters = new HashMap<>();
     private final ClusterMetrics metrics =
             new ClusterMetrics(new PrometheusMeterRegistry(PrometheusConfig.DEFAULT), () -> clusters,
+                    () -> true, () -> Map.of(new Workload("shop", "web"), Duration.ofMinutes(3)),
                     () -> Instant.parse("2026-11-23T12:00:00Z"));
 
     private void available(String cluster, String truth, String reason) {
@@ -41,6 +44,15 @@ final class ClusterMetricsTest {
     }
 
     @Test
+    void theOperatorReportsItselfTheZonesOfMembersAndRefusedPods() {
+        clusters.put(new Names("orders", "shop"), Serialization.unmarshal(
+                "members: [{zone: a}, {zone: a}, {zone: b}, {}]", CoordinationClusterStatus.class));
+        assertThat(metrics.scrape()).contains("coordination_operator_active 1.0",
+                "coordinationcluster_zones{cluster_namespace=\"shop\",synod_dev_cluster=\"orders\"} 2.0",
+                "coordination_pods_refused_seconds{pod_namespace=\"shop\",workload=\"web\"} 180.0");
+    }
+
+    @Test
     void theAgeOfABackupIsThatOfTheLastSuccess() {
         available("stock", "True", "QuorumConfirmed");
         clusters.put(new Names("orders", "shop"), Serialization.unmarshal(
@@ -53,8 +65,9 @@ final class ClusterMetricsTest {
     void aClusterThatHibernatesOrIsNotObservedDoesNotCountAsUnavailable() {
         available("orders", "False", "Hibernated");
         available("stock", "Unknown", "NotObserved");
-        assertThat(metrics.scrape()).doesNotContain("coordinationcluster_available{", "stock").contains("""
-                coordinationcluster_condition{cluster_namespace="shop",reason="Hibernated",\
-                synod_dev_cluster="orders",type="Available"} 0.0""");
+        assertThat(metrics.scrape()).doesNotContain("coordinationcluster_available{", "NotObserved")
+                .contains("""
+                        coordinationcluster_condition{cluster_namespace="shop",reason="Hibernated",\
+                        synod_dev_cluster="orders",type="Available"} 0.0""");
     }
 }

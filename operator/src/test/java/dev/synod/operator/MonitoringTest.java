@@ -141,10 +141,14 @@ final class MonitoringTest {
         return targets;
     }
 
-    /** One client holds a lock, one waits, one dies, and one sends an invalid name. */
+    /** One client holds a lock, one waits, one dies, one sends an invalid name, and one has run a job. */
     private static void useTheCluster(PodsInJvm pods, Prometheus prometheus) {
         pods.acquire(pods.open("billing-7d9f8b6c5d-x2k4p", HOUR), "invoices");
         pods.acquire(pods.open("shipping-0", HOUR), "invoices");
+        pods.put("default/_synod-job/report", """
+                synod-job 1
+                @daily\tUTC\t3600\t1\treports\t1\t100000000000
+                SUCCEEDED\t1\t0\t1\t1\t1000\t2500\treports""");
         pods.open("crashed", Duration.ofSeconds(1));
         ManagedChannel channel = NettyChannelBuilder.forAddress(HOST, 7400).usePlaintext().build();
         try {
@@ -201,7 +205,7 @@ final class MonitoringTest {
             assertThat(prometheus.get("alerts").findValuesAsText("alertname"))
                     .filteredOn(name -> !List.of("SynodSlowDisk", "SynodDiskHung", "SynodMemberStarved")
                             .contains(name))
-                    .containsExactly("SynodNotFaultTolerant");
+                    .containsExactly("SynodMajorityOnOneNode");
         });
     }
 }

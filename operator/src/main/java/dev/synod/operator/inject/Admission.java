@@ -31,10 +31,16 @@ final class Admission {
 
     private final AgentLookup agents;
     private final Pulling pulling;
+    private final RefusedPods refused;
 
-    Admission(AgentLookup agents, Pulling pulling) {
+    Admission(AgentLookup agents, Pulling pulling, RefusedPods refused) {
+        this.refused = refused;
         this.agents = agents;
         this.pulling = pulling;
+    }
+
+    RefusedPods refused() {
+        return refused;
     }
 
     /**
@@ -62,6 +68,9 @@ final class Admission {
                 response.putArray("warnings").add("Synod refuses the pods of this %s for now: %s"
                         .formatted(request.at("/object/kind").asText(), e.getMessage()));
             }
+        }
+        if (isPod) {
+            refused.answered(request, response.path("allowed").asBoolean());
         }
         return JSON.writeValueAsBytes(answer);
     }

@@ -80,7 +80,8 @@ public final class Webhook implements AutoCloseable {
             throw new IllegalStateException("this JVM cannot serve TLS", e);
         }
         HttpsServer server = HttpsServer.create(settings.listen(), BACKLOG);
-        Webhook webhook = new Webhook(server, trust, new Admission(new AgentLookup(client), pulling));
+        Webhook webhook = new Webhook(server, trust,
+                new Admission(new AgentLookup(client), pulling, new RefusedPods(clock)));
         server.setHttpsConfigurator(new HttpsConfigurator(tls));
         // A handshake blocks its thread, so a slow client must not take one of a few.
         server.setExecutor(task -> Thread.ofVirtual().name("synod-webhook").start(task));
@@ -162,6 +163,11 @@ public final class Webhook implements AutoCloseable {
     /** Why the API server cannot call this process yet; empty if it can. */
     public String problem() {
         return trust.problem();
+    }
+
+    /** The workloads whose pods this process refuses. */
+    public RefusedPods refused() {
+        return admission.refused();
     }
 
     /** The port on which it listens. */

@@ -26,6 +26,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -82,14 +83,19 @@ public final class AgentSurvey implements AutoCloseable {
      * Starts to watch pods.
      *
      * @param watched namespaces; empty for all
+     * @param observer gets each new or changed pod, also in an operator that is not active
      */
-    public AgentSurvey(KubernetesClient client, Set<String> watched, Events events, MeterRegistry registry) {
+    public AgentSurvey(KubernetesClient client, Set<String> watched, Events events, MeterRegistry registry,
+            Consumer<ObjectMeta> observer) {
         this.client = client;
         this.watched = watched;
         this.events = events;
         this.watches = Stream
                 .of(AgentPod.AGENT_OF, "%s,!%s,!%s".formatted(AgentPod.INJECT, AgentPod.AGENT_OF, Labels.SET))
-                .flatMap(selector -> PodWatch.start(client, watched, selector, User::of).stream()).toList();
+                .flatMap(selector -> PodWatch.start(client, watched, selector, pod -> {
+                    observer.accept(pod.getMetadata());
+                    return User.of(pod);
+                }).stream()).toList();
         this.unserved = MultiGauge.builder("coordination.pods.unserved")
                 .description("pods that lack their agent, or whose agent lacks its cluster")
                 .register(registry);

@@ -223,7 +223,7 @@ final class JobTest {
         assertThat(job("report").getState()).isEqualTo(JobState.JOB_STATE_LOST);
         until(() -> metrics().contains("synod_jobs{client=\"billing\",state=\"lost\"} 1"));
         assertThat(metrics()).contains("synod_jobs{client=\"billing\",state=\"ok\"} 1")
-                .doesNotContain("\"report\"");
+                .contains("job_name=\"report\",job_namespace=\"default\",state=\"lost\"} 1");
     }
 
     @Test

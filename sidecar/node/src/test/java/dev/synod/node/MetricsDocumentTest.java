@@ -57,7 +57,7 @@ final class MetricsDocumentTest {
     private String scrape() throws Exception {
         try (var cluster = new Cluster(folder, 3); var http = HttpClient.newHttpClient()) {
             int leader = cluster.awaitLeader();
-            cluster.put(leader, "a", "1").get();
+            JobMetricsTest.storeStoppingJob(cluster, leader);
             Node member = cluster.nodes.get(leader);
             member.metrics().ofLog(() -> 0);
             try (AgentNode agent = AgentNode.start(
@@ -69,12 +69,12 @@ final class MetricsDocumentTest {
                             .with(Setting.LISTEN_LINK, "127.0.0.1:0")
                             .with(Setting.LEADER_PORT, Integer.toString(member.ports().ofProbes())),
                     (code, text, cause) -> {})) {
-                return scrape(http, member) + scrape(http, agent);
+                return JobMetricsTest.metricsWith(member, "synod_job_stopping") + scrape(http, agent);
             }
         }
     }
 
-    private static String scrape(HttpClient http, Running sidecar) throws Exception {
+    static String scrape(HttpClient http, Running sidecar) throws Exception {
         URI uri = URI.create("http://127.0.0.1:" + sidecar.ports().ofProbes() + "/metrics");
         return http.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString()).body();
     }

@@ -4,35 +4,37 @@ import dev.synod.coordination.v1.JobState;
 import dev.synod.job.JobRecord;
 import dev.synod.member.ClientUsage;
 import dev.synod.member.Member;
+import dev.synod.node.front.grpc.JobGauge.Sample;
 import dev.synod.node.loop.MemberHost;
 import dev.synod.node.rpc.Uncaught;
 import dev.synod.state.KeyRange;
 import dev.synod.state.KeyValue;
 import dev.synod.state.StateMachine;
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads all records of jobs at the leader, for the metric {@code synod_jobs}. So that also reports jobs whose
- * clients are all gone. It has no names of jobs, because everybody can read the metrics. It also removes what
- * deleted jobs have left, when that has expired.
+ * Reads all records of jobs at the leader, for {@link JobGauge}. So the metrics also report jobs whose
+ * clients are all gone. It also removes what deleted jobs have left, when that has expired.
  *
- * <p>Clients can store any number of values under the prefix. So a pass keeps only counts, and reads a few
- * values at a time, with pauses in which the event loop does its other work. Runs on the event loop.
+ * <p>Clients can store any number of values under the prefix. So a pass keeps only counts and the most urgent
+ * jobs, and reads a few values at a time, with pauses in which the event loop does its other work. Runs on
+ * the event loop.
  */
 final class JobSurvey {
     private static final int SLICE_VALUES = 64;
@@ -41,6 +43,12 @@ final class JobSurvey {
     private static final long PERIOD_SECONDS = 30;
     /** Further clients are counted together, which limits the number of time series. */
     private static final int CLIENTS_MAX = 50;
+    /** Further jobs are only counted. */
+    private static final int NAMED_MAX = 500;
+    /** Teams take turns with this many jobs, so that one team cannot use up the names. */
+    private static final int JOBS_IN_A_TURN = 20;
+    private static final Comparator<Named> URGENT_FIRST = Comparator.comparing(Named::isWell)
+            .thenComparingInt(Named::turn).thenComparingLong(job -> -job.next).thenComparing(Named::name);
 
     private final MemberHost host;
     private final ScheduledExecutorService eventLoop;
@@ -49,14 +57,18 @@ final class JobSurvey {
     private int removals;
     private List<Sample> counted = List.of();
 
-    /** The number of the jobs that have one state, and were last changed by one client. */
-    record Sample(Labels labels, int jobs) {}
+    /** @param next its next time if it is not well, so that abandoned jobs come after those in use */
+    private record Named(String name, boolean isWell, int turn, long next, List<Sample> samples) {}
 
     private static final class Pass {
         private final ArrayDeque<KeyRange> unread = new ArrayDeque<>();
         private final Map<Labels, Integer> counts = new TreeMap<>();
         private final Set<String> clients = new HashSet<>();
         private String lastTeam = "";
+        private final TreeSet<Named> named = new TreeSet<>(URGENT_FIRST);
+        private String currentTeam = "";
+        private int wellOfTeam;
+        private int unwellOfTeam;
 
         void count(StoredJobs.Entry job) {
             JobRecord record = job.record();
@@ -70,8 +82,31 @@ final class JobSurvey {
                 lastTeam = team;
             }
             String state = job.state().name().substring("JOB_STATE_".length()).toLowerCase(Locale.ROOT);
-            counts.merge(labels(clients.contains(client) ? client : ClientUsage.OTHER, state), 1,
-                    Integer::sum);
+            Labels labels = labels(clients.contains(client) ? client : ClientUsage.OTHER, state);
+            counts.merge(labels, 1, Integer::sum);
+            name(job, team.isEmpty() ? job.name().substring(0, job.name().indexOf('/')) : team, labels);
+        }
+
+        private void name(StoredJobs.Entry job, String team, Labels labels) {
+            if (!team.equals(currentTeam)) {
+                currentTeam = team;
+                wellOfTeam = 0;
+                unwellOfTeam = 0;
+            }
+            JobRecord record = Objects.requireNonNullElse(job.record(), JobRecord.NONE);
+            boolean isWell = !JobGauge.isStopping(record.runs())
+                    && (job.state() == JobState.JOB_STATE_OK || job.state() == JobState.JOB_STATE_PAUSED);
+            int turn = (isWell ? wellOfTeam++ : unwellOfTeam++) / JOBS_IN_A_TURN;
+            named.add(new Named(job.name(), isWell, turn, isWell ? 0 : record.next(),
+                    JobGauge.of(job.name(), labels, record.runs())));
+            if (named.size() > NAMED_MAX) {
+                named.removeLast();
+            }
+        }
+
+        List<Sample> samples() {
+            return Stream.concat(named.stream().flatMap(job -> job.samples.stream()), counts.entrySet()
+                    .stream().map(it -> new Sample(JobGauge.COUNT, it.getKey(), it.getValue()))).toList();
         }
     }
 
@@ -137,8 +172,7 @@ final class JobSurvey {
             }
         }
         if (current.unread.isEmpty()) {
-            counted = current.counts.entrySet().stream().map(it -> new Sample(it.getKey(), it.getValue()))
-                    .toList();
+            counted = current.samples();
             pass = null;
         } else {
             after(PAUSE_FACTOR * (System.nanoTime() - beganNanos), () -> readSlice(current));
@@ -164,12 +198,8 @@ final class JobSurvey {
     }
 
     static MetricSnapshots metric(List<Sample> samples) {
-        GaugeSnapshot.Builder gauge = GaugeSnapshot.builder().name("synod_jobs")
-                .help("jobs, by client and state; 0 unless this member leads");
         // Release 0.4.0 has this series on every member, and queries may rely on it.
-        var uncounted = new Sample(labels(ClientUsage.nameOf(""), "uncounted"), 0);
-        Stream.concat(samples.stream(), Stream.of(uncounted)).forEach(sample -> gauge.dataPoint(
-                GaugeDataPointSnapshot.builder().labels(sample.labels()).value(sample.jobs()).build()));
-        return MetricSnapshots.of(gauge.build());
+        var uncounted = new Sample(JobGauge.COUNT, labels(ClientUsage.nameOf(""), "uncounted"), 0);
+        return JobGauge.metrics(Stream.concat(samples.stream(), Stream.of(uncounted)).toList());
     }
 }
