@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * </table>
  *
  * A promise is lost unnoticed only if the log's newest batch and the slot that holds it are damaged both,
- * within the 10 ms before that batch is sealed.
+ * before that batch is {@linkplain Volume#seal sealed}.
  */
 final class PromiseFile implements AutoCloseable {
     static final String NAME = "promise";

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  *   more is written.
  *   <li>Repeatedly: {@link #append} one batch, then {@link #sync}. Messages that wait for the batch may be
  *   sent when the sync has returned. Then {@link #replenish} if {@link #mustReplenish}, or in a quiet moment
- *   if {@link #mayReplenish}. 10 ms after the last batch of a burst, {@link #seal}.
+ *   if {@link #mayReplenish}. Call {@link #seal} if no batch follows within four times the duration of the
+ *   last sync, but at least 200 ms and at most 2 s.
  *   <li>Between them, in any order, the calls for snapshots.
  * </ol>
  *
