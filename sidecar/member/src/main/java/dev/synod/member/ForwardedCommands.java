@@ -115,7 +115,7 @@ final class ForwardedCommands {
             send(first.getKey(), first.getValue());
         }
         if (proposals.hasBacklog() && context.nowNanos() >= reportFromNanos) {
-            reportFromNanos = context.nowNanos() + context.options.paxos().heartbeatNanos();
+            reportFromNanos = context.nowNanos() + context.timers.backlogNanos();
             pending.forEach((sender, ids) -> context.send(sender.member(),
                     new PeerMessage.Backlog(sender.nonce(), ids.first())));
         }

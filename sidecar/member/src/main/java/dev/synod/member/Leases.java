@@ -105,7 +105,7 @@ final class Leases implements Part {
 
     /** Takes note of time in which this process did not run. */
     void noteGap(long sinceLastStepNanos) {
-        boolean gap = sinceLastStepNanos > 2 * context.options.paxos().heartbeatNanos();
+        boolean gap = sinceLastStepNanos > context.timers.gapNanos();
         if (timing && gap) {
             leases.values().forEach(lease -> lease.extend(sinceLastStepNanos));
         }

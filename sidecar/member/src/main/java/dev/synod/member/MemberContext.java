@@ -20,6 +20,7 @@ final class MemberContext {
     final UUID self;
     final long nonce;
     final MemberOptions options;
+    final MemberTimers timers;
     final Replica replica;
     private final UUID cluster;
     private final Consumer<Effects> afterProtocol;
@@ -42,6 +43,7 @@ final class MemberContext {
         this.state = state;
         this.replica = replica;
         this.options = options;
+        this.timers = new MemberTimers(options.paxos());
         this.nowNanos = nowNanos;
         this.afterProtocol = afterProtocol;
         this.onFault = onFault;

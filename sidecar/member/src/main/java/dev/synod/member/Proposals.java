@@ -520,7 +520,7 @@ final class Proposals implements Part {
      * it.
      */
     private void restForwarding() {
-        forwardFromNanos = context.nowNanos() + context.options.paxos().heartbeatNanos() / 4;
+        forwardFromNanos = context.nowNanos() + context.timers.refusedRetryNanos();
     }
 
     private void settle(Proposal proposal, PeerMessage.Outcome outcome) {

@@ -174,7 +174,7 @@ final class Reads implements Part {
                 read.index = outcome.index();
                 granted.add(read);
             } else if (read.repeated) {
-                askFromNanos = context.nowNanos() + context.options.paxos().heartbeatNanos() / 4;
+                askFromNanos = context.nowNanos() + context.timers.refusedRetryNanos();
                 fresh.add(read);
             } else {
                 fail(read, Failure.NO_LEADER);

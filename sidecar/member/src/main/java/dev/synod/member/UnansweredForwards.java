@@ -46,7 +46,7 @@ final class UnansweredForwards {
     }
 
     private long doubtedAtNanos(Proposal proposal) {
-        return proposal.forwardedNanos + Math.max(1, context.options.paxos().electionTimeoutNanos());
+        return proposal.forwardedNanos + context.timers.doubtNanos();
     }
 
     /** Counts the commands from this number on as if they were forwarded now. */
@@ -68,7 +68,7 @@ final class UnansweredForwards {
         }
         boolean awaits = replica.leaderDecided() < awaitedIndex && replica.leader() != null;
         if (lostAtNanos == Long.MAX_VALUE && !awaits) {
-            lostAtNanos = context.nowNanos() + replica.patienceNanos() / 2;
+            lostAtNanos = context.nowNanos() + context.timers.lostNanos(replica.patienceNanos());
         }
         if (context.nowNanos() < lostAtNanos) {
             return List.of();

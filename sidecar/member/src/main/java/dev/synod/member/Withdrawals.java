@@ -181,8 +181,7 @@ final class Withdrawals {
 
     private void again(Withdrawal withdrawal) {
         withdrawal.waits = true;
-        againAtNanos = Math.min(againAtNanos,
-                context.nowNanos() + context.options.paxos().heartbeatNanos());
+        againAtNanos = Math.min(againAtNanos, context.nowNanos() + context.timers.withdrawalRetryNanos());
     }
 
     /** Continues for the session's current attachment, if it is attached to this member. */

@@ -450,7 +450,7 @@ final class Acceptor {
     /** Asks the leader for a new Sync, not more often than once a heartbeat. */
     private void ask(UUID leader) {
         if (askedNanos != Long.MIN_VALUE
-                && core.nowNanos - askedNanos < core.options.heartbeatNanos()
+                && core.nowNanos - askedNanos < core.timers.resendNanos()
                 && !core.options.timersOff()) {
             return;
         }

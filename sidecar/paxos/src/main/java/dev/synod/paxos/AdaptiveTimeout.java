@@ -15,16 +15,9 @@ import org.jspecify.annotations.Nullable;
  * <p>No rule of the protocol relies on this time. If it is too short, an election is unnecessary, but safe.
  */
 final class AdaptiveTimeout {
-    private static final int HEARTBEATS_MIN = 4;
-    /** The shortest silence is at least this part of an election timeout. */
-    private static final double TIMEOUT_MIN = 0.4;
-    /** Up to this time between two signs of life, in heartbeats, a leader is punctual. */
-    private static final double PUNCTUAL = 1.5;
-    /** From this time on, in heartbeats, the whole election timeout applies. */
-    private static final double LATE = 2;
     private static final long PERIOD_NANOS = 10_000_000_000L;
 
-    private final Options options;
+    private final Timers timers;
     private long periodFromNanos;
     /** The longest time between two signs of life in this period, and in the previous one. */
     private long longestNanos;
@@ -37,14 +30,14 @@ final class AdaptiveTimeout {
     private boolean foundLeader;
 
     /** Members that start together keep a machine busy, so a leader gets the whole timeout for one period. */
-    AdaptiveTimeout(Options options, long nowNanos) {
-        this.options = options;
+    AdaptiveTimeout(Timers timers, long nowNanos) {
+        this.timers = timers;
         this.periodFromNanos = nowNanos;
-        this.longestBeforeNanos = options.electionTimeoutNanos();
+        this.longestBeforeNanos = timers.silenceNanosMax();
     }
 
     AdaptiveTimeout copy() {
-        AdaptiveTimeout copy = new AdaptiveTimeout(options, periodFromNanos);
+        AdaptiveTimeout copy = new AdaptiveTimeout(timers, periodFromNanos);
         copy.longestNanos = longestNanos;
         copy.longestBeforeNanos = longestBeforeNanos;
         copy.leader = leader;
@@ -99,7 +92,7 @@ final class AdaptiveTimeout {
         } else {
             return;
         }
-        if (nowNanos - lastNanos < options.electionTimeoutNanos()) {
+        if (nowNanos - lastNanos < timers.silenceNanosMax()) {
             heard(nowNanos, nowNanos - lastNanos);
         }
     }
@@ -117,28 +110,16 @@ final class AdaptiveTimeout {
 
     /** The silence after which a leader no longer counts as running. */
     long silenceNanos() {
-        long timeout = options.electionTimeoutNanos();
-        long least = Math.max(HEARTBEATS_MIN * options.heartbeatNanos(), (long) (TIMEOUT_MIN * timeout));
-        return least >= timeout ? timeout : between(least, timeout);
+        return between(timers.silenceNanosMin(), timers.silenceNanosMax());
     }
 
     /** The random time that this voter waits in addition is below this. */
     long spreadNanos() {
-        long timeout = options.electionTimeoutNanos();
-        return between(Math.min(spreadNanosMin(options), timeout), timeout);
-    }
-
-    /**
-     * Voters that have a reason to probe at the same moment do so within this time. It is short, because two
-     * candidates at once cost only one more write: the higher ballot wins.
-     */
-    static long spreadNanosMin(Options options) {
-        return options.heartbeatNanos() / 4;
+        return between(Math.min(timers.spreadNanosMin(), timers.spreadNanosMax()), timers.spreadNanosMax());
     }
 
     private long between(long punctualNanos, long lateNanos) {
-        double heartbeats = Math.max(longestNanos, longestBeforeNanos) / (double) options.heartbeatNanos();
-        double caution = Math.clamp((heartbeats - PUNCTUAL) / (LATE - PUNCTUAL), 0.0, 1.0);
+        double caution = timers.caution(Math.max(longestNanos, longestBeforeNanos));
         return punctualNanos + (long) ((lateNanos - punctualNanos) * caution);
     }
 }

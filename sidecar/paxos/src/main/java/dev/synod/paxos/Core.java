@@ -16,6 +16,7 @@ final class Core {
     final long incarnation;
     final long nonce;
     final Options options;
+    final Timers timers;
     final SeededRandom random;
     final Peers peers;
     /** Highest promise on the volume when this process started; compared with the one that peers remember. */
@@ -84,6 +85,7 @@ final class Core {
         this.incarnation = recovered.incarnation();
         this.nonce = recovered.nonce();
         this.options = options;
+        this.timers = new Timers(options);
         this.random = random;
         this.peers = new Peers();
         this.log = new Log(recovered.base(), recovered.log(), options);
@@ -99,8 +101,8 @@ final class Core {
         this.snapshot = recovered.snapshot();
         this.nowNanos = nowNanos;
         this.out = new Effects();
-        this.time = new RunningTime(options);
-        this.contact = new LeaderContact(this, new AdaptiveTimeout(options, nowNanos));
+        this.time = new RunningTime(timers);
+        this.contact = new LeaderContact(this, new AdaptiveTimeout(timers, nowNanos));
         this.election = new LeaderElection(this);
         this.acceptor = new Acceptor(this);
         this.leadership = new Leadership(this);
@@ -140,6 +142,7 @@ final class Core {
         incarnation = other.incarnation;
         nonce = other.nonce;
         options = other.options;
+        timers = other.timers;
         random = other.random.copy();
         peers = other.peers.copy();
         startPromised = other.startPromised;
@@ -248,7 +251,7 @@ final class Core {
 
     /** Whether the disk has not finished a batch for a whole election timeout. */
     boolean diskStuck() {
-        return diskStuckFor(options.electionTimeoutNanos());
+        return diskStuckFor(timers.stuckNanos());
     }
 
     boolean diskStuckFor(long nanos) {
@@ -261,9 +264,9 @@ final class Core {
         return durableSequence < promiseSequence && !options.timersOff();
     }
 
-    /** See {@link RunningTime#patienceNanos}. */
+    /** See {@link Timers#patienceNanos}. */
     long patienceNanos() {
-        return time.patienceNanos(nowNanos);
+        return timers.patienceNanos(time.isStarved(nowNanos));
     }
 
     /** The member waits for its EPOCH batch. */

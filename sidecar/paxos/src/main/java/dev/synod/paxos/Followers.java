@@ -10,9 +10,6 @@ import org.jspecify.annotations.Nullable;
  * voters count for quorums; observers are included because the leader sends to them.
  */
 final class Followers {
-    /** A quorum that answers nothing for this number of heartbeats is late. */
-    private static final int LATE_HEARTBEATS = 3;
-
     private final Core core;
     private List<Progress> all = new ArrayList<>();
 
@@ -77,7 +74,7 @@ final class Followers {
 
     /** A peer has answered. If the leader had waited long for a quorum, the voters may be starved. */
     void heard(Progress peer) {
-        long lateNanos = LATE_HEARTBEATS * core.options.heartbeatNanos();
+        long lateNanos = core.timers.quorumDelayNanos();
         boolean wasLate = core.nowNanos - peer.heardNanos >= lateNanos && !heardQuorumWithin(lateNanos);
         peer.heardNanos = core.nowNanos;
         if (wasLate && heardQuorumWithin(lateNanos)) {
@@ -120,7 +117,7 @@ final class Followers {
         int inSync = 0;
         for (Progress peer : all) {
             if (core.isElector(peer.uuid) && peer.state == Progress.State.STREAMING
-                    && core.nowNanos - peer.heardNanos < core.options.electionTimeoutNanos()) {
+                    && core.nowNanos - peer.heardNanos < core.timers.contactNanos()) {
                 inSync++;
             }
         }

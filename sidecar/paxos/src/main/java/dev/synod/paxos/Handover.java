@@ -84,7 +84,7 @@ final class Handover {
             return;
         }
         target = voter;
-        deadlineNanos = core.nowNanos + core.options.electionTimeoutNanos();
+        deadlineNanos = core.nowNanos + core.timers.transferNanos();
         sent = false;
         core.reads.refuseAll();
         advance(core.leadership.ballot());
@@ -106,13 +106,8 @@ final class Handover {
     void appended() {
         if (core.diskStuck() && core.nowNanos >= trialEndsNanos) {
             trialIndex = core.log.last();
-            trialEndsNanos = core.nowNanos + promptNanos();
+            trialEndsNanos = core.nowNanos + core.timers.trialNanos();
         }
-    }
-
-    /** With syncs of up to this time, an election ends long before the guarantee of a session. */
-    private long promptNanos() {
-        return core.options.electionTimeoutNanos() / 2;
     }
 
     private void leaveStuckDisk() {
@@ -120,7 +115,7 @@ final class Handover {
             return;
         }
         // The others decide without this disk only until the log is full. Then any working disk is better.
-        boolean blocked = core.diskStuckFor(core.options.stallNanos()) && ProposalWindow.isBlocked(core);
+        boolean blocked = core.diskStuckFor(core.timers.stallNanos()) && ProposalWindow.isBlocked(core);
         boolean onTrial = trialIndex != 0 && core.nowNanos < trialEndsNanos;
         List<UUID> able = blocked || onTrial
                 ? core.leadership.followers().successorsHolding(blocked ? core.log.last() : trialIndex)
@@ -133,7 +128,7 @@ final class Handover {
             transferTo(able.get(rescues++ % able.size()));
         } else {
             trialPassedNanos = core.nowNanos;
-            trialEndsNanos = core.nowNanos + promptNanos();
+            trialEndsNanos = core.nowNanos + core.timers.trialNanos();
         }
     }
 
@@ -156,7 +151,7 @@ final class Handover {
             }
         }
         if (!able.isEmpty()) {
-            nextRescueNanos = core.nowNanos + core.options.electionTimeoutNanos();
+            nextRescueNanos = core.nowNanos + core.timers.transferNanos();
             core.send(able.get(rescues % able.size()), new Message.Transfer(ballot));
             rescues++;
         }

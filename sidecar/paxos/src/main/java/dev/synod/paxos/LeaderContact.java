@@ -7,11 +7,6 @@ import java.util.UUID;
  * still gets entries decided, and whether this member keeps up with it.
  */
 final class LeaderContact {
-    /** In real time, because the clock of the protocol hardly moves in a process that is starved. */
-    private static final int LAG_TIMEOUTS_MAX = 5;
-    /** While the leader is silent, a timer is due at this interval, so that an own pause is noticed. */
-    private static final int LOOK_HEARTBEATS = 3;
-
     private final Core core;
     private final AdaptiveTimeout leaderTimeout;
     private boolean heard;
@@ -105,7 +100,7 @@ final class LeaderContact {
     }
 
     private void lookLater() {
-        lookNanos = core.nowNanos + LOOK_HEARTBEATS * core.options.heartbeatNanos();
+        lookNanos = core.nowNanos + core.timers.lookNanos();
     }
 
     // ---- progress of both ---------------------------------------------------------------------------------
@@ -123,7 +118,7 @@ final class LeaderContact {
      * reaches no quorum with working disks, and in a partial partition another voter might.
      */
     boolean isStalled() {
-        return core.nowNanos - progressNanos >= core.options.stallNanos() && !core.options.timersOff()
+        return core.nowNanos - progressNanos >= core.timers.stallNanos() && !core.options.timersOff()
                 && !core.diskStuck() && leaderDecided <= core.decided;
     }
 
@@ -140,8 +135,7 @@ final class LeaderContact {
         // The entries of this heartbeat may still be on their way, so an earlier one counts.
         long monotonicNanos = core.time.monotonic(core.nowNanos);
         boolean isLate = core.nowNanos - awaitedSinceNanos >= core.patienceNanos()
-                || monotonicNanos - awaitedSinceMonotonicNanos
-                        >= LAG_TIMEOUTS_MAX * core.options.electionTimeoutNanos();
+                || monotonicNanos - awaitedSinceMonotonicNanos >= core.timers.lagNanosMax();
         if (core.decided < awaitedIndex) {
             lags |= isLate;
         } else {

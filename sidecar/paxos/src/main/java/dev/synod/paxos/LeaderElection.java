@@ -2,7 +2,9 @@ package dev.synod.paxos;
 
 import dev.synod.bytes.ByteWriter;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +28,16 @@ import org.jspecify.annotations.Nullable;
  * promise yet, so the voter still confirms the previous leader.
  */
 final class LeaderElection {
+    /** Why a voter lets others try first. */
+    private enum GiveWay {
+        /** As the leader, it could accept no writes. */
+        FULL_DISK,
+        /** It would have to fetch a snapshot before it could lead. */
+        NEEDS_SNAPSHOT,
+        /** A voter with a higher number probes too. If both campaigned, this one would write two promises. */
+        RIVAL
+    }
+
     /** First entry of the requested suffix when no entries are wanted. */
     private static final long BEYOND_EVERY_LOG = MessageValidation.NATURAL_MAX;
 
@@ -43,11 +55,8 @@ final class LeaderElection {
     private boolean awaitsDisk;
     private long probeId;
     private List<UUID> granted = new ArrayList<>();
-    private boolean waitedForSnapshot;
-    /** Whether this member, whose disk is full, has let others try first. */
-    private boolean gaveWay;
-    /** Whether it has given up a probe for that of another voter since it last heard a leader. */
-    private boolean yielded;
+    /** The reasons for which this voter has already let others try first. */
+    private final Set<GiveWay> gaveWay = EnumSet.noneOf(GiveWay.class);
     private boolean behind;
     private Ballot ballot = Ballot.BOTTOM;
     private @Nullable Ballot transferredBy;
@@ -63,9 +72,7 @@ final class LeaderElection {
         copy.deadlineNanos = deadlineNanos;
         copy.probeId = probeId;
         copy.granted = new ArrayList<>(granted);
-        copy.waitedForSnapshot = waitedForSnapshot;
-        copy.gaveWay = gaveWay;
-        copy.yielded = yielded;
+        copy.gaveWay.addAll(gaveWay);
         copy.behind = behind;
         copy.ballot = ballot;
         copy.transferredBy = transferredBy;
@@ -84,10 +91,6 @@ final class LeaderElection {
 
     // ---- timers -------------------------------------------------------------------------------------------
 
-    private long timeout() {
-        return core.options.electionTimeoutNanos();
-    }
-
     /**
      * A member that starts or was activated has heard no leader, so it probes without waiting for a timeout.
      * If there is a leader, it answers the probe with a heartbeat. The random time only makes it rare that
@@ -95,22 +98,20 @@ final class LeaderElection {
      */
     void startUp() {
         boolean alone = core.configuration.voters().size() == 1 && core.configuration.isVoter(core.self);
-        deadlineNanos = alone
-                ? core.nowNanos
-                : core.nowNanos + jitter(AdaptiveTimeout.spreadNanosMin(core.options));
+        deadlineNanos = alone ? core.nowNanos : core.nowNanos + jitter(core.timers.spreadNanosMin());
     }
 
     /** The leader was heard: the voter probes when it has been silent for longer than is usual here. */
     void follow() {
-        yielded = false;
-        gaveWay = false;
+        gaveWay.remove(GiveWay.RIVAL);
+        gaveWay.remove(GiveWay.FULL_DISK);
         setTimer(core.contact.silenceNanos() + jitter(core.contact.leaderTimeout().spreadNanos()));
     }
 
     /** Leaves others time for an election: a random time between one and two election timeouts. */
     void postpone() {
-        gaveWay = false;
-        setTimer(core.patienceNanos() + jitter(timeout()));
+        gaveWay.remove(GiveWay.FULL_DISK);
+        setTimer(spread(core.patienceNanos()));
     }
 
     private void setTimer(long afterNanos) {
@@ -121,8 +122,7 @@ final class LeaderElection {
     }
 
     private void probeSoon() {
-        setTimer(Math.min(deadlineNanos - core.nowNanos,
-                jitter(AdaptiveTimeout.spreadNanosMin(core.options))));
+        setTimer(Math.min(deadlineNanos - core.nowNanos, jitter(core.timers.spreadNanosMin())));
     }
 
     /** Promises a higher ballot, and stops the timer until that is durable. */
@@ -158,15 +158,18 @@ final class LeaderElection {
             core.forgetLeader();
         }
         if (core.promising() && sequence >= core.promiseSequence && stoppedNanos != Long.MAX_VALUE) {
-            // The others write their promises at the same time, and their disks may be slower.
-            long othersNanos = Math.min((core.nowNanos - stoppedNanos) / 2, 2 * timeout());
+            long othersNanos = core.timers.otherPromisesNanos(core.nowNanos - stoppedNanos);
             setTimer(deadlineNanos - stoppedNanos + othersNanos);
             grantsFromNanos = core.nowNanos + othersNanos;
             core.contact.stepped(true); // the wait for its own disk does not count against the candidate
-            resendNanos = core.nowNanos + core.options.heartbeatNanos();
+            resendNanos = core.nowNanos + core.timers.resendNanos();
         } else if (awaitsDisk) {
             probeSoon();
         }
+    }
+
+    private long spread(long leastNanos) {
+        return leastNanos + jitter(core.timers.spreadNanosMax());
     }
 
     private long jitter(long spanNanos) {
@@ -189,7 +192,8 @@ final class LeaderElection {
     /** Whether this voter has promised {@code peer}, and waits only for that one to lead. */
     private boolean awaitsCandidate(UUID peer) {
         MemberRef candidate = core.configuration.voterNumbered(core.promised.member());
-        return core.role == Role.FOLLOWER && core.leader == null && !waitedForSnapshot && !gaveWay
+        return core.role == Role.FOLLOWER && core.leader == null
+                && !gaveWay.contains(GiveWay.NEEDS_SNAPSHOT) && !gaveWay.contains(GiveWay.FULL_DISK)
                 && candidate != null && candidate.uuid().equals(peer);
     }
 
@@ -258,7 +262,7 @@ final class LeaderElection {
         clear();
         forgetPieces();
         ballot = Ballot.bottomOf(core.epoch());
-        waitedForSnapshot = false;
+        gaveWay.remove(GiveWay.NEEDS_SNAPSHOT);
         boolean handedOver = core.learner.takesOver(core.epoch());
         if ((decidedAsLeader || handedOver) && core.role == Role.FOLLOWER) {
             campaign(null);
@@ -269,15 +273,13 @@ final class LeaderElection {
 
     private void probe() {
         core.forgetLeaderIfSilent();
-        setTimer(core.options.heartbeatNanos() * 2 + jitter(timeout()));
+        setTimer(spread(core.timers.probeNanos()));
         resendNanos = Long.MAX_VALUE;
         awaitsDisk = core.diskStuck(); // as a candidate, it would hold up the voters whose disks work
         if (awaitsDisk || core.space.diskShut() || core.enteringEpoch()) {
             return;
         }
-        if (core.space.isExhausted() && !gaveWay && core.electorate().size() > 1) {
-            gaveWay = true; // only once, so that a voter with space can become leader
-            deadlineNanos = core.nowNanos + timeout() + jitter(timeout());
+        if (core.space.isExhausted() && core.electorate().size() > 1 && giveWayOnce(GiveWay.FULL_DISK)) {
             return;
         }
         core.role = Role.PROBING;
@@ -293,7 +295,7 @@ final class LeaderElection {
      * because the other members do not listen yet.
      */
     private void sendProbes() {
-        resendNanos = core.nowNanos + core.options.heartbeatNanos();
+        resendNanos = core.nowNanos + core.timers.resendNanos();
         for (MemberRef voter : core.electorate()) {
             if (!granted.contains(voter.uuid())) {
                 core.send(voter.uuid(), new Message.Probe(probeId));
@@ -315,13 +317,26 @@ final class LeaderElection {
             core.leadership.greet(from);
         }
         MemberRef rival = core.configuration.member(from);
-        if (grant && core.role == Role.PROBING && !yielded && rival != null
-                && rival.number() > core.ownNumber()) {
-            // Both would campaign, and this voter would write two promises. Only once: the rival may be deaf.
-            yielded = true;
+        if (grant && core.role == Role.PROBING && rival != null && rival.number() > core.ownNumber()
+                && giveWayOnce(GiveWay.RIVAL)) {
             core.role = Role.FOLLOWER;
-            setTimer(2 * core.options.heartbeatNanos());
+            awaitsDisk = false;
         }
+    }
+
+    /**
+     * Delays the next probe, so that another voter can win, and returns whether it did. It does so only once
+     * for each reason, because the others may be unable to lead.
+     */
+    private boolean giveWayOnce(GiveWay reason) {
+        if (!gaveWay.add(reason)) {
+            return false;
+        }
+        deadlineNanos = core.nowNanos + switch (reason) {
+            case RIVAL -> core.timers.probeNanos();
+            case FULL_DISK, NEEDS_SNAPSHOT -> spread(core.timers.giveWayNanos());
+        };
+        return true;
     }
 
     void onProbeReply(UUID from, Message.ProbeReply reply) {
@@ -333,8 +348,8 @@ final class LeaderElection {
     }
 
     /** A snapshot could not be stored, so a voter that needs none must get another chance to lead. */
-    void giveWayAgain() {
-        waitedForSnapshot = false;
+    void snapshotNotStored() {
+        gaveWay.remove(GiveWay.NEEDS_SNAPSHOT);
     }
 
     private void grantedBy(UUID voter) {
@@ -345,12 +360,8 @@ final class LeaderElection {
         if (granted.size() < core.prepareQuorum()) {
             return;
         }
-        if (behind && !waitedForSnapshot) {
-            // It would have to fetch a snapshot before it could lead: let a more caught-up voter try first,
-            // but only once.
-            waitedForSnapshot = true;
+        if (behind && giveWayOnce(GiveWay.NEEDS_SNAPSHOT)) {
             core.role = Role.FOLLOWER;
-            deadlineNanos = core.nowNanos + timeout() + jitter(timeout());
             return;
         }
         campaign(null);
@@ -381,9 +392,9 @@ final class LeaderElection {
         core.role = Role.PREPARING;
         core.forgetLeader();
         core.acceptor.clear();
-        setTimer(core.patienceNanos() + jitter(timeout()));
+        setTimer(spread(core.patienceNanos()));
         promise(ballot);
-        resendNanos = core.nowNanos + core.options.heartbeatNanos();
+        resendNanos = core.nowNanos + core.timers.resendNanos();
         for (MemberRef voter : core.electorate()) {
             sendPrepare(voter.uuid(), 0);
         }
@@ -411,7 +422,7 @@ final class LeaderElection {
     }
 
     private void resend() {
-        resendNanos = core.nowNanos + core.options.heartbeatNanos();
+        resendNanos = core.nowNanos + core.timers.resendNanos();
         for (MemberRef voter : core.electorate()) {
             if (vote(voter.uuid()) == null) {
                 // The answer to the first Prepare may be on its way, full of entries: do not request them
@@ -575,7 +586,7 @@ final class LeaderElection {
         if (!pieces.isAsked(voter, first)) {
             extendCandidacy();
         }
-        if (pieces.ask(voter, first, core.nowNanos, core.options)) {
+        if (pieces.ask(voter, first, core)) {
             sendPrepare(voter, first);
         }
     }
@@ -614,7 +625,7 @@ final class LeaderElection {
         core.role = Role.LEADER;
         core.leader = core.self;
         core.contact.leaderTimeout().leads();
-        waitedForSnapshot = false;
+        gaveWay.remove(GiveWay.NEEDS_SNAPSHOT);
         core.leadership.begin(ballot, adoptedBallot, adoptedLast, leaderStart);
         for (Vote vote : votes) {
             core.leadership.onPromise(vote.from, vote.promise);
@@ -631,7 +642,8 @@ final class LeaderElection {
         if (core.durableSequence < uncountedSequence) {
             h = Fingerprint.add(Fingerprint.add(h, countedPromise), core.unfinished(uncountedSequence));
         }
-        h = Fingerprint.add(h, (waitedForSnapshot ? 1 : 0) + (behind ? 2 : 0) + (gaveWay ? 4 : 0));
+        h = Fingerprint.add(h, (gaveWay.contains(GiveWay.NEEDS_SNAPSHOT) ? 1 : 0) + (behind ? 2 : 0)
+                + (gaveWay.contains(GiveWay.FULL_DISK) ? 4 : 0));
         for (UUID voter : granted) {
             h = Fingerprint.add(h, voter);
         }

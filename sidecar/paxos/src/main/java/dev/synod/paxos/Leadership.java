@@ -14,8 +14,6 @@ import org.jspecify.annotations.Nullable;
  * no disk, and an election needs disks. {@link Handover} leaves a disk if the others are better.
  */
 final class Leadership {
-    private static final int RETRY_DOUBLINGS_MAX = 4;
-
     private final Core core;
     private Ballot ballot = Ballot.BOTTOM;
     private Ballot adoptedBallot = Ballot.BOTTOM;
@@ -101,7 +99,7 @@ final class Leadership {
             core.stepDown();
             return;
         }
-        heartbeatNanos = core.nowNanos + core.options.heartbeatNanos();
+        heartbeatNanos = core.nowNanos + core.timers.heartbeatNanos();
         core.handover.tick(ballot);
         followers.followObservers();
         for (Progress peer : followers.all()) {
@@ -138,9 +136,7 @@ final class Leadership {
     private void retryIfStalled(Progress peer) {
         boolean waiting = peer.state == Progress.State.SYNCING
                 || (peer.state == Progress.State.STREAMING && peer.match < peer.next - 1);
-        long patience = (core.options.heartbeatNanos() + core.options.electionTimeoutNanos() / 2)
-                << Math.min(peer.retries, RETRY_DOUBLINGS_MAX);
-        if (!waiting || core.nowNanos - peer.movedNanos < patience) {
+        if (!waiting || core.nowNanos - peer.movedNanos < core.timers.entriesRetryNanos(peer.retries)) {
             return;
         }
         peer.retries++;
@@ -164,7 +160,7 @@ final class Leadership {
         peer.heardNanos = core.nowNanos;
         boolean stale = promise.stream() < peer.stream;
         boolean justSent = peer.state == Progress.State.SYNCING
-                && core.nowNanos - peer.syncedNanos < core.options.heartbeatNanos()
+                && core.nowNanos - peer.syncedNanos < core.timers.resendNanos()
                 && !core.options.timersOff();
         if (stale || justSent) {
             return;
@@ -523,7 +519,7 @@ final class Leadership {
         return peer != null
                 && peer.match + core.options.windowEntries() >= core.decided
                 && (core.configuration.isVoter(uuid) || peer.match > 0 || core.decided == 0)
-                && core.nowNanos - peer.heardNanos <= core.options.electionTimeoutNanos();
+                && core.nowNanos - peer.heardNanos <= core.timers.contactNanos();
     }
 
     Ballot ballot() {

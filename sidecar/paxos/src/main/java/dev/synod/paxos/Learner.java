@@ -168,7 +168,7 @@ final class Learner {
     /** Hands over once the EPOCH batch is durable, and again until the epoch is established. */
     private void tell() {
         tellings++;
-        tellNanos = core.nowNanos + core.options.heartbeatNanos() * (1L << Math.min(tellings, 5));
+        tellNanos = core.nowNanos + core.timers.sealedRetryNanos(tellings - 1);
         UUID chosen = successor(tellings - 1);
         for (MemberRef voter : core.configuration.voters()) {
             sendSealed(voter.uuid(), voter.uuid().equals(chosen));
@@ -227,13 +227,9 @@ final class Learner {
         fetchFrom(from); // in an idle cluster too, so that the leader knows how far the observer is
     }
 
-    private long patienceNanos() {
-        return core.options.heartbeatNanos() * 2;
-    }
-
     private void fetchFrom(UUID peer) {
         if (fetchedNanos != Long.MIN_VALUE
-                && core.nowNanos - fetchedNanos < patienceNanos()
+                && core.nowNanos - fetchedNanos < core.timers.fetchRetryNanos()
                 && !core.options.timersOff()) {
             return;
         }
@@ -261,7 +257,7 @@ final class Learner {
         }
         long deadline = telling && !core.enteringEpoch() ? tellNanos : Long.MAX_VALUE;
         if (isObserving()) {
-            deadline = Math.min(deadline, quietSinceNanos + core.options.electionTimeoutNanos());
+            deadline = Math.min(deadline, quietSinceNanos + core.timers.contactNanos());
         }
         return deadline;
     }
@@ -281,7 +277,7 @@ final class Learner {
         if (telling && core.nowNanos >= tellNanos && !core.enteringEpoch()) {
             tell();
         }
-        boolean due = core.nowNanos - quietSinceNanos >= core.options.electionTimeoutNanos();
+        boolean due = core.nowNanos - quietSinceNanos >= core.timers.contactNanos();
         if (isObserving() && due && !core.options.timersOff()) {
             core.forgetLeaderIfSilent(); // otherwise it would stay ready, and its agents would stay with it
             List<MemberRef> voters = core.configuration.voters();

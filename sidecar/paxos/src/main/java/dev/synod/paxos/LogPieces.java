@@ -17,8 +17,6 @@ final class LogPieces {
      */
     private record Kept(Ballot accepted, List<Entry> entries) {}
 
-    private static final int RETRY_DOUBLINGS_MAX = 4;
-
     private @Nullable Kept unfinished;
     /** The first entry of the piece that was requested last; 0 for none. */
     private long askedFrom;
@@ -73,20 +71,20 @@ final class LogPieces {
     }
 
     /** Returns whether the piece that begins at {@code first} must be requested now, and notes that. */
-    boolean ask(UUID voter, long first, long nowNanos, Options options) {
+    boolean ask(UUID voter, long first, Core core) {
+        long nowNanos = core.nowNanos;
         if (!isAsked(voter, first)) {
             pieceNanos = askedFrom == 0 ? pieceNanos : nowNanos - askedNanos;
             askedFrom = first;
             askedOf = voter;
             askedNanos = nowNanos;
             askedAgain = 0;
-        } else if (nowNanos < askAgainNanos && !options.timersOff()) {
+        } else if (nowNanos < askAgainNanos && !core.options.timersOff()) {
             return false;
         } else {
-            askedAgain = Math.min(askedAgain + 1, RETRY_DOUBLINGS_MAX);
+            askedAgain++;
         }
-        long patience = 2 * Math.max(options.heartbeatNanos(), pieceNanos);
-        askAgainNanos = nowNanos + (patience << askedAgain);
+        askAgainNanos = nowNanos + core.timers.pieceRetryNanos(pieceNanos, askedAgain);
         return true;
     }
 

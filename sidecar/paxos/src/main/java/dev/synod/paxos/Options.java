@@ -28,7 +28,6 @@ public record Options(
         int logBlockBytes) {
     static final int LOG_BLOCK_BYTES = 16 << 10;
 
-    private static final int STALL_TIMEOUTS = 10;
     private static final long MILLISECOND_NANOS = 1_000_000;
 
     /** The defaults of the product. */
@@ -90,11 +89,6 @@ public record Options(
      */
     long stagedBytesMax() {
         return 2L * windowBytes;
-    }
-
-    /** How long writes must have stopped before an election is worth its risk on disks that may be slow. */
-    long stallNanos() {
-        return STALL_TIMEOUTS * electionTimeoutNanos;
     }
 
     /**

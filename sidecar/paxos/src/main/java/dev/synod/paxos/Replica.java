@@ -89,7 +89,7 @@ public final class Replica {
         long lateNanos = nanos - dueNanos;
         core.nowNanos = dueNanos;
         core.time.paused(lateNanos);
-        if (lateNanos > core.options.heartbeatNanos()) {
+        if (lateNanos > core.timers.ownDelayNanos()) {
             core.time.delayed(dueNanos);
             core.contact.ranLate(lateNanos);
         }

@@ -10,12 +10,7 @@ package dev.synod.paxos;
  * <p>No rule of safety relies on this clock. Sessions use the monotonic clock itself.
  */
 final class RunningTime {
-    /** A member is starved after three delays within this number of election timeouts, and for as long. */
-    private static final int STARVED_TIMEOUTS = 10;
-    /** The patience of a starved member, in election timeouts. */
-    private static final int STARVED_PATIENCE = 3;
-
-    private final Options options;
+    private final Timers timers;
     /** How far this clock is behind the monotonic clock. */
     private long pausedNanos;
     /** Until when the last delay counts, and the one before it. */
@@ -23,12 +18,12 @@ final class RunningTime {
     private long earlierDelayEndsNanos = Long.MIN_VALUE;
     private long starvedUntilNanos = Long.MIN_VALUE;
 
-    RunningTime(Options options) {
-        this.options = options;
+    RunningTime(Timers timers) {
+        this.timers = timers;
     }
 
     RunningTime copy() {
-        RunningTime copy = new RunningTime(options);
+        RunningTime copy = new RunningTime(timers);
         copy.pausedNanos = pausedNanos;
         copy.lastDelayEndsNanos = lastDelayEndsNanos;
         copy.earlierDelayEndsNanos = earlierDelayEndsNanos;
@@ -53,7 +48,7 @@ final class RunningTime {
 
     /** Notes a delay that another leader would not avoid: of this process, or of a quorum. */
     void delayed(long nowNanos) {
-        long endsNanos = nowNanos + STARVED_TIMEOUTS * options.electionTimeoutNanos();
+        long endsNanos = nowNanos + timers.starvedNanos();
         if (nowNanos < earlierDelayEndsNanos) {
             starvedUntilNanos = endsNanos;
         }
@@ -63,10 +58,5 @@ final class RunningTime {
 
     boolean isStarved(long nowNanos) {
         return nowNanos < starvedUntilNanos;
-    }
-
-    /** How long this member waits for others: an election timeout, or longer while it is starved. */
-    long patienceNanos(long nowNanos) {
-        return (isStarved(nowNanos) ? STARVED_PATIENCE : 1) * options.electionTimeoutNanos();
     }
 }

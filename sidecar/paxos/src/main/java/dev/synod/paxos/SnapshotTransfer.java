@@ -120,7 +120,7 @@ final class SnapshotTransfer {
         if (ref.equals(wanted)) {
             abandon();
             resumable = null; // the store deleted it
-            core.election.giveWayAgain();
+            core.election.snapshotNotStored();
         }
     }
 
@@ -147,14 +147,10 @@ final class SnapshotTransfer {
 
     // ---- time ---------------------------------------------------------------------------------------------
 
-    private long patienceNanos() {
-        return core.options.heartbeatNanos() * 2 + core.options.electionTimeoutNanos() / 2;
-    }
-
     long nextDeadlineNanos() {
         return wanted == null || finishing || core.options.timersOff()
                 ? Long.MAX_VALUE
-                : askedNanos + patienceNanos();
+                : askedNanos + core.timers.chunkRetryNanos();
     }
 
     void tick() {

@@ -10,7 +10,8 @@ import org.junit.jupiter.api.Test;
  */
 final class AdaptiveTimeoutTest {
     private long now = 5_000;
-    private final AdaptiveTimeout leaderTimeout = new AdaptiveTimeout(Options.DEFAULT, nanos(now));
+    private final AdaptiveTimeout leaderTimeout =
+            new AdaptiveTimeout(new Timers(Options.DEFAULT), nanos(now));
 
     @Test
     void afterAStartEveryLeaderGetsTheWholeTimeout() {
@@ -78,7 +79,7 @@ final class AdaptiveTimeoutTest {
     @Test
     void theTimeIsNeverLongerThanTheTimeout() {
         Options tight = new Options(100_000_000, 300_000_000, 1, 1, 1, 1, 1);
-        assertThat(new AdaptiveTimeout(tight, 0).silenceNanos()).isEqualTo(300_000_000);
+        assertThat(new AdaptiveTimeout(new Timers(tight), 0).silenceNanos()).isEqualTo(300_000_000);
     }
 
     private void hear(int times, long everyMillis) {
