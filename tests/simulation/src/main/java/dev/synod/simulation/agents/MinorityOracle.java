@@ -28,6 +28,10 @@ import java.util.function.Supplier;
  *   <li><em>keeps</em>: bad disks end no guarantee of a session whose claims do not change, also if its agent
  *   moves.
  * </ul>
+ *
+ * <p>If the disks of the quorum are slow too, <em>learns</em> and <em>frees</em> allow for a few syncs more.
+ * They then count from the worker's last call, because a write that takes longer than the timeout of a call
+ * can be repeated without an end.
  */
 final class MinorityOracle implements Oracle {
     private static final String BEHIND = "member stays behind";
@@ -37,6 +41,8 @@ final class MinorityOracle implements Oracle {
     private static final long SECOND_NANOS = 1_000_000_000;
     private static final long LOOK_EVERY_NANOS = SECOND_NANOS / 5;
     private static final long BEHIND_NANOS_MAX = 8 * SECOND_NANOS;
+    /** For the move of a session and one command, each of which may wait behind another sync. */
+    private static final int SLOW_SYNCS = 4;
 
     /** A token or an index, and the time since which a process has not learned it. */
     private record Unknown(long value, long sinceNanos) {}
@@ -49,7 +55,8 @@ final class MinorityOracle implements Oracle {
     private long nowNanos;
     private boolean hasFault;
     private boolean onlyDisksFail = true;
-    private boolean isQuorumSlow;
+    /** The time of a sync while all disks are slow, which lasts to the end of the run; otherwise 0. */
+    private long slowSyncNanos;
 
     MinorityOracle(Supplier<Pods> pods, PromiseOracle promises) {
         this.pods = pods;
@@ -60,7 +67,9 @@ final class MinorityOracle implements Oracle {
     public void onFault(Fault fault) {
         hasFault = true;
         onlyDisksFail &= fault.kind() != FaultKind.STARVE && fault.kind() != FaultKind.PARTITION;
-        isQuorumSlow |= fault.kind() == FaultKind.ALL_DISKS_SLOW;
+        if (fault.kind() == FaultKind.ALL_DISKS_SLOW) {
+            slowSyncNanos = fault.amount();
+        }
     }
 
     @Override
@@ -82,7 +91,7 @@ final class MinorityOracle implements Oracle {
         for (Application application : all.applications()) {
             if (application.isUndisturbed()) {
                 checkGuarantee(application, someAreBehind);
-            } else if (!isQuorumSlow) {
+            } else {
                 application.workers().forEach(worker -> checkClaim(application, worker));
             }
         }
@@ -145,7 +154,9 @@ final class MinorityOracle implements Oracle {
             return;
         }
         int ttls = application.reliesForNanos() > 0 ? 2 : 3;
-        if (nowNanos - known.sinceNanos > ttls * application.ttlNanos()) {
+        long sinceNanos =
+                slowSyncNanos == 0 ? known.sinceNanos : Math.max(known.sinceNanos, worker.calledNanos());
+        if (nowNanos - sinceNanos > ttls * application.ttlNanos() + SLOW_SYNCS * slowSyncNanos) {
             throw new Violation(isUnwanted ? "frees" : "learns", "for " + ttls + " TTLs, " + worker
                     + (isUnwanted ? " has wanted nothing" : " has relied on token " + worker.heldToken())
                     + ", while the chosen log has token " + token + " for " + worker.claimant());

@@ -40,6 +40,7 @@ final class Worker implements ClaimOwner {
     private boolean isQueuing;
     private long releasedToken;
     private long releasedNanos;
+    private long calledNanos;
 
     Worker(Pods pods, Application application, PromiseOracle oracle, Domain domain, String name) {
         this.pods = pods;
@@ -83,6 +84,11 @@ final class Worker implements ClaimOwner {
 
     long requests() {
         return requests;
+    }
+
+    /** The true time of its last call. */
+    long calledNanos() {
+        return calledNanos;
     }
 
     /** The token with which it considers itself the holder; 0 if it does not. */
@@ -165,6 +171,7 @@ final class Worker implements ClaimOwner {
     @Override
     public Runnable send(Claim.Call call) {
         pods.count(effect(call.step()));
+        calledNanos = pods.outside().facts().nowNanos();
         isQueuing = isWaiting && call.step() == Claim.Step.ACQUIRE && call.waitNanos() == Claim.UNLIMITED;
         return send(application, call, domain, PromiseOracle.NAME, claimant);
     }

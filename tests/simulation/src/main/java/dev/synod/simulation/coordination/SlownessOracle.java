@@ -57,7 +57,7 @@ final class SlownessOracle implements Oracle {
     private long electedByNanos = Long.MAX_VALUE;
     private long lookAtNanos;
     private @Nullable Fault diskFault;
-    /** Whether the leader has paused in this stall, so that an election may follow the stall. */
+    /** Whether the leader has paused in this stall, which excuses one step-down after the stall. */
     private boolean hasPaused;
     private boolean healed;
 
@@ -142,11 +142,11 @@ final class SlownessOracle implements Oracle {
         for (int other = 0; other < facts().machines(); other++) {
             othersAreBetter &= facts().running(other) != null;
         }
-        boolean isExcused = hasPaused && current(FaultKind.ALL_DISKS_STUCK) == null
-                || facts().nowNanos() - ledSinceNanos <= SECOND_NANOS; // a second candidate comes that soon
         if (othersAreBetter) {
             facts().count(HANDED_OVER);
-        } else if (!isExcused) {
+        } else if (hasPaused && current(FaultKind.ALL_DISKS_STUCK) == null) {
+            hasPaused = false;
+        } else if (facts().nowNanos() - ledSinceNanos > SECOND_NANOS) { // a second candidate comes sooner
             throw new Violation("stays", "the leader on machine " + machine
                     + " steps down, although no other voter would do better");
         }
