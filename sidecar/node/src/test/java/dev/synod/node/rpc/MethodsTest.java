@@ -27,7 +27,9 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -108,11 +110,14 @@ final class MethodsTest {
     /** Run with {@code -Dsynod.golden=write} to write the table again. */
     @Test
     void thePageOnAccessHasTheTable() throws Exception {
-        var table = new StringBuilder("| Call | Needs |\n|---|---|\n");
+        Map<String, List<String>> callsByNeeds = new LinkedHashMap<>();
         for (Method method : withRights()) {
             CallRule rule = method.rights();
-            table.append("| `").append(rule.method()).append("` | ").append(rule.words()).append(" |\n");
+            callsByNeeds.computeIfAbsent(rule.words(), _ -> new ArrayList<>()).add("`" + rule.method() + "`");
         }
+        var table = new StringBuilder("| Call | Needs |\n|---|---|\n");
+        callsByNeeds.forEach(
+                (needs, calls) -> table.append("| %s | %s |\n".formatted(String.join(", ", calls), needs)));
         Path page = Repository.path("docs", "operate", "access.md");
         String text = Files.readString(page);
         String begin = "<!-- calls -->\n";
