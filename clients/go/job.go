@@ -58,7 +58,7 @@ func (r *Run) Planned() time.Time { return r.grant.Planned.AsTime() }
 // Attempt returns 1 for the first run of the planned time, and more if a run is repeated.
 func (r *Run) Attempt() int { return int(r.grant.Attempt) }
 
-// Triggered reports whether somebody has triggered this run, so that it is not one of the schedule.
+// Triggered reports whether somebody has triggered this run, for the present or for a past time.
 func (r *Run) Triggered() bool { return r.grant.Triggered }
 
 // RunJob calls work for each run that this client gets. Call it in every replica: each planned time starts at

@@ -20,6 +20,7 @@ from driver import Driver
 NAMESPACE, PERIOD_SECONDS, TTL_SECONDS = "schedule", 2, 3
 # The work of the drivers fails in the first attempt of these planned times. That of a trigger waits for its signal.
 FAILING_EVERY_SECONDS = 10
+PAST_TIME = "2020-01-04T03:00:02Z"
 OUTCOMES = ("SUCCEEDED", "FAILED", "LOST", "MISSED", "STOPPED", "SKIPPED")
 
 
@@ -115,8 +116,8 @@ class Schedule:
             self._note("\n".join(map(str, self._entries)))
         return self._check()
 
-    async def _control(self, name: str, action: str, member: Sidecar | None = None) -> int:
-        request = {"namespace": NAMESPACE, "name": name, "action": f"JOB_ACTION_{action}"}
+    async def _control(self, name: str, action: str, member: Sidecar | None = None, **more: str) -> int:
+        request = {"namespace": NAMESPACE, "name": name, "action": f"JOB_ACTION_{action}", **more}
         return int((await self._cluster.call("JobService/ControlJob", member, **request))["triggerId"])
 
     async def _control_own_job(self, replica: Driver) -> None:
@@ -126,6 +127,13 @@ class Schedule:
         await client.wait("done")
         job = replica.send("job", client.id, name)
         await job.wait("granted")
+        await self._control(name, "TRIGGER_FOR", agent, planned=PAST_TIME)
+
+        async def triggered() -> list[int]:
+            return [event["planned"] for event in job.seen("granted") if event["triggered"]]
+
+        times = await until(f"a run of {replica.language} for a past time", triggered)
+        require(times[0] == seconds(PAST_TIME), f"{replica.language} got {times} instead of {PAST_TIME}")
         for wanted, error in (("STOPPED", "stopped by"), ("FAILED", "time limit")):
 
             async def ended(wanted: str = wanted, error: str = error) -> bool:

@@ -871,8 +871,8 @@ type HoldResponse_Granted struct {
 	Planned *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=planned,proto3" json:"planned,omitempty"`
 	// Only for a job: 1 for the first run of the planned time, and more if a run is repeated.
 	Attempt int32 `protobuf:"varint,4,opt,name=attempt,proto3" json:"attempt,omitempty"`
-	// Only for a job: whether somebody has triggered the run. Then planned is the time of the trigger, unless the hold
-	// has a wait and a planned time was due too.
+	// Only for a job: whether somebody has triggered the run. Then planned is the past time that the trigger asks for.
+	// Without one, it is the time of the trigger, unless the hold has a wait and a planned time was due too.
 	Triggered     bool `protobuf:"varint,5,opt,name=triggered,proto3" json:"triggered,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

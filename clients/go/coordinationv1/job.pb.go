@@ -423,10 +423,12 @@ type JobTrigger struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// A number above 0 that no other trigger of the job has.
 	Id int64 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
-	// When it was requested. This is also the planned time of its runs.
+	// When it was requested. In a run, this is the planned time.
 	Time *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=time,proto3" json:"time,omitempty"`
 	// Who requested it.
-	By            string `protobuf:"bytes,3,opt,name=by,proto3" json:"by,omitempty"`
+	By string `protobuf:"bytes,3,opt,name=by,proto3" json:"by,omitempty"`
+	// The past time that a waiting trigger asks for; otherwise unset.
+	Planned       *timestamppb.Timestamp `protobuf:"bytes,4,opt,name=planned,proto3" json:"planned,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -480,6 +482,13 @@ func (x *JobTrigger) GetBy() string {
 		return x.By
 	}
 	return ""
+}
+
+func (x *JobTrigger) GetPlanned() *timestamppb.Timestamp {
+	if x != nil {
+		return x.Planned
+	}
+	return nil
 }
 
 // One run of a job, consecutive planned times that were missed or skipped, or a trigger that did not start.
@@ -634,12 +643,13 @@ const file_synod_coordination_v1_job_proto_rawDesc = "" +
 	"\tpaused_by\x18\x06 \x01(\tR\bpausedBy\x12;\n" +
 	"\atrigger\x18\a \x01(\v2!.synod.coordination.v1.JobTriggerR\atrigger\x122\n" +
 	"\x06repeat\x18\b \x01(\v2\x1a.google.protobuf.TimestampR\x06repeat\x12\x18\n" +
-	"\aproblem\x18\t \x01(\tR\aproblem\"\\\n" +
+	"\aproblem\x18\t \x01(\tR\aproblem\"\x92\x01\n" +
 	"\n" +
 	"JobTrigger\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x03R\x02id\x12.\n" +
 	"\x04time\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\x12\x0e\n" +
-	"\x02by\x18\x03 \x01(\tR\x02by\"\xd3\x03\n" +
+	"\x02by\x18\x03 \x01(\tR\x02by\x124\n" +
+	"\aplanned\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aplanned\"\xd3\x03\n" +
 	"\x06JobRun\x124\n" +
 	"\aplanned\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\aplanned\x12;\n" +
 	"\aoutcome\x18\x02 \x01(\x0e2!.synod.coordination.v1.JobOutcomeR\aoutcome\x12\x18\n" +
@@ -712,17 +722,18 @@ var file_synod_coordination_v1_job_proto_depIdxs = []int32{
 	4,  // 8: synod.coordination.v1.Job.trigger:type_name -> synod.coordination.v1.JobTrigger
 	7,  // 9: synod.coordination.v1.Job.repeat:type_name -> google.protobuf.Timestamp
 	7,  // 10: synod.coordination.v1.JobTrigger.time:type_name -> google.protobuf.Timestamp
-	7,  // 11: synod.coordination.v1.JobRun.planned:type_name -> google.protobuf.Timestamp
-	0,  // 12: synod.coordination.v1.JobRun.outcome:type_name -> synod.coordination.v1.JobOutcome
-	7,  // 13: synod.coordination.v1.JobRun.started:type_name -> google.protobuf.Timestamp
-	6,  // 14: synod.coordination.v1.JobRun.duration:type_name -> google.protobuf.Duration
-	7,  // 15: synod.coordination.v1.JobRun.last_missed:type_name -> google.protobuf.Timestamp
-	4,  // 16: synod.coordination.v1.JobRun.trigger:type_name -> synod.coordination.v1.JobTrigger
-	17, // [17:17] is the sub-list for method output_type
-	17, // [17:17] is the sub-list for method input_type
-	17, // [17:17] is the sub-list for extension type_name
-	17, // [17:17] is the sub-list for extension extendee
-	0,  // [0:17] is the sub-list for field type_name
+	7,  // 11: synod.coordination.v1.JobTrigger.planned:type_name -> google.protobuf.Timestamp
+	7,  // 12: synod.coordination.v1.JobRun.planned:type_name -> google.protobuf.Timestamp
+	0,  // 13: synod.coordination.v1.JobRun.outcome:type_name -> synod.coordination.v1.JobOutcome
+	7,  // 14: synod.coordination.v1.JobRun.started:type_name -> google.protobuf.Timestamp
+	6,  // 15: synod.coordination.v1.JobRun.duration:type_name -> google.protobuf.Duration
+	7,  // 16: synod.coordination.v1.JobRun.last_missed:type_name -> google.protobuf.Timestamp
+	4,  // 17: synod.coordination.v1.JobRun.trigger:type_name -> synod.coordination.v1.JobTrigger
+	18, // [18:18] is the sub-list for method output_type
+	18, // [18:18] is the sub-list for method input_type
+	18, // [18:18] is the sub-list for extension type_name
+	18, // [18:18] is the sub-list for extension extendee
+	0,  // [0:18] is the sub-list for field type_name
 }
 
 func init() { file_synod_coordination_v1_job_proto_init() }

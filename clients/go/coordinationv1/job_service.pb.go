@@ -9,6 +9,7 @@ package coordinationv1
 import (
 	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
 	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
+	timestamppb "google.golang.org/protobuf/types/known/timestamppb"
 	reflect "reflect"
 	sync "sync"
 	unsafe "unsafe"
@@ -27,7 +28,8 @@ type JobAction int32
 const (
 	// Not allowed.
 	JobAction_JOB_ACTION_UNSPECIFIED JobAction = 0
-	// Starts one more run when no other one is active. It does nothing while an earlier trigger waits.
+	// Starts one more run when no other one is active. It does nothing while an earlier trigger waits, and is
+	// refused if that one is for a past time.
 	JobAction_JOB_ACTION_TRIGGER JobAction = 1
 	// Starts no further run. A current one continues.
 	JobAction_JOB_ACTION_PAUSE JobAction = 2
@@ -37,6 +39,9 @@ const (
 	JobAction_JOB_ACTION_STOP JobAction = 4
 	// The same, also for a job with without_signal, whose work may then continue without the lock. Needs release 0.6.0.
 	JobAction_JOB_ACTION_FORCE_STOP JobAction = 5
+	// A trigger whose run has the time in planned. It is refused while a trigger for another time waits. Needs release
+	// 0.7.0.
+	JobAction_JOB_ACTION_TRIGGER_FOR JobAction = 6
 )
 
 // Enum value maps for JobAction.
@@ -48,6 +53,7 @@ var (
 		3: "JOB_ACTION_RESUME",
 		4: "JOB_ACTION_STOP",
 		5: "JOB_ACTION_FORCE_STOP",
+		6: "JOB_ACTION_TRIGGER_FOR",
 	}
 	JobAction_value = map[string]int32{
 		"JOB_ACTION_UNSPECIFIED": 0,
@@ -56,6 +62,7 @@ var (
 		"JOB_ACTION_RESUME":      3,
 		"JOB_ACTION_STOP":        4,
 		"JOB_ACTION_FORCE_STOP":  5,
+		"JOB_ACTION_TRIGGER_FOR": 6,
 	}
 )
 
@@ -343,7 +350,9 @@ type ControlJobRequest struct {
 	// What to do.
 	Action JobAction `protobuf:"varint,3,opt,name=action,proto3,enum=synod.coordination.v1.JobAction" json:"action,omitempty"`
 	// The person who asks, of which 60 characters are kept. The member adds the name that the connection proves.
-	By            string `protobuf:"bytes,4,opt,name=by,proto3" json:"by,omitempty"`
+	By string `protobuf:"bytes,4,opt,name=by,proto3" json:"by,omitempty"`
+	// Only for JOB_ACTION_TRIGGER_FOR: a past time of the schedule that is no longer due.
+	Planned       *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=planned,proto3" json:"planned,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -404,6 +413,13 @@ func (x *ControlJobRequest) GetBy() string {
 		return x.By
 	}
 	return ""
+}
+
+func (x *ControlJobRequest) GetPlanned() *timestamppb.Timestamp {
+	if x != nil {
+		return x.Planned
+	}
+	return nil
 }
 
 // The result of ControlJob.
@@ -474,7 +490,7 @@ var File_synod_coordination_v1_job_service_proto protoreflect.FileDescriptor
 
 const file_synod_coordination_v1_job_service_proto_rawDesc = "" +
 	"\n" +
-	"'synod/coordination/v1/job_service.proto\x12\x15synod.coordination.v1\x1a\x1fsynod/coordination/v1/job.proto\"\x83\x01\n" +
+	"'synod/coordination/v1/job_service.proto\x12\x15synod.coordination.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1fsynod/coordination/v1/job.proto\"\x83\x01\n" +
 	"\x0fListJobsRequest\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x16\n" +
 	"\x06prefix\x18\x02 \x01(\tR\x06prefix\x12\x1b\n" +
@@ -490,24 +506,26 @@ const file_synod_coordination_v1_job_service_proto_rawDesc = "" +
 	"\x04name\x18\x02 \x01(\tR\x04name\"I\n" +
 	"\x11DeleteJobResponse\x12\x18\n" +
 	"\adeleted\x18\x01 \x01(\bR\adeleted\x12\x1a\n" +
-	"\brevision\x18\x02 \x01(\x03R\brevision\"\x8f\x01\n" +
+	"\brevision\x18\x02 \x01(\x03R\brevision\"\xc5\x01\n" +
 	"\x11ControlJobRequest\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x128\n" +
 	"\x06action\x18\x03 \x01(\x0e2 .synod.coordination.v1.JobActionR\x06action\x12\x0e\n" +
-	"\x02by\x18\x04 \x01(\tR\x02by\"i\n" +
+	"\x02by\x18\x04 \x01(\tR\x02by\x124\n" +
+	"\aplanned\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\aplanned\"i\n" +
 	"\x12ControlJobResponse\x12\x18\n" +
 	"\achanged\x18\x01 \x01(\bR\achanged\x12\x1d\n" +
 	"\n" +
 	"trigger_id\x18\x02 \x01(\x03R\ttriggerId\x12\x1a\n" +
-	"\brevision\x18\x03 \x01(\x03R\brevision*\x9c\x01\n" +
+	"\brevision\x18\x03 \x01(\x03R\brevision*\xb8\x01\n" +
 	"\tJobAction\x12\x1a\n" +
 	"\x16JOB_ACTION_UNSPECIFIED\x10\x00\x12\x16\n" +
 	"\x12JOB_ACTION_TRIGGER\x10\x01\x12\x14\n" +
 	"\x10JOB_ACTION_PAUSE\x10\x02\x12\x15\n" +
 	"\x11JOB_ACTION_RESUME\x10\x03\x12\x13\n" +
 	"\x0fJOB_ACTION_STOP\x10\x04\x12\x19\n" +
-	"\x15JOB_ACTION_FORCE_STOP\x10\x052\xac\x02\n" +
+	"\x15JOB_ACTION_FORCE_STOP\x10\x05\x12\x1a\n" +
+	"\x16JOB_ACTION_TRIGGER_FOR\x10\x062\xac\x02\n" +
 	"\n" +
 	"JobService\x12[\n" +
 	"\bListJobs\x12&.synod.coordination.v1.ListJobsRequest\x1a'.synod.coordination.v1.ListJobsResponse\x12^\n" +
@@ -531,29 +549,31 @@ func file_synod_coordination_v1_job_service_proto_rawDescGZIP() []byte {
 var file_synod_coordination_v1_job_service_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
 var file_synod_coordination_v1_job_service_proto_msgTypes = make([]protoimpl.MessageInfo, 6)
 var file_synod_coordination_v1_job_service_proto_goTypes = []any{
-	(JobAction)(0),             // 0: synod.coordination.v1.JobAction
-	(*ListJobsRequest)(nil),    // 1: synod.coordination.v1.ListJobsRequest
-	(*ListJobsResponse)(nil),   // 2: synod.coordination.v1.ListJobsResponse
-	(*DeleteJobRequest)(nil),   // 3: synod.coordination.v1.DeleteJobRequest
-	(*DeleteJobResponse)(nil),  // 4: synod.coordination.v1.DeleteJobResponse
-	(*ControlJobRequest)(nil),  // 5: synod.coordination.v1.ControlJobRequest
-	(*ControlJobResponse)(nil), // 6: synod.coordination.v1.ControlJobResponse
-	(*Job)(nil),                // 7: synod.coordination.v1.Job
+	(JobAction)(0),                // 0: synod.coordination.v1.JobAction
+	(*ListJobsRequest)(nil),       // 1: synod.coordination.v1.ListJobsRequest
+	(*ListJobsResponse)(nil),      // 2: synod.coordination.v1.ListJobsResponse
+	(*DeleteJobRequest)(nil),      // 3: synod.coordination.v1.DeleteJobRequest
+	(*DeleteJobResponse)(nil),     // 4: synod.coordination.v1.DeleteJobResponse
+	(*ControlJobRequest)(nil),     // 5: synod.coordination.v1.ControlJobRequest
+	(*ControlJobResponse)(nil),    // 6: synod.coordination.v1.ControlJobResponse
+	(*Job)(nil),                   // 7: synod.coordination.v1.Job
+	(*timestamppb.Timestamp)(nil), // 8: google.protobuf.Timestamp
 }
 var file_synod_coordination_v1_job_service_proto_depIdxs = []int32{
 	7, // 0: synod.coordination.v1.ListJobsResponse.jobs:type_name -> synod.coordination.v1.Job
 	0, // 1: synod.coordination.v1.ControlJobRequest.action:type_name -> synod.coordination.v1.JobAction
-	1, // 2: synod.coordination.v1.JobService.ListJobs:input_type -> synod.coordination.v1.ListJobsRequest
-	3, // 3: synod.coordination.v1.JobService.DeleteJob:input_type -> synod.coordination.v1.DeleteJobRequest
-	5, // 4: synod.coordination.v1.JobService.ControlJob:input_type -> synod.coordination.v1.ControlJobRequest
-	2, // 5: synod.coordination.v1.JobService.ListJobs:output_type -> synod.coordination.v1.ListJobsResponse
-	4, // 6: synod.coordination.v1.JobService.DeleteJob:output_type -> synod.coordination.v1.DeleteJobResponse
-	6, // 7: synod.coordination.v1.JobService.ControlJob:output_type -> synod.coordination.v1.ControlJobResponse
-	5, // [5:8] is the sub-list for method output_type
-	2, // [2:5] is the sub-list for method input_type
-	2, // [2:2] is the sub-list for extension type_name
-	2, // [2:2] is the sub-list for extension extendee
-	0, // [0:2] is the sub-list for field type_name
+	8, // 2: synod.coordination.v1.ControlJobRequest.planned:type_name -> google.protobuf.Timestamp
+	1, // 3: synod.coordination.v1.JobService.ListJobs:input_type -> synod.coordination.v1.ListJobsRequest
+	3, // 4: synod.coordination.v1.JobService.DeleteJob:input_type -> synod.coordination.v1.DeleteJobRequest
+	5, // 5: synod.coordination.v1.JobService.ControlJob:input_type -> synod.coordination.v1.ControlJobRequest
+	2, // 6: synod.coordination.v1.JobService.ListJobs:output_type -> synod.coordination.v1.ListJobsResponse
+	4, // 7: synod.coordination.v1.JobService.DeleteJob:output_type -> synod.coordination.v1.DeleteJobResponse
+	6, // 8: synod.coordination.v1.JobService.ControlJob:output_type -> synod.coordination.v1.ControlJobResponse
+	6, // [6:9] is the sub-list for method output_type
+	3, // [3:6] is the sub-list for method input_type
+	3, // [3:3] is the sub-list for extension type_name
+	3, // [3:3] is the sub-list for extension extendee
+	0, // [0:3] is the sub-list for field type_name
 }
 
 func init() { file_synod_coordination_v1_job_service_proto_init() }

@@ -37,7 +37,7 @@ export class Run extends Hold {
      */
     this.attempt = claim.grant.attempt;
     /**
-     * Whether somebody has triggered this run, so that it is not one of the schedule.
+     * Whether somebody has triggered this run, for the present or for a past time.
      * @readonly
      */
     this.triggered = Boolean(claim.grant.triggered);

@@ -44,7 +44,7 @@ class Run(Hold):
 
     @property
     def triggered(self) -> bool:
-        """Whether somebody has triggered this run, so that it is not one of the schedule."""
+        """Whether somebody has triggered this run, for the present or for a past time."""
         return bool(self._claim.grant.get("triggered"))
 
 

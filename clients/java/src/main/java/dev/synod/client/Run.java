@@ -52,7 +52,7 @@ public final class Run {
         return grant.getAttempt();
     }
 
-    /** Returns whether somebody has triggered this run, so that it is not one of the schedule. */
+    /** Returns whether somebody has triggered this run, for the present or for a past time. */
     public boolean isTriggered() {
         return grant.getTriggered();
     }

@@ -1,5 +1,7 @@
 package dev.synod.job;
 
+import static dev.synod.job.JobRecord.timeText;
+
 import dev.synod.job.JobRecord.Requests;
 import dev.synod.job.Run.Outcome;
 import java.util.ArrayList;
@@ -30,21 +32,11 @@ public enum Control {
      */
     public JobRecord apply(JobRecord record, long revision, long nowSeconds, String who)
             throws InvalidJobException {
-        if (record.isOfOldSidecar()) {
-            throw new InvalidJobException("""
-                    a sidecar of release 0.4.0 wrote its record last, for the client %s, and cannot trigger, \
-                    pause or stop; upgrade the sidecars of all its replicas, and start one of them"""
-                    .formatted(record.writer()));
-        }
+        checkAllowed(record);
         String by = RecordText.firstLine(who, BY_BYTES_MAX);
         Requests asked = record.requests();
-        if (this == TRIGGER && asked.isPaused()) {
-            throw new InvalidJobException("%s has paused it; resume it first".formatted(asked.pausedBy()));
-        }
         return switch (this) {
-            case TRIGGER -> asked.trigger() != null
-                    ? record
-                    : record.with(asked.with(new Trigger(revision, nowSeconds, by)), record.runs());
+            case TRIGGER -> trigger(record, new Trigger(revision, nowSeconds, by));
             case PAUSE -> asked.isPaused()
                     ? record
                     : record.with(new Requests(nowSeconds, by, asked.resumed(), asked.trigger()),
@@ -56,6 +48,67 @@ public enum Control {
             case STOP -> stop(record, nowSeconds, Run.Stop.ASKED, "stopped by " + by);
             case FORCE_STOP -> stop(record, nowSeconds, Run.Stop.FORCED, "given up by " + by);
         };
+    }
+
+    /** Like {@link #apply} of {@link #TRIGGER}, for a run whose planned time is {@code pastTime}. */
+    public static JobRecord triggerFor(long pastTime, JobRecord record, long revision, long nowSeconds,
+            String who) throws InvalidJobException {
+        TRIGGER.checkAllowed(record);
+        checkPast(pastTime, record, nowSeconds);
+        return trigger(record,
+                new Trigger(revision, nowSeconds, RecordText.firstLine(who, BY_BYTES_MAX), pastTime));
+    }
+
+    private void checkAllowed(JobRecord record) throws InvalidJobException {
+        if (record.isOfOldSidecar()) {
+            throw new InvalidJobException("""
+                    a sidecar of release 0.4.0 wrote its record last, for the client %s, and cannot trigger, \
+                    pause or stop; upgrade the sidecars of all its replicas, and start one of them"""
+                    .formatted(record.writer()));
+        }
+        Requests asked = record.requests();
+        if (this == TRIGGER && asked.isPaused()) {
+            throw new InvalidJobException("%s has paused it; resume it first".formatted(asked.pausedBy()));
+        }
+    }
+
+    private static void checkPast(long time, JobRecord record, long nowSeconds) throws InvalidJobException {
+        Schedule schedule = record.settings().parsed();
+        if (schedule == null) {
+            throw new InvalidJobException("this member cannot read its schedule; upgrade the members");
+        }
+        long before = schedule.latest(0, Math.min(time, nowSeconds));
+        long after = schedule.next(before);
+        if (before != time || before == 0) {
+            String nearest = before == 0 || after > nowSeconds
+                    ? timeText(before == 0 ? after : before)
+                    : timeText(before) + " or " + timeText(after);
+            throw new InvalidJobException((time > nowSeconds
+                    ? "%s is in the future; use a past time of its schedule, such as %s"
+                    : "%s is not in its schedule; use a time that is, such as %s")
+                    .formatted(timeText(time), nearest));
+        }
+        // Otherwise both the trigger and the schedule would run it.
+        if (time > Math.max(record.mark(), record.requests().resumed()) && after > nowSeconds
+                && time >= nowSeconds - record.settings().catchUpSeconds()) {
+            throw new InvalidJobException("""
+                    %s is still due, and runs without a trigger when a replica can take it; see synodctl job \
+                    show""".formatted(timeText(time)));
+        }
+    }
+
+    private static JobRecord trigger(JobRecord record, Trigger trigger) throws InvalidJobException {
+        Trigger waiting = record.requests().trigger();
+        if (waiting == null) {
+            return record.with(record.requests().with(trigger), record.runs());
+        }
+        if (waiting.pastTime() != trigger.pastTime()) {
+            throw new InvalidJobException("""
+                    a trigger of %s for %s still waits; try again when its run has started, or cancel it \
+                    with synodctl job stop while no run is active"""
+                    .formatted(waiting.by(), timeText(waiting.planned())));
+        }
+        return record;
     }
 
     private static JobRecord stop(JobRecord record, long nowSeconds, Run.Stop stop, String why) {

@@ -79,6 +79,8 @@ public final class JobClaim {
     private long token;
     /** Whether a write with an unknown outcome could still change the record. */
     private boolean isUncertain;
+    /** The trigger that waited before its run. A run does not store whether that was for a past time. */
+    private @Nullable Trigger waited;
     private boolean hasStarted;
     private long startedNanos;
     private long durationMillis;
@@ -293,9 +295,12 @@ public final class JobClaim {
         }
         var client =
                 new JobRecord.Client(settings, identity, token, owner.nowMillis(), begunMillis, isLimited());
+        if (record.runningWith(token) == null) {
+            waited = record.requests().trigger();
+        }
         JobRecord wanted = outcome == null
                 ? record.planned(client)
-                : record.ended(client, outcome, signal, durationMillis);
+                : record.ended(client, outcome, signal, durationMillis).restoring(waited);
         // Otherwise clients with different settings would overwrite each other at each poll.
         boolean canWait = phase == Phase.READING && isPoll && record.exists() && !record.isOfOldSidecar()
                 && wanted.runs().equals(record.runs()) && wanted.requests().equals(record.requests());

@@ -108,6 +108,11 @@ public record JobRecord(JobSettings.Stored settings, String writer, long mark, l
         return RecordText.of(this);
     }
 
+    /** A time for a message. */
+    static String timeText(long seconds) {
+        return String.valueOf(Instant.ofEpochSecond(seconds));
+    }
+
     /** False if the job was deleted, or never created. */
     public boolean exists() {
         return !settings.schedule().isEmpty();
@@ -234,6 +239,13 @@ public record JobRecord(JobSettings.Stored settings, String writer, long mark, l
                 : new JobRecord(settings, writer, mark, next, rest, asked, isOfOldSidecar, why);
     }
 
+    /** This record, in which a trigger that was given back asks for its past time again. */
+    JobRecord restoring(@Nullable Trigger taken) {
+        return taken != null && taken.inRun().equals(requests.trigger())
+                ? with(requests.with(taken), runs)
+                : this;
+    }
+
     /**
      * What remains of a deleted job; null for nothing. The mark stays while a client could start its time
      * again, and until waiting clients have read it: for them, a job without a record would be new, and its
@@ -272,6 +284,12 @@ public record JobRecord(JobSettings.Stored settings, String writer, long mark, l
         long due = repeatMillis == 0 ? dueSeconds() : Math.min(dueSeconds(), repeatMillis / 1_000);
         if (requests.isPaused() || nowSeconds <= due + START_SECONDS) {
             return "";
+        }
+        Trigger trigger = requests.trigger();
+        if (trigger != null && trigger.isForPastTime() && refusal.isEmpty()) {
+            return """
+                    no replica has taken the trigger for a past time; that needs a sidecar of release 0.7.0 \
+                    or later, and with --once a start at which nothing else is due""";
         }
         return "no replica has taken the run that is due" + (refusal.isEmpty() ? "" : "; " + refusal);
     }

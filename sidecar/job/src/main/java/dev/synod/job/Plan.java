@@ -13,7 +13,8 @@ import java.util.List;
  * <ol>
  *   <li>While the job is paused, nothing starts. After that, the times of the pause are skipped.
  *   <li>If a planned time and a trigger are both due, the earlier one starts. So neither waits forever. A
- *   client with its own scheduler takes only one run, which then counts for both.
+ *   client with its own scheduler takes only one run, which then counts for both. A trigger for a past time
+ *   needs a run of its own, so such a client takes it only if nothing else is due.
  *   <li>Otherwise the newest run is repeated if that is due, or else a trigger starts.
  * </ol>
  */
@@ -80,7 +81,7 @@ final class Plan {
         }
         mark = Math.max(mark, latest);
         long repeatMillis = runs.isEmpty() ? 0 : repeatMillis(runs.getFirst(), own, now);
-        if (isDue && trigger != null && client.hasOwnScheduler()) {
+        if (isDue && trigger != null && !trigger.isForPastTime() && client.hasOwnScheduler()) {
             start(new Trigger(trigger.id(), latest, trigger.by()));
             runs.addFirst(runs.removeFirst().alsoPlanned());
         } else if (isDue) {
@@ -121,7 +122,7 @@ final class Plan {
 
     private void start(Trigger trigger) {
         requests = requests.with(null);
-        start(trigger.seconds(), 1, Details.of(trigger, 0, 0));
+        start(trigger.planned(), 1, Details.of(trigger.inRun(), 0, 0));
     }
 
     private void start(long planned, int attempt, Details details) {

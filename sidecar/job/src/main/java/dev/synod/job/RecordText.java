@@ -15,6 +15,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Release 0.4.0 reads only version 1, and drops the fields that it does not know. So a record has version
  * 2 while it has a request that such a sidecar would ignore. Both versions have the same fields.
+ *
+ * <p>A trigger for a past time waits with the id 0, which means no trigger to releases 0.5.0 and 0.6.0, and
+ * has {@code past=ID,TIME} at the end of the line. If they saw it, they could merge it with a time that is
+ * due. A third version would end their clients, and lose the outcome of a current run.
  */
 final class RecordText {
     private static final String FORMAT = "synod-job 1";
@@ -25,6 +29,7 @@ final class RecordText {
     private static final int OLD_RUN_FIELDS = 8;
     private static final int RUN_FIELDS = 16;
     private static final String REFUSAL = "refusal=";
+    private static final String PAST = "past=";
     private static final String FORCED = "forced";
     private static final Trigger NO_TRIGGER = new Trigger(0, 0, "");
     private static final int LENGTH_MAX = 8_192;
@@ -45,9 +50,12 @@ final class RecordText {
                 settings.zone(),
                 settings.catchUpSeconds(), settings.attempts(), record.writer(), record.mark(), record.next(),
                 settings.timeLimitMillis(), settings.retries(), asked.paused(), asked.pausedBy(),
-                asked.resumed(), waiting.id(), waiting.seconds(), waiting.by());
+                asked.resumed(), waiting.isForPastTime() ? 0 : waiting.id(), waiting.seconds(), waiting.by());
         if (!record.refusal().isEmpty() && !record.isOfOldSidecar()) {
             text.append('\t').append(REFUSAL).append(record.refusal());
+        }
+        if (waiting.isForPastTime()) {
+            text.append('\t').append(PAST).append(waiting.id()).append(',').append(waiting.pastTime());
         }
         for (Run run : record.runs()) {
             Details more = run.details();
@@ -112,7 +120,7 @@ final class RecordText {
             Requests asked = isOld
                     ? Requests.NONE
                     : new Requests(number(job[9], SECONDS_MAX), job[10], number(job[11], SECONDS_MAX),
-                            trigger(job[12], job[13], job[14]));
+                            waiting(job));
             boolean wasRefused = job.length > JOB_FIELDS && job[JOB_FIELDS].startsWith(REFUSAL);
             return new JobRecord(settings, job[4], number(job[5], SECONDS_MAX), number(job[6], SECONDS_MAX),
                     runs, asked, isOld, wasRefused ? job[JOB_FIELDS].substring(REFUSAL.length()) : "");
@@ -140,6 +148,19 @@ final class RecordText {
             return Run.Stop.NONE;
         }
         return run.length > RUN_FIELDS && run[RUN_FIELDS].equals(FORCED) ? Run.Stop.FORCED : Run.Stop.ASKED;
+    }
+
+    private static @Nullable Trigger waiting(String[] job) {
+        for (int i = JOB_FIELDS; i < job.length; i++) {
+            if (job[i].startsWith(PAST)) {
+                String[] past = fields(job[i].substring(PAST.length()).replace(',', '\t'), 2);
+                Trigger asked = trigger(past[0], job[13], job[14]);
+                return asked == null
+                        ? null
+                        : new Trigger(asked.id(), asked.seconds(), asked.by(), number(past[1], SECONDS_MAX));
+            }
+        }
+        return trigger(job[12], job[13], job[14]);
     }
 
     private static @Nullable Trigger trigger(String id, String seconds, String by) {

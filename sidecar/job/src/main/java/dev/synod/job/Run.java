@@ -63,8 +63,8 @@ public record Run(Outcome outcome, long planned, long lastMissed, int attempt, l
     }
 
     static Run unstarted(Outcome outcome, Trigger trigger, String why) {
-        return new Run(outcome, trigger.seconds(), 0, 0, 0, 0, 0, "",
-                new Details(trigger, 0, 0, 0, Stop.NONE, why));
+        return new Run(outcome, trigger.planned(), 0, 0, 0, 0, 0, "",
+                new Details(trigger.inRun(), 0, 0, 0, Stop.NONE, why));
     }
 
     /** This run of a trigger, which also has raised the mark to its time. */

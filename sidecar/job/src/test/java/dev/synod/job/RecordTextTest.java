@@ -73,7 +73,9 @@ final class RecordTextTest {
         var record = new JobRecord(new JobSettings.Stored("s".repeat(256), "z".repeat(40), 31_622_400, 100,
                 31_622_400_000L, 20), "w".repeat(256), Replicas.START, Replicas.START,
                 Collections.nCopies(10, run),
-                new Requests(Replicas.START, "p".repeat(100), Replicas.START, trigger), false,
+                new Requests(Replicas.START, "p".repeat(100), Replicas.START,
+                        new Trigger(trigger.id(), trigger.seconds(), trigger.by(), Replicas.START)),
+                false,
                 "r".repeat(300));
 
         assertThat(JobRecord.parse(record.text())).isEqualTo(record);

@@ -2,6 +2,8 @@ package dev.synod.admin.failure;
 
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import com.google.rpc.BadRequest;
 import com.google.rpc.ErrorInfo;
 import dev.synod.client.CoordinationException;
 import dev.synod.coordination.v1.ErrorReason;
@@ -59,20 +61,30 @@ public record CallFailure(ExitStatus status, String message) {
                 && !info(cause).getReason().isEmpty();
     }
 
+    /** Whether the sidecar has rejected this field of the request. */
+    public static boolean rejects(StatusRuntimeException failure, String field) {
+        return detail(failure, BadRequest.getDefaultInstance()).getFieldViolationsList().stream()
+                .anyMatch(violation -> violation.getField().equals(field));
+    }
+
     private static ErrorInfo info(StatusRuntimeException failure) {
+        return detail(failure, ErrorInfo.getDefaultInstance());
+    }
+
+    private static <M extends Message> M detail(StatusRuntimeException failure, M empty) {
         com.google.rpc.Status status = StatusProto.fromThrowable(failure);
         if (status != null) {
             for (Any detail : status.getDetailsList()) {
-                if (detail.is(ErrorInfo.class)) {
+                if (detail.isSameTypeAs(empty)) {
                     try {
-                        return detail.unpack(ErrorInfo.class);
+                        return detail.unpackSameTypeAs(empty);
                     } catch (InvalidProtocolBufferException e) {
-                        return ErrorInfo.getDefaultInstance(); // the status code is still known
+                        return empty; // the status code is still known
                     }
                 }
             }
         }
-        return ErrorInfo.getDefaultInstance();
+        return empty;
     }
 
     private static CallFailure ofTransport(Status.Code code, String text) {

@@ -1,5 +1,6 @@
 package dev.synod.cli.job;
 
+import com.google.protobuf.Timestamp;
 import dev.synod.admin.failure.CallFailure;
 import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
@@ -7,6 +8,7 @@ import dev.synod.admin.output.OutputOption;
 import dev.synod.admin.output.Printable;
 import dev.synod.admin.output.Tree;
 import dev.synod.cli.command.Notices;
+import dev.synod.cli.command.Times;
 import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.cli.sidecar.SidecarOptions;
 import dev.synod.coordination.v1.ControlJobRequest;
@@ -19,6 +21,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.time.Instant;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -48,11 +51,20 @@ abstract class JobControl implements Callable<Integer> {
     private String by = System.getProperty("user.name", "").replace("?", ""); // ? is a user without a name
     // spotless:on
 
+    ControlJobRequest.Builder request(JobAction action) {
+        return ControlJobRequest.newBuilder().setNamespace(options.namespace()).setName(name)
+                .setAction(action).setBy(by);
+    }
+
     final ControlJobResponse send(SidecarConnection sidecar, JobAction action) {
         try {
-            return sidecar.jobs().controlJob(ControlJobRequest.newBuilder().setNamespace(options.namespace())
-                    .setName(name).setAction(action).setBy(by).build());
+            return sidecar.jobs().controlJob(request(action).build());
         } catch (StatusRuntimeException e) {
+            if (CallFailure.rejects(e, "action")) {
+                throw new CommandException(ExitStatus.USAGE, """
+                        the member is too old for this option, and has changed nothing; upgrade the members \
+                        to the version of synodctl""", e);
+            }
             throw e.getStatus().getCode() != Status.Code.UNIMPLEMENTED
                     ? e
                     : new CommandException(ExitStatus.UNAVAILABLE, """
@@ -81,13 +93,14 @@ abstract class JobControl implements Callable<Integer> {
                 "",
                 """
                         The run starts when no other one is active, and moves no planned time. While a \
-                        trigger waits, a second one adds no run.""",
+                        trigger waits, a second one adds no run, and one for another time is refused.""",
                 ""},
             exitCodeListHeading = "Exit status:%n",
             exitCodeList = {"0:the trigger is stored; with --wait, its run has succeeded",
-                "1:there is no such job, or it is paused; with --wait, also if the run has not succeeded"},
+                "1:there is no such job, or it refuses; with --wait, also if the run has not succeeded"},
             footer = {"", "Examples:",
-                "  synodctl job trigger report --wait"})
+                "  synodctl job trigger report --wait",
+                "  synodctl job trigger report --for 2027-01-04T03:00:00Z"})
     static final class Trigger extends JobControl {
         private static final long POLL_MILLIS = 500;
         /** A job notices a trigger within this time, unless its client has hundreds of jobs. */
@@ -97,6 +110,11 @@ abstract class JobControl implements Callable<Integer> {
         private final CountDownLatch inputEnded = new CountDownLatch(1);
 
         // spotless:off
+        @Option(names = "--for", paramLabel = "TIME", converter = Times.class, description = """
+                Give the run this past time of the schedule as its planned time. Needs sidecars of release \
+                0.7.0 or later.""")
+        private @Nullable Instant pastTime;
+
         @Option(names = "--wait", description = "Wait until the run and its repetitions have ended.")
         private boolean waits;
 
@@ -110,9 +128,21 @@ abstract class JobControl implements Callable<Integer> {
         // spotless:on
 
         @Override
+        ControlJobRequest.Builder request(JobAction action) {
+            return pastTime == null
+                    ? super.request(action)
+                    : super.request(JobAction.JOB_ACTION_TRIGGER_FOR).setPlanned(Timestamp.newBuilder()
+                            .setSeconds(pastTime.getEpochSecond()).setNanos(pastTime.getNano()));
+        }
+
+        @Override
         public Integer call() throws InterruptedException {
+            if (pastTime != null && earlier != null) {
+                throw new CommandException(ExitStatus.USAGE, "--for has no effect with --wait-for");
+            }
             if (!waits && earlier == null) {
-                control(JobAction.JOB_ACTION_TRIGGER, job -> "triggered " + job,
+                control(JobAction.JOB_ACTION_TRIGGER,
+                        job -> "triggered " + job + (pastTime == null ? "" : " for " + pastTime),
                         job -> job + " already has a trigger that waits");
                 return ExitStatus.OK.status();
             }
@@ -154,8 +184,8 @@ abstract class JobControl implements Callable<Integer> {
                         .findFirst().orElse(null);
                 if (run == null && !(job.hasTrigger() && job.getTrigger().getId() == id)) {
                     throw new CommandException(ExitStatus.NO, """
-                            the job %s no longer shows this trigger: it was deleted, a sidecar of release \
-                            0.4.0 has changed it, or ten later runs have ended""".formatted(name));
+                            the job %s no longer shows this trigger: it was deleted, a sidecar of an earlier \
+                            release has changed it, or ten later runs have ended""".formatted(name));
                 }
                 if (polls % POLLS_BETWEEN_NOTICES == POLLS_BEFORE_NOTICE) {
                     explainWait(job, run == null);

@@ -38,7 +38,8 @@ final class JobShow implements Callable<Integer> {
             response = read(sidecar, options.namespace(), name);
         }
         Job job = response.getJobs(0);
-        output.print(JobViews.tree(job).with("revision", response.getRevision()), () -> JobViews.text(job));
+        output.print(JobViews.tree(job).with("revision", response.getRevision()),
+                () -> JobViews.text(job) + JobViews.repetitions(job, options.givenNamespace()));
         return ExitStatus.OK.status();
     }
 

@@ -7,17 +7,24 @@ import dev.synod.admin.output.Tree;
 import dev.synod.cli.command.Spans;
 import dev.synod.cli.sidecar.Claims;
 import dev.synod.coordination.v1.Job;
+import dev.synod.coordination.v1.JobOutcome;
 import dev.synod.coordination.v1.JobRun;
 import dev.synod.coordination.v1.JobSpec;
+import dev.synod.coordination.v1.JobTrigger;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Shows jobs as text, and as trees for JSON, YAML and the live page. All times are in UTC. */
 public final class JobViews {
+    private static final Set<JobOutcome> UNDONE =
+            Set.of(JobOutcome.JOB_OUTCOME_FAILED, JobOutcome.JOB_OUTCOME_LOST, JobOutcome.JOB_OUTCOME_MISSED);
+
     private JobViews() {}
 
     /** The columns for {@link #addRows}, after those that name a job. */
@@ -73,11 +80,47 @@ public final class JobViews {
                 + line("attempts", true, spec.getAttempts())
                 + line("retries", spec.getRetries() > 0, spec.getRetries())
                 + line("limit", spec.hasTimeLimit(), Spans.rough(span(spec.getTimeLimit())))
-                + line("trigger", job.hasTrigger(), "by %s at %s, not started yet"
-                        .formatted(job.getTrigger().getBy(), time(job.getTrigger().getTime())))
+                + line("trigger", job.hasTrigger(), waiting(job.getTrigger()))
                 + line("repeat", job.hasRepeat(), time(job.getRepeat())) + "\n"
                 + (job.getRunsCount() == 0 ? "the job has not run yet\n" : runs)
                 + (notes.isEmpty() ? "" : "\n" + notes);
+    }
+
+    private static String waiting(JobTrigger trigger) {
+        return "by %s at %s%s, not started yet".formatted(trigger.getBy(), time(trigger.getTime()),
+                trigger.hasPlanned() ? " for " + time(trigger.getPlanned()) : "");
+    }
+
+    /**
+     * The commands that repeat the failed, lost and missed times, unless a later run does their work. Of
+     * consecutive missed times, only the first and the last one are known.
+     *
+     * @param namespace empty if the commands need not name it
+     */
+    static String repetitions(Job job, String namespace) {
+        Set<Timestamp> covered = new HashSet<>(Set.of(job.getTrigger().getPlanned()));
+        if (job.hasRepeat()) {
+            covered.add(job.getRuns(0).getPlanned());
+        }
+        var commands = new StringBuilder();
+        for (JobRun run : job.getRunsList()) {
+            JobOutcome outcome = run.getOutcome();
+            if (outcome == JobOutcome.JOB_OUTCOME_SUCCEEDED || outcome == JobOutcome.JOB_OUTCOME_RUNNING) {
+                covered.add(run.getPlanned());
+            } else if (!run.hasTrigger() && UNDONE.contains(outcome)) {
+                Stream.of(run.hasLastMissed() ? run.getLastMissed() : run.getPlanned(), run.getPlanned())
+                        .filter(covered::add)
+                        .forEach(time -> commands.append("  synodctl job trigger %s --for %s%s\n".formatted(
+                                word(job.getSpec().getName()), time(time),
+                                namespace.isEmpty() ? "" : " -n " + word(namespace))));
+            }
+        }
+        return commands.isEmpty() ? "" : "\nto repeat a time that has not succeeded:\n" + commands;
+    }
+
+    /** People paste this into a shell. */
+    private static String word(String name) {
+        return name.matches("[\\w./:-]+") ? name : "'" + Printable.line(name).replace("'", "'\\''") + "'";
     }
 
     private static String line(String name, boolean isShown, Object value) {
@@ -119,6 +162,8 @@ public final class JobViews {
                 .with("paused", job.hasPaused() ? time(job.getPaused()) : null)
                 .with("pausedBy", job.hasPaused() ? job.getPausedBy() : null)
                 .with("triggeredBy", job.hasTrigger() ? job.getTrigger().getBy() : null)
+                .with("triggeredFor",
+                        job.getTrigger().hasPlanned() ? time(job.getTrigger().getPlanned()) : null)
                 .with("repeat", job.hasRepeat() ? time(job.getRepeat()) : null)
                 .with("problem", job.getProblem())
                 .with("runs", job.getRunsList().stream().map(run -> tree(run).fields()).toList());

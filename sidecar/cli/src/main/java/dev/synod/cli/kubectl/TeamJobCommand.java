@@ -4,7 +4,9 @@ import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.admin.output.OutputOption;
 import dev.synod.cli.command.Notices;
+import dev.synod.cli.command.Times;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -59,6 +61,10 @@ public final class TeamJobCommand implements Callable<Integer> {
     @Option(names = "--wait", description = "With trigger: wait until the run has ended.")
     private boolean waits;
 
+    @Option(names = "--for", paramLabel = "TIME", converter = Times.class,
+            description = "With trigger: the past time of the schedule that the run gets.")
+    private @Nullable Instant pastTime;
+
     @Option(names = "--force", description = "With stop: also give up a run with signal=none.")
     private boolean isForced;
 
@@ -80,6 +86,9 @@ public final class TeamJobCommand implements Callable<Integer> {
         }
         if (waits && !action.equals("trigger")) {
             throw new CommandException(ExitStatus.USAGE, "--wait has no effect on %s".formatted(action));
+        }
+        if (pastTime != null && !action.equals("trigger")) {
+            throw new CommandException(ExitStatus.USAGE, "--for has no effect on %s".formatted(action));
         }
         if (isForced && !action.equals("stop")) {
             throw new CommandException(ExitStatus.USAGE, "--force has no effect on %s".formatted(action));
@@ -116,6 +125,9 @@ public final class TeamJobCommand implements Callable<Integer> {
         List<String> flags = new ArrayList<>();
         if (CONTROLS.contains(action)) {
             flags.add("--by=" + user(kubectl));
+        }
+        if (pastTime != null) {
+            flags.add("--for=" + pastTime);
         }
         if (waits && canWaitElsewhere(kubectl, first)) {
             var answer = new StringBuilder();

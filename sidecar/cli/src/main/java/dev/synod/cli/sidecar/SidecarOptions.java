@@ -43,6 +43,11 @@ public final class SidecarOptions {
         return namespace != null ? namespace : environment("SYNOD_NAMESPACE", "default");
     }
 
+    /** The Synod namespace on the command line; empty if there is none. */
+    public String givenNamespace() {
+        return namespace != null ? namespace : "";
+    }
+
     /** The file with the token of this client; null for none. */
     @Nullable
     Path tokenFile() {

@@ -168,6 +168,23 @@ final class JobCommandsTest {
     }
 
     @Test
+    void theCommandThatShowPrintsRepeatsAFailedTime() throws IOException {
+        assertThat(once("again", "-n past", "note $$; exit 7").status()).isEqualTo(7);
+        Instant failed = starts("again").getFirst().planned;
+        String command = "job trigger again --for %s -n past";
+        assertThat(ask("job show again -n past").out()).contains("synodctl " + command.formatted(failed));
+
+        assertThat(ask(command.formatted("yesterday")).status()).isEqualTo(64);
+        assertThat(ask(command.formatted(failed.minusSeconds(1))).err()).contains(" or " + failed);
+        assertThat(ask(command.formatted(failed)).status()).isZero();
+        assertThat(ask("job show again -n past").out()).contains("for %s, not started".formatted(failed));
+        assertThat(once("again", "-n past", "note $$; $SYNOD_JOB_TRIGGERED").status()).isZero();
+
+        assertThat(starts("again")).extracting(Start::planned).containsExactly(failed, failed);
+        assertThat(ask("job show again -n past").out()).contains("state     ok").doesNotContain("--for");
+    }
+
+    @Test
     void aJobIsListedShownAndDeleted() {
         Run run = run(line(socket("agent"), "team/report", "0 3 1 jan *",
                 "--once --zone Europe/Berlin --catch-up 8784h --attempts 2 --identity web-0", "true"));

@@ -232,10 +232,11 @@ final class PluginTest {
                 "case $* in *--wait-for*) mv later get-pods; exit 137 ;; *) echo '{triggerId: 7}' ;; esac");
         write("exec-new", "echo succeeded");
 
-        assertThat(run("job", "trigger", "report", "--wait").out()).isEqualTo("succeeded\n");
+        assertThat(run("job", "trigger", "report", "--wait", "--for", "2027-01-04T04:00+01:00").out())
+                .isEqualTo("succeeded\n");
         assertThat(run("job", "show", "report", "--pod", "small").err()).contains("below 128Mi");
 
-        assertThat(calls("--by=")).hasSize(1);
+        assertThat(calls("--by=")).singleElement().asString().contains("--for=2027-01-04T03:00:00Z");
         assertThat(calls("exec new")).singleElement().asString().contains("--wait-for=7");
         assertThat(calls("exec small")).isEmpty();
     }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks the job: each attempt of a planned time or a trigger starts at most once, one that has succeeded or
  * was stopped is not repeated, no two runs overlap, none begins during a pause, and the record accounts for
- * each planned time and each trigger.
+ * each planned time and each trigger. A trigger for a past time runs with that time.
  */
 final class JobOracle {
     static final String NAME = "job";
@@ -24,6 +24,8 @@ final class JobOracle {
     static final int PERIOD_SECONDS = 2;
     static final int ATTEMPTS = 2;
     static final int RETRIES = 1;
+    /** With a past time, the name of the person who asks for it. So the check trusts no stored time. */
+    static final String ASKS_FOR = "somebody for ";
 
     /** The last attempt that has started, by {@link #cause}. */
     private final TreeMap<Long, Integer> attempts = new TreeMap<>();
@@ -55,6 +57,11 @@ final class JobOracle {
                     worker + " starts " + run + " after attempt " + before);
         }
         attempts.put(cause, run.attempt());
+        Trigger trigger = run.details().trigger();
+        if (trigger != null && trigger.by().startsWith(ASKS_FOR)
+                && !trigger.by().equals(ASKS_FOR + run.planned())) {
+            throw new Violation("job-wrong-time", worker + " starts " + run);
+        }
         if (run.lastMissed() != 0 && attempts.put(run.lastMissed(), run.attempt()) != null) {
             throw new Violation("job-twice", worker + " starts the planned time of " + run + " again");
         }

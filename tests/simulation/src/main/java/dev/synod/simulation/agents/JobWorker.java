@@ -10,6 +10,7 @@ import dev.synod.job.JobSettings;
 import dev.synod.job.Report;
 import dev.synod.job.Run;
 import dev.synod.job.SteadyClock;
+import dev.synod.job.Trigger;
 import dev.synod.simulation.port.Knob;
 import org.jspecify.annotations.Nullable;
 
@@ -142,11 +143,23 @@ final class JobWorker extends JobClient {
                         ? Control.TRIGGER
                         : pods.random().chance(0.7) ? Control.STOP : Control.PAUSE;
         try {
-            JobRecord changed = control.apply(record, value.revision(), trueMillis() / 1_000, "somebody");
-            replace(value, changed);
+            replace(value, controlled(control, record, value.revision()));
         } catch (InvalidJobException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    /** Half of the triggers are for a past time. One that waits is only asked for again. */
+    private JobRecord controlled(Control control, JobRecord record, long revision)
+            throws InvalidJobException {
+        long now = trueMillis() / 1_000;
+        Trigger waiting = record.requests().trigger();
+        long pastTime = waiting != null
+                ? waiting.pastTime()
+                : revision % 2 * (now / JobOracle.PERIOD_SECONDS - 1) * JobOracle.PERIOD_SECONDS;
+        return control == Control.TRIGGER && pastTime != 0
+                ? Control.triggerFor(pastTime, record, revision, now, JobOracle.ASKS_FOR + pastTime)
+                : control.apply(record, revision, now, "somebody");
     }
 
     /** As {@code DeleteJob} does at a member, whose clock is right. */

@@ -1,5 +1,7 @@
 package dev.synod.node.front.grpc;
 
+import com.google.protobuf.Timestamp;
+import com.google.protobuf.util.Timestamps;
 import dev.synod.coordination.v1.ControlJobRequest;
 import dev.synod.coordination.v1.ControlJobResponse;
 import dev.synod.coordination.v1.DeleteJobRequest;
@@ -104,10 +106,15 @@ final class JobService extends JobServiceGrpc.JobServiceImplBase {
             String key = key(fields, namespace, "name", name);
             if (request.getAction() == JobAction.JOB_ACTION_UNSPECIFIED
                     || request.getAction() == JobAction.UNRECOGNIZED) {
-                fields.invalid("action", "is %s; allowed: 1 to 5".formatted(request.getActionValue()));
+                fields.invalid("action", "is %s; allowed: 1 to 6".formatted(request.getActionValue()));
+            }
+            Timestamp planned = request.getPlanned();
+            if (request.hasPlanned() != (request.getAction() == JobAction.JOB_ACTION_TRIGGER_FOR)) {
+                fields.invalid("planned", "must be set for JOB_ACTION_TRIGGER_FOR, and for no other action");
+            } else if (!Timestamps.isValid(planned.getSeconds(), 0) || planned.getNanos() != 0) {
+                fields.invalid("planned", "is invalid; allowed: whole seconds in the years 1 to 9999");
             }
             fields.check();
-            var control = Control.valueOf(request.getAction().name().substring("JOB_ACTION_".length()));
             return change(key, TRIES_MAX, (jobs, value) -> {
                 StoredJobs.Entry entry = value == null ? null : jobs.entry(value);
                 if (value == null || entry == null) {
@@ -118,8 +125,11 @@ final class JobService extends JobServiceGrpc.JobServiceImplBase {
                     throw Errors.jobRefuses(name, "its value is not the record of a job; delete the job");
                 }
                 try {
-                    return controlled(record,
-                            control.apply(record, value.modRevision(), jobs.nowSeconds(), by));
+                    return controlled(record, request.hasPlanned()
+                            ? Control.triggerFor(planned.getSeconds(), record,
+                                    value.modRevision(), jobs.nowSeconds(), by)
+                            : Control.valueOf(request.getAction().name().substring("JOB_ACTION_".length()))
+                                    .apply(record, value.modRevision(), jobs.nowSeconds(), by));
                 } catch (InvalidJobException e) {
                     throw Errors.jobRefuses(name, String.valueOf(e.getMessage()));
                 }

@@ -182,8 +182,9 @@ final class StoredJobs {
     }
 
     private static JobTrigger.Builder view(Trigger trigger) {
-        return JobTrigger.newBuilder().setId(trigger.id()).setTime(Timestamps.fromSeconds(trigger.seconds()))
-                .setBy(trigger.by());
+        JobTrigger.Builder view = JobTrigger.newBuilder().setId(trigger.id())
+                .setTime(Timestamps.fromSeconds(trigger.seconds())).setBy(trigger.by());
+        return trigger.isForPastTime() ? view.setPlanned(Timestamps.fromSeconds(trigger.pastTime())) : view;
     }
 
     private static JobRun.Builder view(Run run) {
