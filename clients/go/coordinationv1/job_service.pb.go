@@ -9,6 +9,7 @@ package coordinationv1
 import (
 	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
 	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
+	durationpb "google.golang.org/protobuf/types/known/durationpb"
 	timestamppb "google.golang.org/protobuf/types/known/timestamppb"
 	reflect "reflect"
 	sync "sync"
@@ -486,11 +487,231 @@ func (x *ControlJobResponse) GetRevision() int64 {
 	return 0
 }
 
+// A request to delete the idle jobs of one page.
+type PruneJobsRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Empty for "default".
+	Namespace string `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	// Examines only names with this prefix; empty for all.
+	Prefix string `protobuf:"bytes,2,opt,name=prefix,proto3" json:"prefix,omitempty"`
+	// Examines all namespaces instead of one.
+	AllNamespaces bool `protobuf:"varint,3,opt,name=all_namespaces,json=allNamespaces,proto3" json:"all_namespaces,omitempty"`
+	// How long a job must have had no run, trigger or pause; at least 1 s. Its next time must be as old, or five minutes
+	// older than its catch_up.
+	Idle *durationpb.Duration `protobuf:"bytes,4,opt,name=idle,proto3" json:"idle,omitempty"`
+	// Deletes nothing, and returns what it would delete.
+	DryRun bool `protobuf:"varint,5,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
+	// next_page_token of the previous page, with all other fields unchanged; empty for the first page.
+	PageToken     string `protobuf:"bytes,6,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PruneJobsRequest) Reset() {
+	*x = PruneJobsRequest{}
+	mi := &file_synod_coordination_v1_job_service_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PruneJobsRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PruneJobsRequest) ProtoMessage() {}
+
+func (x *PruneJobsRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_synod_coordination_v1_job_service_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PruneJobsRequest.ProtoReflect.Descriptor instead.
+func (*PruneJobsRequest) Descriptor() ([]byte, []int) {
+	return file_synod_coordination_v1_job_service_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *PruneJobsRequest) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *PruneJobsRequest) GetPrefix() string {
+	if x != nil {
+		return x.Prefix
+	}
+	return ""
+}
+
+func (x *PruneJobsRequest) GetAllNamespaces() bool {
+	if x != nil {
+		return x.AllNamespaces
+	}
+	return false
+}
+
+func (x *PruneJobsRequest) GetIdle() *durationpb.Duration {
+	if x != nil {
+		return x.Idle
+	}
+	return nil
+}
+
+func (x *PruneJobsRequest) GetDryRun() bool {
+	if x != nil {
+		return x.DryRun
+	}
+	return false
+}
+
+func (x *PruneJobsRequest) GetPageToken() string {
+	if x != nil {
+		return x.PageToken
+	}
+	return ""
+}
+
+// The result of PruneJobs.
+type PruneJobsResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The jobs that were deleted.
+	Jobs []*IdleJob `protobuf:"bytes,1,rep,name=jobs,proto3" json:"jobs,omitempty"`
+	// The number of the other jobs of this page.
+	Kept int32 `protobuf:"varint,2,opt,name=kept,proto3" json:"kept,omitempty"`
+	// The token of the next page; empty on the last page.
+	NextPageToken string `protobuf:"bytes,3,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PruneJobsResponse) Reset() {
+	*x = PruneJobsResponse{}
+	mi := &file_synod_coordination_v1_job_service_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PruneJobsResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PruneJobsResponse) ProtoMessage() {}
+
+func (x *PruneJobsResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_synod_coordination_v1_job_service_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PruneJobsResponse.ProtoReflect.Descriptor instead.
+func (*PruneJobsResponse) Descriptor() ([]byte, []int) {
+	return file_synod_coordination_v1_job_service_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *PruneJobsResponse) GetJobs() []*IdleJob {
+	if x != nil {
+		return x.Jobs
+	}
+	return nil
+}
+
+func (x *PruneJobsResponse) GetKept() int32 {
+	if x != nil {
+		return x.Kept
+	}
+	return 0
+}
+
+func (x *PruneJobsResponse) GetNextPageToken() string {
+	if x != nil {
+		return x.NextPageToken
+	}
+	return ""
+}
+
+// A job that no replica runs.
+type IdleJob struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Its namespace.
+	Namespace string `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	// Its name.
+	Name string `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
+	// The first planned time that no replica has taken.
+	Due           *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=due,proto3" json:"due,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *IdleJob) Reset() {
+	*x = IdleJob{}
+	mi := &file_synod_coordination_v1_job_service_proto_msgTypes[8]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *IdleJob) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*IdleJob) ProtoMessage() {}
+
+func (x *IdleJob) ProtoReflect() protoreflect.Message {
+	mi := &file_synod_coordination_v1_job_service_proto_msgTypes[8]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use IdleJob.ProtoReflect.Descriptor instead.
+func (*IdleJob) Descriptor() ([]byte, []int) {
+	return file_synod_coordination_v1_job_service_proto_rawDescGZIP(), []int{8}
+}
+
+func (x *IdleJob) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *IdleJob) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *IdleJob) GetDue() *timestamppb.Timestamp {
+	if x != nil {
+		return x.Due
+	}
+	return nil
+}
+
 var File_synod_coordination_v1_job_service_proto protoreflect.FileDescriptor
 
 const file_synod_coordination_v1_job_service_proto_rawDesc = "" +
 	"\n" +
-	"'synod/coordination/v1/job_service.proto\x12\x15synod.coordination.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1fsynod/coordination/v1/job.proto\"\x83\x01\n" +
+	"'synod/coordination/v1/job_service.proto\x12\x15synod.coordination.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1fsynod/coordination/v1/job.proto\"\x83\x01\n" +
 	"\x0fListJobsRequest\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x16\n" +
 	"\x06prefix\x18\x02 \x01(\tR\x06prefix\x12\x1b\n" +
@@ -517,7 +738,23 @@ const file_synod_coordination_v1_job_service_proto_rawDesc = "" +
 	"\achanged\x18\x01 \x01(\bR\achanged\x12\x1d\n" +
 	"\n" +
 	"trigger_id\x18\x02 \x01(\x03R\ttriggerId\x12\x1a\n" +
-	"\brevision\x18\x03 \x01(\x03R\brevision*\xb8\x01\n" +
+	"\brevision\x18\x03 \x01(\x03R\brevision\"\xd6\x01\n" +
+	"\x10PruneJobsRequest\x12\x1c\n" +
+	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x16\n" +
+	"\x06prefix\x18\x02 \x01(\tR\x06prefix\x12%\n" +
+	"\x0eall_namespaces\x18\x03 \x01(\bR\rallNamespaces\x12-\n" +
+	"\x04idle\x18\x04 \x01(\v2\x19.google.protobuf.DurationR\x04idle\x12\x17\n" +
+	"\adry_run\x18\x05 \x01(\bR\x06dryRun\x12\x1d\n" +
+	"\n" +
+	"page_token\x18\x06 \x01(\tR\tpageToken\"\x83\x01\n" +
+	"\x11PruneJobsResponse\x122\n" +
+	"\x04jobs\x18\x01 \x03(\v2\x1e.synod.coordination.v1.IdleJobR\x04jobs\x12\x12\n" +
+	"\x04kept\x18\x02 \x01(\x05R\x04kept\x12&\n" +
+	"\x0fnext_page_token\x18\x03 \x01(\tR\rnextPageToken\"i\n" +
+	"\aIdleJob\x12\x1c\n" +
+	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x12\n" +
+	"\x04name\x18\x02 \x01(\tR\x04name\x12,\n" +
+	"\x03due\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\x03due*\xb8\x01\n" +
 	"\tJobAction\x12\x1a\n" +
 	"\x16JOB_ACTION_UNSPECIFIED\x10\x00\x12\x16\n" +
 	"\x12JOB_ACTION_TRIGGER\x10\x01\x12\x14\n" +
@@ -525,13 +762,14 @@ const file_synod_coordination_v1_job_service_proto_rawDesc = "" +
 	"\x11JOB_ACTION_RESUME\x10\x03\x12\x13\n" +
 	"\x0fJOB_ACTION_STOP\x10\x04\x12\x19\n" +
 	"\x15JOB_ACTION_FORCE_STOP\x10\x05\x12\x1a\n" +
-	"\x16JOB_ACTION_TRIGGER_FOR\x10\x062\xac\x02\n" +
+	"\x16JOB_ACTION_TRIGGER_FOR\x10\x062\x8c\x03\n" +
 	"\n" +
 	"JobService\x12[\n" +
 	"\bListJobs\x12&.synod.coordination.v1.ListJobsRequest\x1a'.synod.coordination.v1.ListJobsResponse\x12^\n" +
 	"\tDeleteJob\x12'.synod.coordination.v1.DeleteJobRequest\x1a(.synod.coordination.v1.DeleteJobResponse\x12a\n" +
 	"\n" +
-	"ControlJob\x12(.synod.coordination.v1.ControlJobRequest\x1a).synod.coordination.v1.ControlJobResponseB.\n" +
+	"ControlJob\x12(.synod.coordination.v1.ControlJobRequest\x1a).synod.coordination.v1.ControlJobResponse\x12^\n" +
+	"\tPruneJobs\x12'.synod.coordination.v1.PruneJobsRequest\x1a(.synod.coordination.v1.PruneJobsResponseB.\n" +
 	"\x19dev.synod.coordination.v1B\x0fJobServiceProtoP\x01b\x06proto3"
 
 var (
@@ -547,7 +785,7 @@ func file_synod_coordination_v1_job_service_proto_rawDescGZIP() []byte {
 }
 
 var file_synod_coordination_v1_job_service_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_synod_coordination_v1_job_service_proto_msgTypes = make([]protoimpl.MessageInfo, 6)
+var file_synod_coordination_v1_job_service_proto_msgTypes = make([]protoimpl.MessageInfo, 9)
 var file_synod_coordination_v1_job_service_proto_goTypes = []any{
 	(JobAction)(0),                // 0: synod.coordination.v1.JobAction
 	(*ListJobsRequest)(nil),       // 1: synod.coordination.v1.ListJobsRequest
@@ -556,24 +794,33 @@ var file_synod_coordination_v1_job_service_proto_goTypes = []any{
 	(*DeleteJobResponse)(nil),     // 4: synod.coordination.v1.DeleteJobResponse
 	(*ControlJobRequest)(nil),     // 5: synod.coordination.v1.ControlJobRequest
 	(*ControlJobResponse)(nil),    // 6: synod.coordination.v1.ControlJobResponse
-	(*Job)(nil),                   // 7: synod.coordination.v1.Job
-	(*timestamppb.Timestamp)(nil), // 8: google.protobuf.Timestamp
+	(*PruneJobsRequest)(nil),      // 7: synod.coordination.v1.PruneJobsRequest
+	(*PruneJobsResponse)(nil),     // 8: synod.coordination.v1.PruneJobsResponse
+	(*IdleJob)(nil),               // 9: synod.coordination.v1.IdleJob
+	(*Job)(nil),                   // 10: synod.coordination.v1.Job
+	(*timestamppb.Timestamp)(nil), // 11: google.protobuf.Timestamp
+	(*durationpb.Duration)(nil),   // 12: google.protobuf.Duration
 }
 var file_synod_coordination_v1_job_service_proto_depIdxs = []int32{
-	7, // 0: synod.coordination.v1.ListJobsResponse.jobs:type_name -> synod.coordination.v1.Job
-	0, // 1: synod.coordination.v1.ControlJobRequest.action:type_name -> synod.coordination.v1.JobAction
-	8, // 2: synod.coordination.v1.ControlJobRequest.planned:type_name -> google.protobuf.Timestamp
-	1, // 3: synod.coordination.v1.JobService.ListJobs:input_type -> synod.coordination.v1.ListJobsRequest
-	3, // 4: synod.coordination.v1.JobService.DeleteJob:input_type -> synod.coordination.v1.DeleteJobRequest
-	5, // 5: synod.coordination.v1.JobService.ControlJob:input_type -> synod.coordination.v1.ControlJobRequest
-	2, // 6: synod.coordination.v1.JobService.ListJobs:output_type -> synod.coordination.v1.ListJobsResponse
-	4, // 7: synod.coordination.v1.JobService.DeleteJob:output_type -> synod.coordination.v1.DeleteJobResponse
-	6, // 8: synod.coordination.v1.JobService.ControlJob:output_type -> synod.coordination.v1.ControlJobResponse
-	6, // [6:9] is the sub-list for method output_type
-	3, // [3:6] is the sub-list for method input_type
-	3, // [3:3] is the sub-list for extension type_name
-	3, // [3:3] is the sub-list for extension extendee
-	0, // [0:3] is the sub-list for field type_name
+	10, // 0: synod.coordination.v1.ListJobsResponse.jobs:type_name -> synod.coordination.v1.Job
+	0,  // 1: synod.coordination.v1.ControlJobRequest.action:type_name -> synod.coordination.v1.JobAction
+	11, // 2: synod.coordination.v1.ControlJobRequest.planned:type_name -> google.protobuf.Timestamp
+	12, // 3: synod.coordination.v1.PruneJobsRequest.idle:type_name -> google.protobuf.Duration
+	9,  // 4: synod.coordination.v1.PruneJobsResponse.jobs:type_name -> synod.coordination.v1.IdleJob
+	11, // 5: synod.coordination.v1.IdleJob.due:type_name -> google.protobuf.Timestamp
+	1,  // 6: synod.coordination.v1.JobService.ListJobs:input_type -> synod.coordination.v1.ListJobsRequest
+	3,  // 7: synod.coordination.v1.JobService.DeleteJob:input_type -> synod.coordination.v1.DeleteJobRequest
+	5,  // 8: synod.coordination.v1.JobService.ControlJob:input_type -> synod.coordination.v1.ControlJobRequest
+	7,  // 9: synod.coordination.v1.JobService.PruneJobs:input_type -> synod.coordination.v1.PruneJobsRequest
+	2,  // 10: synod.coordination.v1.JobService.ListJobs:output_type -> synod.coordination.v1.ListJobsResponse
+	4,  // 11: synod.coordination.v1.JobService.DeleteJob:output_type -> synod.coordination.v1.DeleteJobResponse
+	6,  // 12: synod.coordination.v1.JobService.ControlJob:output_type -> synod.coordination.v1.ControlJobResponse
+	8,  // 13: synod.coordination.v1.JobService.PruneJobs:output_type -> synod.coordination.v1.PruneJobsResponse
+	10, // [10:14] is the sub-list for method output_type
+	6,  // [6:10] is the sub-list for method input_type
+	6,  // [6:6] is the sub-list for extension type_name
+	6,  // [6:6] is the sub-list for extension extendee
+	0,  // [0:6] is the sub-list for field type_name
 }
 
 func init() { file_synod_coordination_v1_job_service_proto_init() }
@@ -588,7 +835,7 @@ func file_synod_coordination_v1_job_service_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_synod_coordination_v1_job_service_proto_rawDesc), len(file_synod_coordination_v1_job_service_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   6,
+			NumMessages:   9,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -22,6 +22,7 @@ const (
 	JobService_ListJobs_FullMethodName   = "/synod.coordination.v1.JobService/ListJobs"
 	JobService_DeleteJob_FullMethodName  = "/synod.coordination.v1.JobService/DeleteJob"
 	JobService_ControlJob_FullMethodName = "/synod.coordination.v1.JobService/ControlJob"
+	JobService_PruneJobs_FullMethodName  = "/synod.coordination.v1.JobService/PruneJobs"
 )
 
 // JobServiceClient is the client API for JobService service.
@@ -41,6 +42,9 @@ type JobServiceClient interface {
 	// Triggers, pauses, resumes or stops a job. It returns when the request is stored, and the clients of the job notice
 	// it about a second later. A sidecar before release 0.5.0 answers UNIMPLEMENTED.
 	ControlJob(ctx context.Context, in *ControlJobRequest, opts ...grpc.CallOption) (*ControlJobResponse, error)
+	// Examines up to 100 jobs, and deletes those that are idle, also if the state is full. It keeps jobs that are paused,
+	// running or invalid, and those whose next time has not passed. A sidecar before release 0.7.0 answers UNIMPLEMENTED.
+	PruneJobs(ctx context.Context, in *PruneJobsRequest, opts ...grpc.CallOption) (*PruneJobsResponse, error)
 }
 
 type jobServiceClient struct {
@@ -81,6 +85,16 @@ func (c *jobServiceClient) ControlJob(ctx context.Context, in *ControlJobRequest
 	return out, nil
 }
 
+func (c *jobServiceClient) PruneJobs(ctx context.Context, in *PruneJobsRequest, opts ...grpc.CallOption) (*PruneJobsResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(PruneJobsResponse)
+	err := c.cc.Invoke(ctx, JobService_PruneJobs_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // JobServiceServer is the server API for JobService service.
 // All implementations must embed UnimplementedJobServiceServer
 // for forward compatibility.
@@ -98,6 +112,9 @@ type JobServiceServer interface {
 	// Triggers, pauses, resumes or stops a job. It returns when the request is stored, and the clients of the job notice
 	// it about a second later. A sidecar before release 0.5.0 answers UNIMPLEMENTED.
 	ControlJob(context.Context, *ControlJobRequest) (*ControlJobResponse, error)
+	// Examines up to 100 jobs, and deletes those that are idle, also if the state is full. It keeps jobs that are paused,
+	// running or invalid, and those whose next time has not passed. A sidecar before release 0.7.0 answers UNIMPLEMENTED.
+	PruneJobs(context.Context, *PruneJobsRequest) (*PruneJobsResponse, error)
 	mustEmbedUnimplementedJobServiceServer()
 }
 
@@ -116,6 +133,9 @@ func (UnimplementedJobServiceServer) DeleteJob(context.Context, *DeleteJobReques
 }
 func (UnimplementedJobServiceServer) ControlJob(context.Context, *ControlJobRequest) (*ControlJobResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method ControlJob not implemented")
+}
+func (UnimplementedJobServiceServer) PruneJobs(context.Context, *PruneJobsRequest) (*PruneJobsResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method PruneJobs not implemented")
 }
 func (UnimplementedJobServiceServer) mustEmbedUnimplementedJobServiceServer() {}
 func (UnimplementedJobServiceServer) testEmbeddedByValue()                    {}
@@ -192,6 +212,24 @@ func _JobService_ControlJob_Handler(srv interface{}, ctx context.Context, dec fu
 	return interceptor(ctx, in, info, handler)
 }
 
+func _JobService_PruneJobs_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(PruneJobsRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(JobServiceServer).PruneJobs(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: JobService_PruneJobs_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(JobServiceServer).PruneJobs(ctx, req.(*PruneJobsRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // JobService_ServiceDesc is the grpc.ServiceDesc for JobService service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -210,6 +248,10 @@ var JobService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "ControlJob",
 			Handler:    _JobService_ControlJob_Handler,
+		},
+		{
+			MethodName: "PruneJobs",
+			Handler:    _JobService_PruneJobs_Handler,
 		},
 	},
 	Streams:  []grpc.StreamDesc{},

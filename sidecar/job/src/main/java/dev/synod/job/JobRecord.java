@@ -260,6 +260,22 @@ public record JobRecord(JobSettings.Stored settings, String writer, long mark, l
         return withoutJob(settings.catchUpSeconds(), isAhead(nowSeconds) ? nowSeconds : mark, until);
     }
 
+    /**
+     * Whether no replica has run this job for {@code idleSeconds}, although it was due. Its record can then
+     * be removed with the mark, because a client that returns considers only a later time.
+     */
+    public boolean isIdle(long idleSeconds, long nowSeconds) {
+        Trigger trigger = requests.trigger();
+        long active = Math.max(Math.max(mark, requests.resumed()), trigger == null ? 0 : trigger.seconds());
+        for (Run run : runs) {
+            active = Math.max(active, (run.startedMillis() + run.durationMillis()) / 1_000);
+        }
+        // A monthly job has not run for weeks when its time comes, and its replica may be late.
+        long lateSeconds = Math.clamp(idleSeconds, START_SECONDS, settings.catchUpSeconds() + AHEAD_SECONDS);
+        return !requests.isPaused() && !isRunning() && nowSeconds - active > idleSeconds
+                && nowSeconds - next > lateSeconds;
+    }
+
     private boolean isAhead(long nowSeconds) {
         return mark > nowSeconds + AHEAD_SECONDS;
     }

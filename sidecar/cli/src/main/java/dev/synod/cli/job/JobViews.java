@@ -200,7 +200,7 @@ public final class JobViews {
         return run.hasDuration() ? Spans.rough(span(run.getDuration())) : "";
     }
 
-    private static String time(Timestamp time) {
+    static String time(Timestamp time) {
         return Instant.ofEpochSecond(time.getSeconds()).toString();
     }
 

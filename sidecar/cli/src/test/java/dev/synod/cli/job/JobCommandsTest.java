@@ -214,13 +214,15 @@ final class JobCommandsTest {
                     cluster.tokenFile("container:a"));
             for (String line : List.of("run TEAM/x --schedule @yearly --catch-up 8784h --once true",
                     "list TEAM/", "show TEAM/x", "trigger TEAM/x", "stop TEAM/x", "pause TEAM/x",
-                    "resume TEAM/x", "delete TEAM/x")) {
+                    "resume TEAM/x", "prune TEAM/ --idle 1h", "delete TEAM/x")) {
                 Run own = run(List.of(("job " + line.replace("TEAM", "a") + team).split(" ", -1)));
                 Run other = run(List.of(("job " + line.replace("TEAM", "b") + team).split(" ", -1)));
 
                 assertThat(own.status()).as("%s: %s", line, own.err()).isZero();
                 assertThat(other.status()).as("%s: %s", line, other.err()).isEqualTo(77);
             }
+            assertThat(run(List.of(("job prune a/ -A --idle 1h" + team).split(" ", -1))).status())
+                    .isEqualTo(77);
         }
     }
 

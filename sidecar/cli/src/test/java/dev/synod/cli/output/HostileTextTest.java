@@ -47,7 +47,8 @@ final class HostileTextTest {
             "kv watch a --count 2", "session list", "session ls", "whoami", "can read a",
             "session close 1", "status", "members", "upgrade",
             "upgrade --finish", "wait --for leader", "backup -f -", "job list", "job show a",
-            "job delete a", "job trigger a", "job pause a", "job resume a", "job stop a");
+            "job delete a", "job trigger a", "job pause a", "job resume a", "job stop a",
+            "job prune --idle 1h");
 
     /** Commands that need a session, which this server does not support: they print its error. */
     private static final List<String> HOLDING =

@@ -2,6 +2,7 @@ package dev.synod.node.access;
 
 import dev.synod.coordination.v1.Fence;
 import dev.synod.coordination.v1.KeyRange;
+import dev.synod.coordination.v1.PruneJobsRequest;
 import dev.synod.state.Limits;
 import dev.synod.state.SessionKey;
 import java.util.ArrayList;
@@ -82,6 +83,18 @@ public final class Needs {
     public void jobDeletion(String namespace, String name) {
         name(Verb.WRITE, namespace, name);
         audited = true;
+    }
+
+    /** The call lists and deletes jobs. */
+    public void jobPruning(PruneJobsRequest request) {
+        for (Verb verb : List.of(Verb.READ, Verb.WRITE)) {
+            if (request.getAllNamespaces()) {
+                all(verb);
+            } else {
+                prefix(verb, request.getNamespace(), request.getPrefix());
+            }
+        }
+        audited = !request.getDryRun();
     }
 
     /** The call checks a fencing token, which needs the right to hold or to read the lock or election. */

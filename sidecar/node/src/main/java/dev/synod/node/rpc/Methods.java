@@ -57,6 +57,7 @@ import dev.synod.coordination.v1.ObserveElectionRequest;
 import dev.synod.coordination.v1.Operation;
 import dev.synod.coordination.v1.OverviewServiceGrpc;
 import dev.synod.coordination.v1.ProclaimRequest;
+import dev.synod.coordination.v1.PruneJobsRequest;
 import dev.synod.coordination.v1.PutValueRequest;
 import dev.synod.coordination.v1.ReleaseLockRequest;
 import dev.synod.coordination.v1.ResignRequest;
@@ -205,7 +206,11 @@ public final class Methods {
             method(JobServiceGrpc.getDeleteJobMethod(), DeleteJobRequest.class,
                     COMMAND, NEVER,
                     "`write` for the job",
-                    (request, needs) -> needs.jobDeletion(request.getNamespace(), request.getName())));
+                    (request, needs) -> needs.jobDeletion(request.getNamespace(), request.getName())),
+            method(JobServiceGrpc.getPruneJobsMethod(), PruneJobsRequest.class,
+                    COMMAND, NEVER,
+                    "`read` and `write` for the whole prefix; with `all_namespaces`, for all names",
+                    (request, needs) -> needs.jobPruning(request)));
 
     private static final List<Method> VALUES = List.of(
             method(ValueServiceGrpc.getGetValueMethod(), GetValueRequest.class,

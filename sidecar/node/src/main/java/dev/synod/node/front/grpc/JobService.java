@@ -10,6 +10,8 @@ import dev.synod.coordination.v1.JobAction;
 import dev.synod.coordination.v1.JobServiceGrpc;
 import dev.synod.coordination.v1.ListJobsRequest;
 import dev.synod.coordination.v1.ListJobsResponse;
+import dev.synod.coordination.v1.PruneJobsRequest;
+import dev.synod.coordination.v1.PruneJobsResponse;
 import dev.synod.job.Control;
 import dev.synod.job.InvalidJobException;
 import dev.synod.job.JobRecord;
@@ -25,6 +27,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +37,7 @@ final class JobService extends JobServiceGrpc.JobServiceImplBase {
     private static final int TRIES_MAX = 8;
     private static final int BY_LENGTH_MAX = 60;
     /** The records of a page have about 1 MiB at most, and take little time to parse. */
-    private static final int PAGE_VALUES_MAX = 100;
+    static final int PAGE_VALUES_MAX = 100;
 
     private final UnaryCalls calls;
 
@@ -46,9 +49,7 @@ final class JobService extends JobServiceGrpc.JobServiceImplBase {
     public void listJobs(ListJobsRequest request, StreamObserver<ListJobsResponse> out) {
         calls.answer(out, fields -> {
             Namespace namespace = fields.namespace(request.getNamespace());
-            KeyRange range = request.getPrefix().isEmpty()
-                    ? KeyRange.prefix(namespace.stored(JobRecord.KEY_PREFIX))
-                    : KeyRange.prefix(key(fields, namespace, "prefix", request.getPrefix()));
+            KeyRange range = KeyRange.prefix(keyPrefix(fields, namespace, request.getPrefix()));
             int size = fields.pageSize(request.getPageSize());
             String listed = "jobs " + range;
             KeyRange rest = fields.rest(range, fields.page(request.getPageToken(), listed));
@@ -56,6 +57,12 @@ final class JobService extends JobServiceGrpc.JobServiceImplBase {
             return calls.read(Consistency.linearizable(),
                     state -> page(state, namespace, rest, size, listed));
         });
+    }
+
+    private static String keyPrefix(RequestFields fields, Namespace namespace, String prefix) {
+        return prefix.isEmpty()
+                ? namespace.stored(JobRecord.KEY_PREFIX)
+                : key(fields, namespace, "prefix", prefix);
     }
 
     private static String key(RequestFields fields, Namespace namespace, String field, String name) {
@@ -87,12 +94,36 @@ final class JobService extends JobServiceGrpc.JobServiceImplBase {
         calls.answer(out, fields -> {
             String key = key(fields, fields.namespace(request.getNamespace()), "name", request.getName());
             fields.check();
-            return change(key, TRIES_MAX, (jobs, value) -> {
+            return change(key, (jobs, value) -> {
                 JobRecord record = value == null ? JobRecord.NONE : StoredJobs.record(value);
                 boolean existed = record == null || record.exists();
                 return new Change<>(existed, record == null ? null : record.deleted(jobs.nowSeconds()),
                         revision -> DeleteJobResponse.newBuilder().setDeleted(existed).setRevision(revision)
                                 .build());
+            });
+        });
+    }
+
+    @Override
+    public void pruneJobs(PruneJobsRequest request, StreamObserver<PruneJobsResponse> out) {
+        calls.answer(out, fields -> {
+            String prefix = keyPrefix(fields, fields.namespace(request.getNamespace()), request.getPrefix());
+            long idleSeconds = request.getIdle().getSeconds();
+            if (idleSeconds < 1) {
+                fields.invalid("idle", "is %s s; allowed: 1 s and more".formatted(idleSeconds));
+            }
+            String listed = "idle jobs %s %s".formatted(prefix, request.getAllNamespaces());
+            Page page = fields.page(request.getPageToken(), listed);
+            fields.check();
+            return decide(TRIES_MAX, state -> {
+                var jobs = new StoredJobs(state);
+                List<String> prefixes = request.getAllNamespaces()
+                        ? jobs.keyPrefixes("").stream().map(each -> each + request.getPrefix()).toList()
+                        : List.of(prefix);
+                IdleJobs idle =
+                        IdleJobs.find(jobs, prefixes, page == null ? "" : page.after(), idleSeconds, listed);
+                return new Decided<>(new Change<>(!request.getDryRun(), null, _ -> idle.response()),
+                        idle.values(), state.revision());
             });
         });
     }
@@ -115,7 +146,7 @@ final class JobService extends JobServiceGrpc.JobServiceImplBase {
                 fields.invalid("planned", "is invalid; allowed: whole seconds in the years 1 to 9999");
             }
             fields.check();
-            return change(key, TRIES_MAX, (jobs, value) -> {
+            return change(key, (jobs, value) -> {
                 StoredJobs.Entry entry = value == null ? null : jobs.entry(value);
                 if (value == null || entry == null) {
                     throw Errors.jobNotFound(name, namespace.name());
@@ -163,22 +194,26 @@ final class JobService extends JobServiceGrpc.JobServiceImplBase {
      */
     private record Change<T>(boolean isNeeded, @Nullable JobRecord record, LongFunction<T> response) {}
 
-    private record Decided<T>(Change<T> change, @Nullable KeyValue value, long revision) {}
+    private record Decided<T>(Change<T> change, List<KeyValue> values, long revision) {}
 
-    /** Reads a value, and changes it on the condition that nobody else has done so meanwhile. */
-    private <T> CompletableFuture<T> change(String key, int triesLeft,
+    private <T> CompletableFuture<T> change(String key,
             BiFunction<StoredJobs, @Nullable KeyValue, Change<T>> decision) {
-        return calls.read(Consistency.linearizable(), state -> {
+        return decide(TRIES_MAX, state -> {
             var jobs = new StoredJobs(state);
             List<KeyValue> found = jobs.values(KeyRange.of(key), 1);
             KeyValue value = found.isEmpty() ? null : found.getFirst();
-            return new Decided<>(decision.apply(jobs, value), value, state.revision());
-        }).thenCompose(decided -> {
+            return new Decided<>(decision.apply(jobs, value), found, state.revision());
+        });
+    }
+
+    /** Reads values, and changes them on the condition that nobody else has done so meanwhile. */
+    private <T> CompletableFuture<T> decide(int triesLeft, Function<StateMachine, Decided<T>> decision) {
+        return calls.read(Consistency.linearizable(), decision).thenCompose(decided -> {
             Change<T> change = decided.change;
-            if (!change.isNeeded || decided.value == null) {
+            if (!change.isNeeded || decided.values.isEmpty()) {
                 return CompletableFuture.completedFuture(change.response.apply(decided.revision));
             }
-            return calls.submit(StoredJobs.replacement(decided.value, change.record),
+            return calls.submit(StoredJobs.replacement(decided.values, change.record),
                     replied -> UnaryCalls.as(Reply.Committed.class, replied)).thenCompose(committed -> {
                         if (committed.succeeded()) {
                             return CompletableFuture
@@ -187,7 +222,7 @@ final class JobService extends JobServiceGrpc.JobServiceImplBase {
                         if (triesLeft == 1) {
                             throw Errors.jobChanged();
                         }
-                        return change(key, triesLeft - 1, decision);
+                        return decide(triesLeft - 1, decision);
                     });
         });
     }

@@ -57,13 +57,18 @@ final class StoredJobs {
 
     /** The command that replaces a value by a record, or deletes it for null, unless it has changed. */
     static Command.Commit replacement(KeyValue value, @Nullable JobRecord record) {
-        String key = value.key();
-        Operation change = record == null
+        return replacement(List.of(value), record);
+    }
+
+    /** The same for several values. It does nothing if one of them has changed. */
+    static Command.Commit replacement(List<KeyValue> values, @Nullable JobRecord record) {
+        List<Operation> changes = values.stream().map(KeyValue::key).<Operation>map(key -> record == null
                 ? new Operation.Delete(KeyRange.of(key))
-                : new Operation.Put(key, Bytes.of(record.text().getBytes(StandardCharsets.UTF_8)), 0);
-        var unchanged = new Compare.OfNumber(key, Compare.Target.MOD_REVISION, Compare.Relation.EQUAL,
-                value.modRevision());
-        return new Command.Commit(Request.NONE, List.of(unchanged), List.of(change), List.of(), List.of());
+                : new Operation.Put(key, Bytes.of(record.text().getBytes(StandardCharsets.UTF_8)), 0))
+                .toList();
+        List<Compare> unchanged = values.stream().<Compare>map(value -> new Compare.OfNumber(value.key(),
+                Compare.Target.MOD_REVISION, Compare.Relation.EQUAL, value.modRevision())).toList();
+        return new Command.Commit(Request.NONE, unchanged, changes, List.of(), List.of());
     }
 
     /** Reads up to {@code limit} values. One that is too large for a record is empty, and so invalid. */
