@@ -77,8 +77,9 @@ public final class WaitCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         seen = "the sidecar at " + options.endpoint() + " is not ready";
-        long until = System.nanoTime() + options.timeout().toNanos();
         try (SidecarConnection sidecar = options.open()) {
+            sidecar.prepare();
+            long until = System.nanoTime() + options.timeout().toNanos();
             while (!isReached(sidecar)) {
                 if (System.nanoTime() - until > 0) {
                     throw new CommandException(ExitStatus.UNAVAILABLE,

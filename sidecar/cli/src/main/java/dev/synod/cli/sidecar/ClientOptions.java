@@ -57,7 +57,9 @@ public final class ClientOptions {
     }
 
     private Coordination.Builder builder(SidecarOptions sidecar) {
-        sidecar.open().close(); // rejects an invalid endpoint or token file
+        try (SidecarConnection first = sidecar.open()) { // rejects an invalid endpoint or token file
+            first.prepare();
+        }
         Coordination.Builder builder = Coordination.builder()
                 .endpoint(sidecar.endpoint())
                 .namespace(sidecar.namespace())

@@ -18,12 +18,17 @@ import dev.synod.coordination.v1.SessionServiceGrpc;
 import dev.synod.coordination.v1.SessionServiceGrpc.SessionServiceBlockingStub;
 import dev.synod.coordination.v1.ValueServiceGrpc;
 import dev.synod.coordination.v1.ValueServiceGrpc.ValueServiceBlockingStub;
+import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
+import io.grpc.ConnectivityState;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthCheckRequest;
@@ -36,6 +41,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -53,10 +59,14 @@ public final class SidecarConnection implements AutoCloseable {
     /** How long one of several endpoints may take to say whether it is ready. */
     private static final Duration READY_CHECK_MAX = Duration.ofSeconds(2);
 
+    /** A sidecar that hangs does not double a longer timeout. */
+    private static final Duration PREPARATION_MAX = Duration.ofSeconds(10);
+
     private final List<Connection> connections = new ArrayList<>();
     private final String endpoints;
     private final Duration timeout;
     private @Nullable Connection chosen;
+    private boolean isPrepared;
 
     /** A connection to one endpoint: the channel of gRPC, and a channel for stubs that sends the token. */
     private record Connection(ManagedChannel managed, Channel channel) {}
@@ -113,6 +123,34 @@ public final class SidecarConnection implements AutoCloseable {
         return connections.size() > 1;
     }
 
+    /**
+     * Waits once for the result of the first attempt to connect, for at most the time of a call. That attempt
+     * loads the transport, which takes seconds on a busy machine, and must not count against the sidecar.
+     */
+    public synchronized void prepare() {
+        if (isPrepared) {
+            return;
+        }
+        isPrepared = true;
+        var done = new CountDownLatch(1);
+        afterAttempt(connections.getFirst().managed, done);
+        try {
+            Duration max = hasOthers() ? READY_CHECK_MAX : PREPARATION_MAX;
+            var _ = done.await(Math.min(timeout.toMillis(), max.toMillis()), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt(); // the call reports this, and a failure to connect
+        }
+    }
+
+    private static void afterAttempt(ManagedChannel channel, CountDownLatch done) {
+        ConnectivityState state = channel.getState(true);
+        if (state == ConnectivityState.IDLE || state == ConnectivityState.CONNECTING) {
+            channel.notifyWhenStateChanged(state, () -> afterAttempt(channel, done));
+        } else {
+            done.countDown();
+        }
+    }
+
     /** The channel for streams, which end when this is closed, and for the stubs of other services. */
     public synchronized Channel channel() {
         if (chosen == null) {
@@ -122,6 +160,7 @@ public final class SidecarConnection implements AutoCloseable {
     }
 
     private Connection serving() {
+        prepare();
         Connection answering = null;
         for (Connection each : connections) {
             try {
@@ -155,8 +194,17 @@ public final class SidecarConnection implements AutoCloseable {
         connections.forEach(each -> each.managed.resetConnectBackoff());
     }
 
+    /** The time counts from when the request has been built, and can be sent. */
     private <S extends AbstractBlockingStub<S>> S within(S stub) {
-        return stub.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        return stub.withInterceptors(new ClientInterceptor() {
+            @Override
+            public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options,
+                    Channel next) {
+                prepare();
+                return next.newCall(method,
+                        options.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS));
+            }
+        });
     }
 
     /** The lock service. Each call fails if it takes longer than the timeout. */
