@@ -96,6 +96,22 @@ def test_a_stream_holds_up_no_new_connections(machine):
     assert not measure(machine, "go-flood")
 
 
+def test_a_post_that_is_answered_with_events_gets_all_of_them(machine):
+    start_pods(machine, "go", "go")
+
+    assert not measure(machine, "go-streamed")
+
+
+def test_java_loses_no_request_after_its_upgrade_to_http2(machine):
+    for number, pod in enumerate(PODS, 1):
+        machine.serve(pod, PORT + 1, *PROGRAMS["go"], "serve", f"{pod}:{PORT + 1}", str(number))
+        sides = [f"-f{pod},{PORT};no-tls", f"-b{pod},{PORT + 1}"]
+        machine.serve(pod, PORT, "nghttpx", "--conf=/dev/null", "--single-process", *sides)
+    start_agents(machine)
+
+    assert not measure(machine, "java-h2c")
+
+
 def test_slow_requests_with_tls_get_their_answers(machine):
     create = "openssl req -x509 -newkey rsa:2048 -nodes -keyout key.pem -out cert.pem -subj /CN=web"
     assert machine.start(*create.split()).wait() == 0

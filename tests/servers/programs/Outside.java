@@ -14,17 +14,21 @@ final class Outside {
     }
 
     void main(String[] arguments) {
-        Call call = arguments[0].equals("http") ? overHttp(arguments[1]) : overGrpc(arguments[1]);
+        Call call = switch (arguments[0]) {
+            case "http" -> overHttp(arguments[1], "order");
+            case "h2c" -> overHttp(arguments[1], ""); // servers rarely upgrade a request with a body
+            default -> overGrpc(arguments[1]);
+        };
         for (int i = 0; i < 4; i++) {
             Thread.ofPlatform().start(() -> work(call));
         }
     }
 
-    private static Call overHttp(String address) {
+    private static Call overHttp(String address, String body) {
         HttpClient client = HttpClient.newHttpClient();
         return millis -> client.send(
                 HttpRequest.newBuilder(URI.create("http://%s/?ms=%s".formatted(address, millis)))
-                        .POST(HttpRequest.BodyPublishers.ofString("order")).build(),
+                        .POST(HttpRequest.BodyPublishers.ofString(body)).build(),
                 HttpResponse.BodyHandlers.ofString()).body();
     }
 

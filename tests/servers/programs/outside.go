@@ -49,6 +49,12 @@ func serve(address string, pod int) {
 			out.(http.Flusher).Flush()
 		}
 	})
+	http.HandleFunc("/streamed", func(out http.ResponseWriter, request *http.Request) {
+		out.Header().Set("Content-Type", "text/event-stream")
+		out.(http.Flusher).Flush()
+		work(request.FormValue("ms"))
+		fmt.Fprint(out, "pod ", pod)
+	})
 	http.HandleFunc("/", func(out http.ResponseWriter, request *http.Request) {
 		work(request.FormValue("ms"))
 		fmt.Fprint(out, "pod ", pod)
@@ -87,9 +93,15 @@ func main() {
 		serve(address, pod)
 	case "events":
 		for ; ; work("100") {
-			_, err := post("http://" + address + "/events")
+			response, err := http.Get("http://" + address + "/events")
+			if err == nil {
+				_, err = io.Copy(io.Discard, response.Body)
+				response.Body.Close()
+			}
 			log.Print(err)
 		}
+	case "streamed": // as a client of MCP
+		call = func(millis string) (string, error) { return post("http://" + address + "/streamed?ms=" + millis) }
 	case "flood", "visitors": // a new connection for each request
 		http.DefaultTransport.(*http.Transport).DisableKeepAlives = true
 		for range time.Tick(time.Second / map[string]time.Duration{"flood": 500, "visitors": 20}[mode]) {

@@ -42,7 +42,7 @@ public final class Conversation {
 
     private final boolean recognizesHttp;
     private final Http1 http1 = new Http1();
-    private final Http2 http2 = new Http2();
+    private Http2 http2 = new Http2();
     private boolean isUnused = true;
     private long latestNanos;
     private boolean hasClientEnded;
@@ -83,7 +83,7 @@ public final class Conversation {
         return ends && http2.isRecognized();
     }
 
-    /** Whether this is a WebSocket, or a response with server-sent events. */
+    /** Whether this is a WebSocket, or a GET that receives server-sent events. */
     public boolean isStream() {
         return http1.isStream();
     }
@@ -104,7 +104,7 @@ public final class Conversation {
         if (recognizesHttp) {
             int from = bytes.position();
             http1.fromClient(bytes);
-            http2.fromClient(bytes.position(from));
+            http2.fromClient(http1.isUpgraded() ? bytes : bytes.position(from));
             bytes.position(from);
         }
     }
@@ -120,8 +120,12 @@ public final class Conversation {
         var insertions = new Insertions(bytes);
         if (recognizesHttp) {
             int from = bytes.position();
+            boolean wasUpgraded = http1.isUpgraded();
             http1.fromServer(bytes, farewell(nowNanos) != Farewell.NONE, insertions);
-            http2.fromServer(bytes.position(from), ends, nowNanos, insertions);
+            if (http1.isUpgraded() && !wasUpgraded) {
+                http2 = Http2.afterUpgrade();
+            }
+            http2.fromServer(http1.isUpgraded() ? bytes : bytes.position(from), ends, nowNanos, insertions);
             bytes.position(from);
         }
         return insertions.result();

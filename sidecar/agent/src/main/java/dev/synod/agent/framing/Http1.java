@@ -14,11 +14,14 @@ final class Http1 {
     private boolean hasRequest;
     private boolean isUnclear;
     private boolean isWebSocket;
+    private boolean isUpgraded;
     private boolean keepsAlive = true;
     private boolean hasAnnouncedClose;
 
+    /** After an upgrade to HTTP/2, this consumes only the rest of its request. */
     void fromClient(ByteBuffer bytes) {
-        while (bytes.hasRemaining() && !isUnclear && !isWebSocket) {
+        while (bytes.hasRemaining() && !isUnclear && !isWebSocket
+                && !(isUpgraded && requests.isBetweenMessages())) {
             Event event = requests.read(bytes);
             isUnclear = event == Event.UNCLEAR;
             if (event == Event.START_LINE) {
@@ -35,7 +38,7 @@ final class Http1 {
 
     /** @param announcesClose whether the last response that is due must be the last of the connection */
     void fromServer(ByteBuffer bytes, boolean announcesClose, Insertions insertions) {
-        while (bytes.hasRemaining() && !isUnclear && !isWebSocket) {
+        while (bytes.hasRemaining() && !isUnclear && !isWebSocket && !isUpgraded) {
             switch (responses.read(bytes)) {
                 case START_LINE -> {
                     isUnclear = responses.status == 0 || unanswered == 0;
@@ -61,7 +64,8 @@ final class Http1 {
         int status = responses.status;
         if (status == 101) {
             isWebSocket = responses.isWebSocket;
-            isUnclear = !isWebSocket;
+            isUpgraded = responses.isH2c && unanswered == 1;
+            isUnclear = !isWebSocket && !isUpgraded;
         } else if (status >= 200) {
             if ((heads & 1) == 0 && status != 204 && status != 304) {
                 responses.beginBody();
@@ -75,7 +79,12 @@ final class Http1 {
     }
 
     boolean isRecognized() {
-        return hasRequest && !isUnclear;
+        return hasRequest && !isUnclear && !isUpgraded;
+    }
+
+    /** Whether the bytes that this no longer consumes are HTTP/2. */
+    boolean isUpgraded() {
+        return isUpgraded;
     }
 
     /** Whether the next byte of the client would begin a request. */
@@ -87,9 +96,10 @@ final class Http1 {
         return awaitsRequest() && unanswered == 0 && responses.isBetweenMessages();
     }
 
+    /** Only a GET subscribes to events. The answer to another method ends, and cannot be requested again. */
     boolean isStream() {
         return isWebSocket
-                || isRecognized() && unanswered == 0 && responses.isEventStream
+                || isRecognized() && unanswered == 0 && requests.isGet && responses.isEventStream
                         && !responses.isBetweenMessages();
     }
 

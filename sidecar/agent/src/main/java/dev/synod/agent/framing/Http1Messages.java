@@ -15,7 +15,7 @@ final class Http1Messages {
 
     /** Why {@link #read} has returned. */
     enum Event {
-        /** All bytes are read. */
+        /** All bytes are read, or a message has ended. */
         NONE,
         START_LINE,
         /** The latest byte is the colon of the header Connection. */
@@ -47,11 +47,13 @@ final class Http1Messages {
     // About the current or latest message.
     /** 0 for a request. */
     int status;
+    boolean isGet;
     boolean isHead;
     boolean isConnect;
     boolean expectsContinue;
     boolean isEventStream;
     boolean isWebSocket;
+    boolean isH2c;
 
     boolean isBetweenMessages() {
         return part == Part.START_LINE && length == 0;
@@ -61,10 +63,10 @@ final class Http1Messages {
         return !saysClose && (!isVersion10 || saysKeepAlive);
     }
 
-    /** Consumes bytes up to the next event. */
+    /** Consumes bytes up to the next event, and none after the end of a message. */
     Event read(ByteBuffer bytes) {
         Event event = Event.NONE;
-        while (event == Event.NONE && bytes.hasRemaining()) {
+        do {
             if (part == Part.BODY || part == Part.CHUNK) {
                 int count = (int) Math.min(bodyBytesLeft, bytes.remaining());
                 bytes.position(bytes.position() + count);
@@ -75,7 +77,7 @@ final class Http1Messages {
             } else {
                 event = readText(bytes);
             }
-        }
+        } while (event == Event.NONE && bytes.hasRemaining() && !isBetweenMessages());
         return event;
     }
 
@@ -164,6 +166,8 @@ final class Http1Messages {
         expectsContinue = false;
         isEventStream = false;
         isWebSocket = false;
+        isH2c = false;
+        isGet = begins("GET ");
         isHead = begins("HEAD ");
         isConnect = begins("CONNECT ");
         if (length < "HTTP/1.1 200".length()) {
@@ -208,6 +212,7 @@ final class Http1Messages {
         expectsContinue |= isNamed("expect", end);
         isEventStream |= isNamed("content-type", end) && text(end + 1).startsWith("text/event-stream");
         isWebSocket |= isNamed("upgrade", end) && text(end + 1).equals("websocket");
+        isH2c |= isNamed("upgrade", end) && text(end + 1).equals("h2c");
         return true;
     }
 

@@ -88,6 +88,13 @@ final class Http2 {
         }
     }
 
+    /** Begins after an upgrade, whose request is the first stream (RFC 7540, section 3.2). */
+    static Http2 afterUpgrade() {
+        var upgraded = new Http2();
+        upgraded.open(1);
+        return upgraded;
+    }
+
     void fromClient(ByteBuffer bytes) {
         while (bytes.hasRemaining() && !isUnclear) {
             if (prefaceBytes < PREFACE.length()) {

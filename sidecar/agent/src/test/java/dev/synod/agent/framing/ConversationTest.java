@@ -126,8 +126,9 @@ final class ConversationTest {
             GET, HTTP/1.1 200 Until the end||text,                                    CONTINUE,   false
             PUT / HTTP/1.1|Content-Length: 9||early, OK,                              CONTINUE,   false
             GET, HTTP/1.1 200 A|Content-Type: text/event-stream; charset=utf-8||,     CONTINUE,   true
+            POST / HTTP/1.1||, HTTP/1.1 200 A|Content-Type: text/event-stream||,      CONTINUE,   false
             GET, HTTP/1.1 101 A|Upgrade: WebSocket||frames,                           CONTINUE,   true
-            GET, HTTP/1.1 101 A|Upgrade: h2c||,                                       CUT_SILENT, false
+            GET, HTTP/1.1 101 A|Upgrade: tcp||,                                       CUT_SILENT, false
             CONNECT a:1 HTTP/1.1||, OK,                                               CUT_SILENT, false
             PUT / HTTP/1.1|Expect: 100-continue|Content-Length: 9||, OK,              CUT_SILENT, false
             PUT / HTTP/1.1|Content-Length: 0|Content-Length: 0||, OK,                 CUT_SILENT, false
@@ -205,6 +206,27 @@ final class ConversationTest {
             String last = frame(1, 1, 7, "end") + frame(9, 4, 7, "");
             assertThat(say(false, last)).isEqualTo(last + frame(7, 0, 0, "\0\0\0\7\0\0\0\0"));
             assertThat(talk.readsClient()).isFalse();
+            assertThat(step()).isEqualTo(Step.CLOSE);
+        });
+    }
+
+    @Test
+    void theRequestOfAnUpgradeIsTheFirstStreamOfHttp2() {
+        String settings = frame(4, 0, 0, "");
+        String agreement = "HTTP/1.1 101 Go|Upgrade: h2c||" + settings;
+        forEachSeed(() -> {
+            int early = random.nextInt(5); // the server may agree before it has the whole body
+            say(true, "POST / HTTP/1.1|Upgrade: h2c|Content-Length: 4||" + "body".substring(0, early));
+            talk.moveOn();
+            end(Farewell.PROMPT);
+            assertThat(say(false, agreement)).isEqualTo(agreement);
+            assertThat(talk.readsClient()).isTrue();
+            say(true, "body".substring(early) + PREFACE + settings);
+
+            assertThat(say(false, "")).isEqualTo(frame(7, 0, 0, "\177\377\377\377\0\0\0\0"));
+            nowNanos = DRAIN_NANOS;
+            assertThat(say(false, "")).isEmpty();
+            assertThat(say(false, frame(1, 5, 1, "a"))).endsWith(frame(7, 0, 0, "\0\0\0\1\0\0\0\0"));
             assertThat(step()).isEqualTo(Step.CLOSE);
         });
     }

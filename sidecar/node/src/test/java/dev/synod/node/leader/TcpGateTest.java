@@ -196,7 +196,7 @@ final class TcpGateTest {
         exchange(client, server);
         Socket listener = connect();
         Socket events = accept();
-        pass(listener, REQUEST, events);
+        pass(listener, "GET / HTTP/1.1\r\n\r\n", events);
         pass(events, "HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\n\r\n", listener);
 
         CompletableFuture<Void> drained = pod.drain(TestPod.LONG);
