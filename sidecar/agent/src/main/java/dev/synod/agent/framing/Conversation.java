@@ -40,6 +40,10 @@ public final class Conversation {
         PATIENT
     }
 
+    /** The last bytes of a former leader may still be on their way. A dead one would never close. */
+    private static final long FORMER_LEADER_NANOS = 2_000_000_000L;
+    private static final long LINGER_NANOS = 2_000_000_000L;
+
     private final boolean recognizesHttp;
     private final Http1 http1 = new Http1();
     private Http2 http2 = new Http2();
@@ -51,6 +55,9 @@ public final class Conversation {
     private Farewell farewell = Farewell.NONE;
     private long silenceNanos;
     private long deadlineNanos;
+    private boolean hasFormerLeader;
+    /** Since when the server could have sent something, and has not. */
+    private long awaitedNanos;
 
     /** Begins before the first byte. */
     public Conversation(boolean recognizesHttp, long nowNanos) {
@@ -71,6 +78,37 @@ public final class Conversation {
             silenceNanos = afterSilenceNanos;
             deadlineNanos = byNanos;
         }
+    }
+
+    /** The server no longer leads. It must not pause, but the client may read for as long as a drain. */
+    public void endWithFormerLeader(long drainNanos, long nowNanos) {
+        end(Farewell.NONE, FORMER_LEADER_NANOS, nowNanos + Math.max(drainNanos, FORMER_LEADER_NANOS));
+        if (!hasFormerLeader) {
+            hasFormerLeader = true;
+            awaitedNanos = nowNanos;
+        }
+    }
+
+    /** Bytes have waited for the client until now. That time does not count as silence. */
+    public void waitedForClient(long nowNanos) {
+        latestNanos = nowNanos;
+        awaitedNanos = nowNanos;
+    }
+
+    /**
+     * Whether the client has a whole answer that may be the last, such as the refusal of an upload. A failure
+     * then ends its connection in the ordinary way, because many clients read nothing after a failed write.
+     */
+    public boolean hasLastAnswer() {
+        return http1.isAnswered() && !(http1.isIdle() && http1.keepsAlive());
+    }
+
+    /**
+     * Until when the input of the client is discarded after its last answer. A client that still talks while
+     * it reads, as with HTTP/2, gets the rest of a drain.
+     */
+    public long lingersUntilNanos(long nowNanos) {
+        return nowNanos + Math.max(LINGER_NANOS, ends && !isIdle() ? deadlineNanos - nowNanos : 0);
     }
 
     /** Whether {@link #end} was called. */
@@ -117,6 +155,9 @@ public final class Conversation {
     /** Returns what the client gets for these bytes. */
     public ByteBuffer fromServer(ByteBuffer bytes, long nowNanos) {
         note(bytes, nowNanos);
+        if (bytes.hasRemaining()) {
+            awaitedNanos = nowNanos;
+        }
         var insertions = new Insertions(bytes);
         if (recognizesHttp) {
             int from = bytes.position();
@@ -155,7 +196,8 @@ public final class Conversation {
      * @param isFlushed whether both sides have taken all noted bytes
      */
     public Step step(boolean isFlushed, long nowNanos) {
-        boolean isLate = ends && nowNanos - deadlineNanos >= 0;
+        boolean isLate = ends && nowNanos - deadlineNanos >= 0
+                || hasFormerLeader && nowNanos - awaitedNanos >= FORMER_LEADER_NANOS;
         boolean isSilent = ends && nowNanos - latestNanos >= silenceNanos;
         if (isFlushed && (moves || ends) && isIdle()) {
             if (!http1.keepsAlive() || hasClientEnded && !isUnused) {

@@ -66,6 +66,8 @@ final class Http1 {
             isWebSocket = responses.isWebSocket;
             isUpgraded = responses.isH2c && unanswered == 1;
             isUnclear = !isWebSocket && !isUpgraded;
+        } else if (status == 100 && unanswered == 1) {
+            requests.expectsContinue = false;
         } else if (status >= 200) {
             if ((heads & 1) == 0 && status != 204 && status != 304) {
                 responses.beginBody();
@@ -92,8 +94,12 @@ final class Http1 {
         return isRecognized() && !isWebSocket && requests.isBetweenMessages();
     }
 
+    boolean isAnswered() {
+        return isRecognized() && unanswered == 0 && responses.isBetweenMessages();
+    }
+
     boolean isIdle() {
-        return awaitsRequest() && unanswered == 0 && responses.isBetweenMessages();
+        return awaitsRequest() && isAnswered();
     }
 
     /** Only a GET subscribes to events. The answer to another method ends, and cannot be requested again. */

@@ -167,6 +167,39 @@ final class ConversationTest {
     }
 
     @Test
+    void aFormerLeaderMustNotPauseButItsClientMayReadForAWholeDrain() {
+        say(true, "PUT / HTTP/1.1|Content-Length: 9||");
+        talk.endWithFormerLeader(4 * DRAIN_NANOS, 0);
+        nowNanos = DRAIN_NANOS;
+        say(true, "more");
+        assertThat(step()).isEqualTo(Step.CUT_LATE);
+        say(false, "HTTP/1.1 200 OK||");
+        assertThat(step()).isEqualTo(Step.CONTINUE);
+
+        nowNanos = 4 * DRAIN_NANOS - 1;
+        talk.waitedForClient(nowNanos);
+        assertThat(step()).isEqualTo(Step.CONTINUE);
+        nowNanos++;
+        assertThat(step()).isEqualTo(Step.CUT_LATE);
+    }
+
+    @Test
+    void aClientThatStillUploadsLingersUntilTheEndOfADrain() {
+        say(true, "PUT / HTTP/1.1|Expect: 100-continue|Content-Length: 4||");
+        say(false, "HTTP/1.1 100 Go||HTTP/1.1 413 No|Content-Length: 1||");
+        assertThat(talk.hasLastAnswer()).isFalse();
+        say(false, "x");
+        assertThat(talk.hasLastAnswer()).isTrue();
+        long usualNanos = talk.lingersUntilNanos(0);
+
+        end(Farewell.NONE);
+        assertThat(talk.lingersUntilNanos(0)).isEqualTo(2 * DRAIN_NANOS).isGreaterThan(usualNanos);
+        say(true, "body");
+        assertThat(talk.lingersUntilNanos(0)).isEqualTo(usualNanos);
+        assertThat(talk.hasLastAnswer()).isFalse();
+    }
+
+    @Test
     void withoutRecognitionHttpIsLikeAnyOtherProtocol() {
         talk = new Conversation(false, 0);
         say(true, GET);

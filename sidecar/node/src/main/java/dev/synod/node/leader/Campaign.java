@@ -145,7 +145,7 @@ public final class Campaign implements AutoCloseable {
     /** Resigns, and then drains the route. It completes within {@link #stopTimeMax}. */
     public CompletableFuture<Void> stop() {
         return resign().thenCompose(left -> unlisted)
-                .thenCompose(ready -> ports.drainRoute(LeaderSettings.drain(settings)));
+                .thenCompose(ready -> ports.drainRoute());
     }
 
     /** The longest time of {@link #stop}. */

@@ -63,11 +63,10 @@ public final class GatePorts {
             if (settings.flag(Setting.LEADER_ROUTE)) {
                 var link = new LinkHandshake();
                 key = link.key();
-                var opened =
-                        new Route(loop, gate, link, OpenFiles.connections(WAITING_MAX, 2 * OPEN_FILES_PART),
-                                settings.duration(Setting.LEADER_TTL)
-                                        .plus(LeaderSettings.drain(settings)).plus(ELECTION_TIME),
-                                HALF_CLOSED_TIME);
+                Duration drain = LeaderSettings.drain(settings);
+                Duration wait = settings.duration(Setting.LEADER_TTL).plus(drain).plus(ELECTION_TIME);
+                int waitingMax = OpenFiles.connections(WAITING_MAX, 2 * OPEN_FILES_PART);
+                var opened = new Route(loop, gate, link, waitingMax, wait, HALF_CLOSED_TIME, drain);
                 route = opened;
                 loop.add(opened);
                 opened.bindTo(registry);
@@ -129,14 +128,14 @@ public final class GatePorts {
         }
     }
 
-    /** Completes when the route has no more connections, or after twice this time. Any thread may call it. */
-    CompletableFuture<Void> drainRoute(Duration within) {
+    /** Completes when the route has no more connections, or after two drains. Any thread may call it. */
+    CompletableFuture<Void> drainRoute() {
         Route draining = route;
         if (draining == null) {
             return CompletableFuture.completedFuture(null);
         }
         var done = new CompletableFuture<Void>();
-        loop.execute(() -> draining.drain(within, done));
+        loop.execute(() -> draining.drain(done));
         return done;
     }
 }

@@ -5,12 +5,9 @@ import java.net.StandardSocketOptions;
 import java.nio.channels.SelectionKey;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 /** Clients without a server: they have moved and sent no request since, or they read their last answer. */
 final class IdleClients {
-    private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(2);
-
     private final GateLoop loop;
     private final Map<Endpoint, Long> deadlines = new HashMap<>();
 
@@ -33,10 +30,10 @@ final class IdleClients {
     }
 
     /**
-     * Ends the output, and discards the input for a moment. A closed socket would answer it with a reset,
+     * Ends the output, and discards the input for a while. A closed socket would answer it with a reset,
      * which drops the end of the last answer.
      */
-    void dismiss(Endpoint client) throws IOException {
+    void dismiss(Endpoint client, long deadlineNanos) throws IOException {
         client.socket.setOption(StandardSocketOptions.SO_LINGER, -1).shutdownOutput();
         loop.register(client.socket, SelectionKey.OP_READ, key -> {
             if (!discardInput(client)) {
@@ -44,7 +41,7 @@ final class IdleClients {
                 client.close();
             }
         });
-        deadlines.put(client, System.nanoTime() + LINGER_NANOS);
+        deadlines.put(client, deadlineNanos);
     }
 
     private void forget(Endpoint client) {

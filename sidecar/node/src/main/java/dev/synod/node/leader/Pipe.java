@@ -42,6 +42,7 @@ final class Pipe implements GateLoop.Ready {
         @Nullable ByteBuffer unsent;
         /** Whether nothing more is read from this side. It may still read. */
         boolean hasEnded;
+        boolean hasRefusedWrite;
 
         Side(Endpoint end, SelectionKey key) {
             this.end = end;
@@ -94,6 +95,7 @@ final class Pipe implements GateLoop.Ready {
     }
 
     private void flush(Side to) throws IOException {
+        noteSlowClient();
         ByteBuffer unsent = to.unsent;
         to.unsent = null;
         if (unsent != null) {
@@ -141,7 +143,12 @@ final class Pipe implements GateLoop.Ready {
     private void send(ByteBuffer bytes, Side to) throws IOException {
         if (bytes.hasRemaining()) {
             checkGuarantee();
-            to.end.sendBuffer.write(bytes);
+            try {
+                to.end.sendBuffer.write(bytes);
+            } catch (IOException e) {
+                to.hasRefusedWrite = true;
+                throw e;
+            }
         }
         if (bytes.hasRemaining()) {
             to.unsent = bytes.isDirect() ? ByteBuffer.allocate(bytes.remaining()).put(bytes).flip() : bytes;
@@ -154,7 +161,14 @@ final class Pipe implements GateLoop.Ready {
         }
     }
 
+    private void noteSlowClient() {
+        if (client.unsent != null || client.end.sendBuffer.isShrinking()) {
+            conversation.waitedForClient(System.nanoTime());
+        }
+    }
+
     private Conversation.Step step() {
+        noteSlowClient();
         return conversation.step(client.unsent == null && server.unsent == null, System.nanoTime());
     }
 
@@ -165,6 +179,7 @@ final class Pipe implements GateLoop.Ready {
             step = Conversation.Step.CLOSE;
         }
         if (step == Conversation.Step.CLOSE && !client.end.sendBuffer.shrink()) {
+            noteSlowClient();
             step = conversation.step(false, System.nanoTime()); // much of the answer is still in the kernel
         }
         switch (step) {
@@ -187,7 +202,7 @@ final class Pipe implements GateLoop.Ready {
         if (step != Conversation.Step.CLOSE && origin instanceof Origin.Routed route) {
             route.takeBack(step == Conversation.Step.MOVE_ON_DEMAND);
         } else {
-            loop.idle.dismiss(client.end);
+            loop.idle.dismiss(client.end, conversation.lingersUntilNanos(System.nanoTime()));
         }
     }
 
@@ -262,8 +277,23 @@ final class Pipe implements GateLoop.Ready {
         }
     }
 
+    /** A side may have answered before it failed. That is passed on, as far as the other side takes it. */
     private void fail(IOException cause) {
-        LOG.debug("the gate resets a connection: {}", cause.getMessage());
+        LOG.debug("a connection of the gate has failed: {}", cause.getMessage());
+        Side failed = client.hasRefusedWrite ? client : server;
+        try {
+            // Not up to the end of the input, which after a failed write looks like an ordinary one.
+            while (failed.hasRefusedWrite && reads(failed) && failed.end.unreadBytes() > 0) {
+                forward(failed);
+            }
+            if (conversation.hasLastAnswer() && client.unsent == null) {
+                server.end.reset();
+                leaveServer(Conversation.Step.CLOSE);
+                return;
+            }
+        } catch (IOException e) {
+            LOG.debug("the gate cannot pass on its last bytes: {}", e.getMessage());
+        }
         reset();
     }
 

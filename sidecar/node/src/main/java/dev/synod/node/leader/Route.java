@@ -28,8 +28,6 @@ import org.slf4j.LoggerFactory;
 final class Route implements GateLoop.Part {
     private static final Logger LOG = LoggerFactory.getLogger(Route.class);
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-    /** The last bytes of a former leader may still be on their way. A dead one would never close. */
-    private static final long FORMER_LEADER_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /**
      * All waiting clients at once would overflow the backlog of a server, and each would then lose a second.
@@ -49,6 +47,7 @@ final class Route implements GateLoop.Part {
     private final int waitingMax;
     private final long waitNanos;
     private final long idleNanos;
+    private final long drainNanos;
     private final Pipes pipes;
     private final Handshakes handshakes;
     private final ArrayDeque<Client> waiting = new ArrayDeque<>();
@@ -63,14 +62,15 @@ final class Route implements GateLoop.Part {
     private long retryNanos = System.nanoTime();
     private String problem = "";
     private @Nullable CompletableFuture<Void> drained;
-    private long drainNanos;
     private long drainedNanos;
 
     /**
      * @param wait how long a client may wait for a leader
      * @param sweep as for {@link Pipes}; also how long a client that has moved may stay silent
      */
-    Route(GateLoop loop, TcpGate gate, LinkHandshake link, int waitingMax, Duration wait, Duration sweep) {
+    Route(GateLoop loop, TcpGate gate, LinkHandshake link, int waitingMax, Duration wait, Duration sweep,
+            Duration drain) {
+        this.drainNanos = drain.toNanos();
         this.waitingMax = waitingMax;
         this.idleNanos = sweep.toNanos();
         this.loop = loop;
@@ -118,8 +118,7 @@ final class Route implements GateLoop.Part {
         long token = next == null ? 0 : next.token();
         if (token != followedToken) {
             leaveLeader();
-            long deadlineNanos = System.nanoTime() + FORMER_LEADER_NANOS;
-            pipes.drain(pipe -> pipe.conversation().end(Farewell.NONE, FORMER_LEADER_NANOS, deadlineNanos));
+            pipes.drain(pipe -> pipe.conversation().endWithFormerLeader(drainNanos, System.nanoTime()));
         }
         followedToken = token;
         leader = next;
@@ -132,10 +131,9 @@ final class Route implements GateLoop.Part {
         handshakes.cancel();
     }
 
-    /** Ends all connections. Idle clients get this time for one more request, and that gets it again. */
-    void drain(Duration within, CompletableFuture<Void> done) {
+    /** Ends all connections. Idle clients get one drain for one more request, and that gets another. */
+    void drain(CompletableFuture<Void> done) {
         drained = done;
-        drainNanos = within.toNanos();
         loop.idle.endBy(System.nanoTime() + drainNanos);
         drainedNanos = System.nanoTime() + 2 * drainNanos;
     }

@@ -165,7 +165,7 @@ final class RouteTest {
         pass(server, ANSWER, client);
         var drained = new CompletableFuture<Void>();
 
-        standby.run(() -> standby.route.drain(TestPod.LONG, drained));
+        standby.run(() -> standby.route.drain(drained));
 
         pass(client, REQUEST, server);
         send(server, ANSWER);

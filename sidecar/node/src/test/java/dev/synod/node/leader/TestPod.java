@@ -47,7 +47,7 @@ final class TestPod implements TcpGate.Leadership, AutoCloseable {
         gate = new TcpGate(loop,
                 application.stream().map(port -> (InetSocketAddress) port.getLocalSocketAddress()).toList(),
                 sweep, this);
-        route = new Route(loop, gate, link, 2 * connectionsMax, wait, sweep);
+        route = new Route(loop, gate, link, 2 * connectionsMax, wait, sweep, LONG);
         loop.add(gate);
         loop.add(route);
         gateAddress = loop.listen(ANY, client -> gate.accept(client, 0));
@@ -70,6 +70,10 @@ final class TestPod implements TcpGate.Leadership, AutoCloseable {
     @Override
     public boolean isSameServer() {
         return isSameServer;
+    }
+
+    Socket connectToApplication() throws IOException {
+        return connect((InetSocketAddress) application.getFirst().getLocalSocketAddress());
     }
 
     Socket connectToGate() throws IOException {
