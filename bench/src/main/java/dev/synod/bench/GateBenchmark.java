@@ -46,16 +46,17 @@ public final class GateBenchmark {
     private static final Duration ROUND_TRIP = Duration.ofMillis(20);
     private static final int DOWNLOAD_ROUNDS = 3;
     private static final double RATE_RATIO_MIN = 0.5;
-    private static final int GOALS = 6;
+    private static final int GOALS = 8;
     private static final int ROUNDS = 9;
     private static final int EXCHANGES = 5_000;
     private static final int MESSAGE_BYTES = 256;
     private static final int CONNECTIONS = 1_000;
-    private static final int BURST = 200;
+    private static final int IDLE_CLIENTS = 200;
+    private static final int IDLE_CLIENT_BYTES = 300_000;
     private static final int SOCKET_BYTES = 8 << 10;
     private static final double RATIO_MAX = 2;
-    /** The default memory limit of an injected agent. */
-    private static final double MEMORY_MIB_MAX = 256;
+    /** The default memory limit of an injected agent with a gate. */
+    private static final double MEMORY_MIB_MAX = 384;
     /** What {@code ss} reports for a socket: received, reserved and unsent bytes. */
     private static final Pattern SOCKET_MEMORY = Pattern.compile("skmem:\\(r(\\d+),.*,f(\\d+),w(\\d+),");
 
@@ -97,9 +98,12 @@ public final class GateBenchmark {
             Await.until("the gate and HAProxy to forward", Duration.ofMillis(100),
                     () -> answers(GATE) && answers(HAPROXY));
             DelayedLink.start(ROUND_TRIP);
-            List<Boolean> met = List.of(latency(), transfer(LOOPBACK, false), transfer(LOOPBACK, true),
-                    transfer(DelayedLink.FAR, false), transfer(DelayedLink.FAR, true), memory(agent));
-            uploadAfterBurst();
+            String far = "with a round trip of %s ms".formatted(ROUND_TRIP.toMillis());
+            List<Boolean> met = List.of(latency(),
+                    transfer(LOOPBACK, false, "on loopback"), transfer(LOOPBACK, true, "on loopback"),
+                    transfer(DelayedLink.FAR, false, far), transfer(DelayedLink.FAR, true, far),
+                    uploadBesideIdleClients(far),
+                    transfer(DelayedLink.FAR, true, far + ", after these have left"), memory(agent));
             return Collections.frequency(met, false);
         } finally {
             haproxy.destroyForcibly();
@@ -110,7 +114,7 @@ public final class GateBenchmark {
         Path folder = Files.createDirectories(work.resolve("haproxy"));
         Path configuration = Files.writeString(folder.resolve("haproxy.cfg"), """
                 global
-                    maxconn 100
+                    maxconn 300
                 defaults
                     mode tcp
                     timeout connect 5s
@@ -225,10 +229,7 @@ public final class GateBenchmark {
         return ratio.median() > 0 && ratio.median() <= RATIO_MAX;
     }
 
-    private static boolean transfer(InetAddress host, boolean isUpload) throws IOException {
-        String where = host.equals(LOOPBACK)
-                ? "on loopback"
-                : "with a round trip of %s ms".formatted(ROUND_TRIP.toMillis());
+    private static boolean transfer(InetAddress host, boolean isUpload, String where) throws IOException {
         Map<Integer, Double> direct = new TreeMap<>();
         Map<Integer, Double> haproxy = new TreeMap<>();
         Map<Integer, Double> gate = new TreeMap<>();
@@ -246,22 +247,25 @@ public final class GateBenchmark {
         return ratio.median() >= RATE_RATIO_MIN;
     }
 
-    /** Shows a known limit: once a port has had many clients, its buffers no longer grow. */
-    private static void uploadAfterBurst() throws IOException {
+    /** Like the pool of an ingress, the idle clients have used their connections before. */
+    private static boolean uploadBesideIdleClients(String where) throws IOException {
+        byte[] upload = new byte[IDLE_CLIENT_BYTES];
+        upload[0] = 1;
         List<Socket> clients = new ArrayList<>();
-        while (clients.size() < BURST) {
-            clients.add(new Socket(LOOPBACK, GATE + DOWNLOAD_OFFSET));
+        try {
+            for (int i = 0; i < IDLE_CLIENTS; i++) {
+                for (int port : List.of(HAPROXY, GATE)) {
+                    clients.add(new Socket(LOOPBACK, port + DOWNLOAD_OFFSET));
+                    clients.getLast().getOutputStream().write(upload);
+                }
+            }
+            return transfer(DelayedLink.FAR, true,
+                    where + ", beside %s idle clients".formatted(IDLE_CLIENTS));
+        } finally {
+            for (Socket client : clients) {
+                client.close();
+            }
         }
-        megabytesPerSecond(LOOPBACK, GATE, true); // the gate has accepted the others by then
-        for (Socket client : clients) {
-            client.close();
-        }
-        List<Double> rates = new ArrayList<>();
-        while (rates.size() < DOWNLOAD_ROUNDS) {
-            rates.add(megabytesPerSecond(DelayedLink.FAR, GATE, true));
-        }
-        System.out.printf(Locale.ROOT, "After %d clients at once, a distant upload has %.0f MB/s.%n", BURST,
-                Ratio.median(rates));
     }
 
     private static double megabytesPerSecond(InetAddress host, int port, boolean isUpload)

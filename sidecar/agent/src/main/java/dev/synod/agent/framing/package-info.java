@@ -1,5 +1,6 @@
 /**
- * Decides when a connection of the gate or the route can end, or move to the next leader.
+ * Decides when a connection of the gate or the route can end, or move to the next leader, and how much
+ * memory its buffers may have.
  *
  * <p>In: the bytes of both directions, in pieces of any size, and the time. Out: the next step of a drain,
  * and the few bytes that tell a client about it.

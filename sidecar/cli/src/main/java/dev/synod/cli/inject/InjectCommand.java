@@ -129,7 +129,7 @@ public final class InjectCommand implements Callable<Integer> {
     private String memoryRequest = "";
 
     @Option(names = "--memory-limit", paramLabel = "QUANTITY",
-            description = "The memory limit of the agent; default 256Mi.")
+            description = "The memory limit of the agent; usually 256Mi.")
     private String memoryLimit = "";
     // spotless:on
 

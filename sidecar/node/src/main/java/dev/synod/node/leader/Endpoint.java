@@ -1,60 +1,54 @@
 package dev.synod.node.leader;
 
+import dev.synod.agent.framing.SpareMemory;
 import java.io.IOException;
 import java.net.StandardSocketOptions;
 import java.nio.channels.SocketChannel;
-import java.util.concurrent.Semaphore;
 
 /**
  * A socket of the gate or the route, and its memory in the kernel.
  *
  * <p>A fast upload needs a receive buffer of several MiB, which the kernel usually chooses. The buffer fills
- * only while the gate falls behind, so it borrows {@linkplain GateLoop#spareMemory spare memory} for that
- * time. If there is too little, its size is fixed.
+ * only while the gate falls behind, so it borrows {@link SpareMemory} for that time. If there is too little,
+ * its size is fixed.
  */
 final class Endpoint {
-    /** Enough for 100 MB/s with a round trip of 20 ms. Linux limits it to net.core.rmem_max. */
-    private static final int UPLOAD_BYTES = 2 << 20;
+    /** What Linux gives a new socket. A smaller buffer would have to be set, and could then never grow. */
+    static final int OWN_BYTES = 128 << 10;
+    /** Enough for 100 MB/s with a round trip of 20 ms. Linux limits it to twice net.core.rmem_max. */
+    private static final int UPLOAD_BYTES = 4 << 20;
 
     final SocketChannel socket;
     final SendBuffer sendBuffer;
 
-    private final Semaphore spareBytes;
-    private int borrowedBytes;
+    private final SpareMemory.Loan loan;
 
-    Endpoint(SocketChannel socket, Semaphore spareBytes) {
+    Endpoint(SocketChannel socket, SpareMemory toReceive, SpareMemory toSend) {
         this.socket = socket;
-        this.spareBytes = spareBytes;
-        this.sendBuffer = new SendBuffer(socket, spareBytes);
+        this.loan = toReceive.loan(OWN_BYTES);
+        this.sendBuffer = new SendBuffer(socket, toSend);
     }
 
     /** The socket may collect more bytes than the gate reads. */
     void fallBehind() throws IOException {
         // Linux may choose a size beyond all the spare memory, of which an upload needs only a part.
         if (!borrow()) {
-            int affordableBytes =
-                    GateLoop.SOCKET_BYTES + (borrowedBytes + spareBytes.availablePermits() / 2) / 2;
-            socket.setOption(StandardSocketOptions.SO_RCVBUF, Math.min(affordableBytes, UPLOAD_BYTES));
+            int bytes = Math.min(loan.affordableBytes(), UPLOAD_BYTES);
+            socket.setOption(StandardSocketOptions.SO_RCVBUF, bytes / 2);
             borrow();
         }
     }
 
-    /** Returns whether the spare memory is enough for the present size of the buffer. */
+    /** Linux doubles this option, and the JDK halves it again. */
     private boolean borrow() throws IOException {
-        // Linux doubles this option, and the JDK halves it again.
-        int moreBytes = 2 * (socket.getOption(StandardSocketOptions.SO_RCVBUF) - GateLoop.SOCKET_BYTES)
-                - borrowedBytes;
-        if (moreBytes > 0 && spareBytes.tryAcquire(moreBytes)) {
-            borrowedBytes += moreBytes;
-            return true;
-        }
-        return moreBytes <= 0;
+        return loan.cover(2L * socket.getOption(StandardSocketOptions.SO_RCVBUF));
     }
 
-    /** The gate has read everything, and continues to read. */
+    /** The gate continues to read, so an empty buffer needs no spare memory. */
     void catchUp() {
-        spareBytes.release(borrowedBytes);
-        borrowedBytes = 0;
+        if (loan.borrowedBytes() > 0 && unreadBytes() == 0) {
+            loan.repay();
+        }
     }
 
     /** The bytes that wait to be read; 0 if the connection has failed. */
@@ -76,6 +70,6 @@ final class Endpoint {
     void reset() {
         GateLoop.reset(socket);
         sendBuffer.release();
-        catchUp();
+        loan.repay();
     }
 }

@@ -1,5 +1,6 @@
 package dev.synod.node.leader;
 
+import dev.synod.agent.framing.SpareMemory;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -18,7 +19,6 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -35,19 +35,15 @@ import org.slf4j.LoggerFactory;
  */
 final class GateLoop implements Executor {
     /**
-     * Each of the four buffers of a connection in the kernel, which doubles this number. They count towards
+     * Three of the four buffers of a connection in the kernel, which doubles this number. They count towards
      * the memory limit of the container, and would otherwise grow to several MiB.
      */
     static final int SOCKET_BYTES = 16 << 10;
-    /** What all {@link Endpoint}s together may have beyond that. */
-    static final int SPARE_BYTES = 16 << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(GateLoop.class);
     /** While there are fewer connections, a new one reads from its server through a larger buffer. */
     private static final int FEW_CONNECTIONS = 64;
     private static final int LARGE_SOCKET_BYTES = 64 << 10;
-    /** From this number on, a new client cannot upload fast, because a buffer that can grow begins larger. */
-    private static final int MANY_CONNECTIONS = 128;
     private static final int BACKLOG = 1_024;
     private static final int KEEP_ALIVE_SECONDS = 60;
     /** How long connections without traffic may outlast a guarantee. */
@@ -76,11 +72,14 @@ final class GateLoop implements Executor {
     final boolean recognizesHttp;
     final IdleClients idle = new IdleClients(this);
     final Cuts cuts = new Cuts();
+    // Separate, so that past downloads take nothing from an upload.
+    final SpareMemory fromClients = new SpareMemory();
+    final SpareMemory toClients = new SpareMemory();
+    final SpareMemory toServers = new SpareMemory();
 
     private final int connectionsMax;
     private final Selector selector = Selector.open();
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(SendBuffer.READ_BYTES_MAX);
-    private final Semaphore spareMemory = new Semaphore(SPARE_BYTES);
     private final List<Part> parts = new ArrayList<>();
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicInteger count = new AtomicInteger();
@@ -221,19 +220,12 @@ final class GateLoop implements Executor {
             return;
         }
         try {
-            if (clients() >= MANY_CONNECTIONS) {
-                client.setOption(StandardSocketOptions.SO_RCVBUF, SOCKET_BYTES);
-                // For the next clients, because a handshake already promises a part of the buffer.
-                port.setOption(StandardSocketOptions.SO_RCVBUF, SOCKET_BYTES);
-            } else if (port.getOption(StandardSocketOptions.SO_RCVBUF) == SOCKET_BYTES) {
-                port.setOption(StandardSocketOptions.SO_RCVBUF, LARGE_SOCKET_BYTES); // it cannot grow again
-            }
             register(prepare(client), 0, key -> {}); // so that it is closed when the loop stops
         } catch (IOException e) {
             reset(client);
             return;
         }
-        accepted.accept(new Endpoint(client, spareMemory));
+        accepted.accept(new Endpoint(client, fromClients, toClients));
     }
 
     /**
@@ -260,22 +252,9 @@ final class GateLoop implements Executor {
         return connections() < FEW_CONNECTIONS ? LARGE_SOCKET_BYTES : SOCKET_BYTES;
     }
 
-    /**
-     * The send buffer of a new socket to the application, which is near. Only a few get a large one, because
-     * connections of a pool never return it.
-     */
-    int sendBytes() {
-        return connections() < FEW_CONNECTIONS / 4 ? 2 * SendBuffer.READ_BYTES_MAX : SOCKET_BYTES;
-    }
-
     /** Shared by all connections. */
     ByteBuffer buffer() {
         return buffer;
-    }
-
-    /** One permit for each byte. */
-    Semaphore spareMemory() {
-        return spareMemory;
     }
 
     /** Closes a socket in the ordinary way, so that the other side still gets what was written. */

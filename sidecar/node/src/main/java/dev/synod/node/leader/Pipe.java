@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
-import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +58,7 @@ final class Pipe implements GateLoop.Ready {
     Pipe(GateLoop loop, Endpoint client, Origin origin, SocketChannel server, BooleanSupplier mayForward,
             Consumer<Pipe> ended) throws IOException {
         this.loop = loop;
-        this.server = new Side(new Endpoint(server, loop.spareMemory()),
+        this.server = new Side(new Endpoint(server, loop.fromClients, loop.toServers),
                 loop.register(server, SelectionKey.OP_READ, this));
         this.client = new Side(client, loop.register(client.socket, SelectionKey.OP_READ, this));
         this.origin = origin;
@@ -96,12 +95,13 @@ final class Pipe implements GateLoop.Ready {
 
     private void flush(Side to) throws IOException {
         noteSlowClient();
+        if (to.end.sendBuffer.isShrinking()) {
+            to.end.sendBuffer.release();
+        }
         ByteBuffer unsent = to.unsent;
         to.unsent = null;
         if (unsent != null) {
             send(unsent, to);
-        } else if (to.end.sendBuffer.isShrinking()) {
-            to.end.sendBuffer.release();
         }
     }
 
@@ -129,12 +129,9 @@ final class Pipe implements GateLoop.Ready {
         send(bytes, server);
         if (count == bytesMax || server.unsent != null) {
             client.end.fallBehind();
-        } else {
-            client.end.catchUp();
         }
         if (client.hasEnded) {
             checkGuarantee(); // in some protocols, the end of the output completes a request
-            server.end.sendBuffer.release(); // GateLoop.sendBytes limits what is still queued
             server.end.socket.shutdownOutput();
             conversation.clientEnded();
         }
@@ -224,6 +221,9 @@ final class Pipe implements GateLoop.Ready {
     }
 
     private void await(Side side) {
+        if (reads(side) || side.hasEnded) {
+            side.end.catchUp();
+        }
         side.key.interestOps((reads(side) ? SelectionKey.OP_READ : 0)
                 | (side.unsent != null || side.end.sendBuffer.isShrinking() ? SelectionKey.OP_WRITE : 0));
     }
@@ -255,23 +255,27 @@ final class Pipe implements GateLoop.Ready {
         if (quietSweeps++ == 0) {
             return;
         }
-        if (server.hasEnded && quietSweeps > client.end.sendBuffer.borrowedBytes() / SWEEP_BYTES) {
+        if (server.hasEnded && quietSweeps > client.end.sendBuffer.loan.borrowedBytes() / SWEEP_BYTES) {
             if (isShut) {
                 client.end.close(); // it may still read the rest
             }
             reset();
             return;
         }
-        if (reads(client)) {
-            client.end.catchUp();
+        if (loop.toClients.isShort()) {
+            shrink(client);
         }
+    }
+
+    /** An upload that still runs borrows again with its next bytes. */
+    void shrinkServer() {
+        shrink(server);
+    }
+
+    private void shrink(Side side) {
         try {
-            for (Side side : List.of(client, server)) {
-                if (side.end.sendBuffer.isWanted()) {
-                    side.end.sendBuffer.shrink();
-                    await(side);
-                }
-            }
+            side.end.sendBuffer.shrink();
+            await(side);
         } catch (IOException e) {
             fail(e);
         }

@@ -64,6 +64,9 @@ final class Pipes {
             sweptNanos = nowNanos;
             List.copyOf(open).forEach(Pipe::sweep);
         }
+        if (loop.toServers.isShort()) {
+            List.copyOf(open).forEach(Pipe::shrinkServer);
+        }
         if (isDraining) {
             List.copyOf(open).forEach(Pipe::look);
             List<Pipe> ending = open.stream().filter(pipe -> pipe.conversation().isEnding()).toList();

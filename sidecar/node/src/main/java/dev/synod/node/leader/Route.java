@@ -34,7 +34,7 @@ final class Route implements GateLoop.Part {
      */
     private static final int ATTEMPTS_MAX = 64;
     /** The buffers of one place of the gate. */
-    private static final long PLACE_BYTES = 8 * GateLoop.SOCKET_BYTES;
+    private static final long PLACE_BYTES = Endpoint.OWN_BYTES + 6 * GateLoop.SOCKET_BYTES;
     /** What waiting clients may have sent, beyond the memory of the gate's free places. */
     private static final long WAITING_BYTES_MAX = 8 << 20;
     private static final long MEASURE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -93,6 +93,9 @@ final class Route implements GateLoop.Part {
             loop.refuse(client);
         } else {
             enqueue(client, port);
+            if (waiting.size() % (WAITING_BYTES_MAX / Endpoint.OWN_BYTES) == 0) {
+                limitWaitingBytes(); // a burst would exceed the limit many times before the next look
+            }
         }
     }
 

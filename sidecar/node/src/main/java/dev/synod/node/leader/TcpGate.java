@@ -90,7 +90,8 @@ final class TcpGate implements GateLoop.Part {
 
     /** Begins to forward, over a socket from {@link #connect}. */
     void add(Endpoint client, Origin origin, SocketChannel server) throws IOException {
-        pipes.add(client, origin, server.setOption(StandardSocketOptions.SO_SNDBUF, loop.sendBytes()));
+        server.setOption(StandardSocketOptions.SO_SNDBUF, SendBuffer.NEAR_BYTES / 2);
+        pipes.add(client, origin, server);
     }
 
     /** Connects to the application while the gate is open. */

@@ -95,7 +95,7 @@ public enum Setting {
     LISTEN_LINK(Kind.Address.anywhere(), "0.0.0.0:7408",
             "address at which the routes of other pods reach the gate, only with --leader-route"),
     GATE_CONNECTIONS(new Kind.Whole(1, 16_384), "1024",
-            "connections of the gate and the route at the same time; each needs up to 160 KiB of memory"),
+            "connections of the gate and the route at the same time; each needs up to 256 KiB of memory"),
     JOBS(new Kind.Text(), null, """
             jobs for which an agent sends a request to its own pod, as in the annotation `synod.dev/jobs`, \
             with semicolons between them; none if empty"""),

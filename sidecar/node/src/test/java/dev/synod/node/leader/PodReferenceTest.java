@@ -66,6 +66,7 @@ final class PodReferenceTest {
         assertDefault("agent-cpu-request", 1, Map.of("election", "web", "leader-port", "8080"));
         assertDefault("agent-memory-request", 0, Map.of());
         assertDefault("agent-memory-limit", 0, Map.of());
+        assertDefault("agent-memory-limit", 1, Map.of("election", "web", "leader-port", "8080"));
         assertDefault("agent-seccomp", 0, Map.of());
     }
 

@@ -7,7 +7,9 @@ import static dev.synod.node.leader.TestPod.pass;
 import static dev.synod.node.leader.TestPod.send;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import dev.synod.agent.framing.SpareMemory;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketException;
@@ -47,6 +49,14 @@ final class TcpGateTest {
 
     private static void assertReset(Socket socket) {
         assertThatThrownBy(() -> socket.getInputStream().read()).isInstanceOf(SocketException.class);
+    }
+
+    private int free(SpareMemory memory) {
+        return CompletableFuture.supplyAsync(memory::freeBytes, pod.loop).join();
+    }
+
+    private void useUp(SpareMemory memory) {
+        pod.run(() -> memory.loan(0).cover(memory.freeBytes()));
     }
 
     private void assertRefused() {
@@ -212,7 +222,9 @@ final class TcpGateTest {
     @Test
     void anUploadReturnsItsMemoryAndAlsoArrivesWithoutAny() throws Exception {
         assertPasses(connect(), accept());
-        assertThat(pod.loop.spareMemory().drainPermits()).isEqualTo(GateLoop.SPARE_BYTES);
+        assertThat(free(pod.loop.fromClients)).isEqualTo(SpareMemory.BYTES);
+        useUp(pod.loop.fromClients);
+        useUp(pod.loop.toServers);
 
         assertPasses(connect(), accept());
     }
@@ -240,11 +252,11 @@ final class TcpGateTest {
         Socket server = accept();
         server.getOutputStream().write(new byte[64 << 10]);
         assertThat(client.getInputStream().readNBytes(64 << 10)).hasSize(64 << 10);
-        assertThat(pod.loop.spareMemory().availablePermits()).isLessThan(GateLoop.SPARE_BYTES);
+        assertThat(free(pod.loop.toClients)).isLessThan(SpareMemory.BYTES);
 
         assertPasses(server, client);
 
-        assertThat(pod.loop.spareMemory().availablePermits()).isEqualTo(GateLoop.SPARE_BYTES);
+        assertThat(free(pod.loop.toClients)).isEqualTo(SpareMemory.BYTES);
     }
 
     @Test
@@ -256,19 +268,37 @@ final class TcpGateTest {
         server.getOutputStream().write(new byte[64 << 10]);
         assertThat(client.getInputStream().readNBytes(64 << 10)).hasSize(64 << 10);
 
-        pod.loop.spareMemory().drainPermits();
+        useUp(pod.loop.toClients);
 
-        pod.loop.spareMemory().acquire();
+        await().dontCatchUncaughtExceptions().atMost(Duration.ofMinutes(1))
+                .until(() -> free(pod.loop.toClients) > 0);
         exchange(client, server);
     }
 
     @Test
+    void aPastUploadReturnsMemoryThatIsShortAndBorrowsAgainWhenItContinues() throws Exception {
+        Socket client = connect();
+        Socket server = accept();
+        String piece = "x".repeat(64 << 10);
+        pass(client, piece, server);
+        SpareMemory memory = pod.loop.toServers;
+        SpareMemory.Loan ofOthers = memory.loan(0);
+
+        pod.run(() -> ofOthers.cover(memory.freeBytes()));
+        await().dontCatchUncaughtExceptions().atMost(Duration.ofMinutes(1)).until(() -> free(memory) > 0);
+
+        pod.run(ofOthers::repay);
+        pass(client, piece, server);
+        assertThat(free(memory)).isLessThan(SpareMemory.BYTES);
+    }
+
+    @Test
     void withoutSpareMemoryADownloadStillArrives() throws Exception {
-        pod.loop.spareMemory().drainPermits();
+        useUp(pod.loop.toClients);
         Socket client = connect();
 
         assertPasses(accept(), client);
 
-        assertThat(pod.loop.spareMemory().availablePermits()).isZero();
+        assertThat(free(pod.loop.toClients)).isZero();
     }
 }

@@ -77,7 +77,7 @@ public final class AgentPod {
     public Optional<String> admit(Agent agent) throws InjectionException {
         Map<String, Object> fresh = Fields.of();
         // Without the other containers, which later webhooks may change.
-        AgentResources usual = new AgentResources(Fields.of(), false);
+        AgentResources usual = new AgentResources(Fields.of(), 0);
         AgentContainer.write(fresh, agent, new PodAnnotations(pod), usual, false);
         String digest = UUID.nameUUIDFromBytes((agent.source() + " " + fresh).getBytes(UTF_8)).toString();
         Optional<String> warning = write(agent, hasAgent()
@@ -122,7 +122,7 @@ public final class AgentPod {
 
         PodAnnotations annotations = new PodAnnotations(pod);
         // Before the pod has a new agent without a name.
-        AgentResources resources = new AgentResources(spec, annotations.asksForGate());
+        AgentResources resources = new AgentResources(spec, annotations.gateConnections());
         boolean behindProxy = StartOrder.place(first, sidecar, annotations.startAfter());
         if (isRepeated) {
             AgentContainer.repair(sidecar, agent, annotations, behindProxy);

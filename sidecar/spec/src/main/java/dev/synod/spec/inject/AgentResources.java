@@ -19,21 +19,26 @@ final class AgentResources {
     /** A request that is also a limit must be enough for the start and for bursts of calls. */
     private static final String GUARANTEED_CPU = "250m";
     private static final String MEMORY = "64Mi";
-    private static final String MEMORY_LIMIT = "256Mi";
+    private static final int MEMORY_LIMIT_MIB = 256;
+    /** An agent with a gate, and the spare memory of its buffers: {@code bench/run --gate}. */
+    private static final int GATE_MIB = 128;
+    private static final int CONNECTIONS_PER_MIB = 4;
 
     private static final String NOT_GUARANTEED = """
             the agent changes the QoS class of the pod from Guaranteed to Burstable; to keep the class, give \
             it requests that equal its limits: see docs/operate/injection.md""";
 
     private final String cpu;
+    private final String memoryLimit;
     private final Map<String, Object> ofPod;
     private final List<Map<String, Object>> ofOthers;
     /** What the other containers request together. */
     private final BigDecimal requestedCpu;
 
-    /** Reads the spec of a pod, with or without an agent. */
-    AgentResources(Map<String, Object> spec, boolean hasGate) {
-        cpu = hasGate ? CPU_WITH_GATE : CPU;
+    /** Reads the spec of a pod, with or without an agent. An agent without a gate has 0 connections. */
+    AgentResources(Map<String, Object> spec, int connections) {
+        cpu = connections > 0 ? CPU_WITH_GATE : CPU;
+        memoryLimit = limitMib(connections) + "Mi";
         ofPod = Fields.object(spec, "resources");
         List<Object> first = Fields.list(spec, "initContainers").stream()
                 .filter(container -> !Fields.text(container, "name").equals(AgentContainer.NAME)).toList();
@@ -48,16 +53,21 @@ final class AgentResources {
                 .reduce(running.max(largestInit), BigDecimal::add);
     }
 
+    /** The memory limit with which all buffers of these connections can be full. */
+    static int limitMib(int connections) {
+        return Math.max(MEMORY_LIMIT_MIB, GATE_MIB + Math.ceilDiv(connections, CONNECTIONS_PER_MIB));
+    }
+
     /** The field {@code resources} of a new agent. */
     Map<String, Object> defaults() {
         if (hasOwnResources()) {
             return hasRoomForCpu() ? Fields.of("requests", Fields.of("cpu", cpu)) : Fields.of();
         }
         return isGuaranteed()
-                ? Fields.of("requests", Fields.of("cpu", GUARANTEED_CPU, "memory", MEMORY_LIMIT),
-                        "limits", Fields.of("cpu", GUARANTEED_CPU, "memory", MEMORY_LIMIT))
+                ? Fields.of("requests", Fields.of("cpu", GUARANTEED_CPU, "memory", memoryLimit),
+                        "limits", Fields.of("cpu", GUARANTEED_CPU, "memory", memoryLimit))
                 : Fields.of("requests", Fields.of("cpu", cpu, "memory", MEMORY),
-                        "limits", Fields.of("memory", MEMORY_LIMIT));
+                        "limits", Fields.of("memory", memoryLimit));
     }
 
     /** Whether the pod has the class Guaranteed as long as the requests of its agent equal its limits. */

@@ -46,8 +46,8 @@ public final class LeaderInjection {
     private static final int DEFAULT_CONNECTIONS = 1_024;
     /** Each can keep 16 KiB on the heap of the agent, whose size does not follow its memory limit. */
     private static final int CONNECTIONS_MAX = 4_096;
+    // A lower limit is refused. This is less than the default, so that the pods of release 0.6 stay valid.
     private static final long CONNECTION_KIB = 160;
-    /** The agent itself, and the spare memory of its gate. */
     private static final long OTHER_MIB = 96;
     private static final long TIME_MILLIS_MAX = 300_000;
     private static final int TIME_LENGTH_MAX = 64;
@@ -272,13 +272,21 @@ public final class LeaderInjection {
             throw new InjectionException("""
                     %s connections can need more than the memory limit of the agent, %s; set the annotation \
                     synod.dev/agent-memory-limit to %sMi or more""".formatted(connections(), limit,
-                    neededMib));
+                    AgentResources.limitMib(connections())));
         }
     }
 
-    /** 0 if the annotation is missing or invalid. */
     private int connections() {
-        return value(CONNECTIONS).matches("\\d{1,5}") ? Integer.parseInt(value(CONNECTIONS)) : 0;
+        return connections(annotations);
+    }
+
+    /** 0 if the annotation is invalid. */
+    static int connections(Map<String, Object> annotations) {
+        if (!annotations.containsKey(CONNECTIONS)) {
+            return DEFAULT_CONNECTIONS;
+        }
+        String text = Fields.text(annotations, CONNECTIONS);
+        return text.matches("\\d{1,5}") ? Integer.parseInt(text) : 0;
     }
 
     /** Negative if the annotation is missing or invalid. */

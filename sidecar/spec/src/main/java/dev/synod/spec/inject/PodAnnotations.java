@@ -60,6 +60,11 @@ final class PodAnnotations {
         return annotations.containsKey(LeaderInjection.PORT);
     }
 
+    /** 0 without a gate. */
+    int gateConnections() {
+        return asksForGate() ? LeaderInjection.connections(annotations) : 0;
+    }
+
     /** Names of init containers that start before the agent. A later webhook may still add them. */
     Set<String> startAfter() {
         return Set.copyOf(List.of(Fields.text(annotations, START_AFTER).strip().split("[,\\s]+", -1)));

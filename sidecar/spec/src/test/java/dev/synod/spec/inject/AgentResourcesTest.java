@@ -40,11 +40,20 @@ final class AgentResourcesTest {
     }
 
     @Test
-    void anAgentWithAGateRequestsMoreCpu() throws InjectionException {
+    void anAgentWithAGateGetsMoreCpuAndMemory() throws InjectionException {
         add("containers", Map.of());
         annotations.putAll(Map.of("synod.dev/election", "web", "synod.dev/leader-port", "8080"));
         assertThat(admit()).isEmpty();
-        assertThat(ofAgent()).startsWith("{requests={cpu=100m, memory=64Mi}");
+        assertThat(ofAgent()).isEqualTo("{requests={cpu=100m, memory=64Mi}, limits={memory=384Mi}}");
+    }
+
+    @Test
+    void theMemoryLimitFollowsTheConnectionsOfTheGate() throws InjectionException {
+        add("containers", Map.of());
+        annotations.putAll(Map.of("synod.dev/election", "web", "synod.dev/leader-port", "8080",
+                "synod.dev/leader-connections", "2048"));
+        assertThat(admit()).isEmpty();
+        assertThat(ofAgent()).endsWith("limits={memory=640Mi}}");
     }
 
     @Test

@@ -192,7 +192,7 @@ final class LeaderInjectionTest {
             election=a;leader-port=80;leader-drain=1h   | 0s to 5m
             election=a;leader-port=80;leader-drain=30s  | raise terminationGracePeriodSeconds
             election=a;leader-port=8;leader-connections=0    | 1 to 4096
-            election=a;leader-port=8;leader-connections=2000 | agent-memory-limit to 409Mi
+            election=a;leader-port=8;leader-connections=2000;agent-memory-limit=408Mi | limit to 628Mi
             election=a;leader-route=true                | no effect without synod.dev/leader-port
             leader-port=80                              | no effect without synod.dev/election
             election=a;leader-check=/                   | no effect without synod.dev/leader-port
