@@ -175,7 +175,7 @@ public final class LeaseBenchmark {
             Thread.sleep(STAGGER_MILLIS + ThreadLocalRandom.current().nextInt(STAGGER_MILLIS / 2));
             faults.add(CompletableFuture.runAsync(() -> {
                 try {
-                    report.add(Row.valueOf(fault.name()), election.contender().name(), round,
+                    report.add(Row.valueOf(fault.name()), election.contender().name(),
                             election.replicas().fail(fault));
                 } catch (IOException | InterruptedException e) {
                     throw new CompletionException(e);
@@ -197,7 +197,7 @@ public final class LeaseBenchmark {
         }
         for (Election election : elections) {
             election.replicas().awaitLeader();
-            report.add(Row.API_SERVER, election.contender().name(), round,
+            report.add(Row.API_SERVER, election.contender().name(),
                     election.replicas().leaderships().secondsWithoutLeader(began));
         }
     }
@@ -215,9 +215,9 @@ public final class LeaseBenchmark {
                 resident += Kernel.residentMib(process);
             }
             String system = elections.get(i).contender().name();
-            report.add(Row.POD_TIME, system, round, millicores.get(i) / Replicas.COUNT);
-            report.add(Row.POD_PRIVATE, system, round, own / Replicas.COUNT);
-            report.add(Row.POD_RESIDENT, system, round, resident / Replicas.COUNT);
+            report.add(Row.POD_TIME, system, millicores.get(i) / Replicas.COUNT);
+            report.add(Row.POD_PRIVATE, system, own / Replicas.COUNT);
+            report.add(Row.POD_RESIDENT, system, resident / Replicas.COUNT);
         }
     }
 
@@ -226,7 +226,7 @@ public final class LeaseBenchmark {
         Thread.sleep(SETTLE);
         List<Double> millicores = millicores(contenders.stream().map(Contender::servers).toList());
         for (int i = 0; i < contenders.size(); i++) {
-            report.add(Row.IDLE_SERVERS, contenders.get(i).name(), round, millicores.get(i));
+            report.add(Row.IDLE_SERVERS, contenders.get(i).name(), millicores.get(i));
         }
     }
 
@@ -234,12 +234,12 @@ public final class LeaseBenchmark {
         begin("idle elections with " + contender.name(), 0.14);
         List<Election> elections = start(contender, IDLE_ELECTIONS / ELECTIONS);
         Thread.sleep(SETTLE);
-        report.add(Row.SERVERS, contender.name(), round, millicores(List.of(contender.servers())).getFirst());
+        report.add(Row.SERVERS, contender.name(), millicores(List.of(contender.servers())).getFirst());
         List<Leaderships> all =
                 elections.stream().flatMap(election -> election.replicas().elections().stream()).toList();
-        report.add(Row.CHANGES, contender.name(), round,
+        report.add(Row.CHANGES, contender.name(),
                 (double) all.stream().mapToLong(one -> one.begun() - 1).sum());
-        report.add(Row.OVERLAPS, contender.name(), round,
+        report.add(Row.OVERLAPS, contender.name(),
                 (double) all.stream().mapToLong(Leaderships::overlaps).sum());
         elections.forEach(election -> election.replicas().close());
     }

@@ -2,7 +2,6 @@ package dev.synod.bench;
 
 import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -30,7 +29,7 @@ final class LeaseReport {
         }
     }
 
-    private record Value(String system, int round, double number) {}
+    private record Value(String system, double number) {}
 
     private final List<String> systems;
     private final Map<Row, List<Value>> values = new EnumMap<>(Row.class);
@@ -40,11 +39,11 @@ final class LeaseReport {
         this.systems = systems;
     }
 
-    synchronized void add(Row row, String system, int round, double number) {
-        values.computeIfAbsent(row, wanted -> new ArrayList<>()).add(new Value(system, round, number));
+    synchronized void add(Row row, String system, double number) {
+        values.computeIfAbsent(row, wanted -> new ArrayList<>()).add(new Value(system, number));
     }
 
-    /** The median of all rounds, and that of the ratios of the rounds. */
+    /** The medians of all rounds, and their ratio. */
     synchronized Report.Table table() {
         List<String> header = new ArrayList<>(List.of(""));
         header.addAll(systems);
@@ -52,29 +51,16 @@ final class LeaseReport {
         List<List<String>> rows = new ArrayList<>();
         for (Row row : values.keySet()) {
             List<String> cells = new ArrayList<>(List.of(row.title));
-            for (String system : systems) {
-                List<Double> all = byRound(row, system).values().stream().flatMap(List::stream).toList();
-                cells.add(number(Ratio.median(all)));
-            }
-            Map<Integer, Double> ours = medians(row, systems.get(0));
-            cells.add(Ratio.text(Ratio.of(ours, medians(row, systems.get(1)), false).median()));
+            systems.forEach(system -> cells.add(number(median(row, system))));
+            cells.add(Ratio.text(median(row, systems.get(1)) / median(row, systems.get(0))));
             rows.add(cells);
         }
         return new Report.Table("Time without a working leader, and costs: medians", header, rows);
     }
 
-    private Map<Integer, List<Double>> byRound(Row row, String system) {
-        Map<Integer, List<Double>> rounds = new HashMap<>();
-        values.getOrDefault(row, List.of()).stream().filter(value -> value.system().equals(system)).forEach(
-                value -> rounds.computeIfAbsent(value.round(), round -> new ArrayList<>())
-                        .add(value.number()));
-        return rounds;
-    }
-
-    private Map<Integer, Double> medians(Row row, String system) {
-        Map<Integer, Double> medians = new HashMap<>();
-        byRound(row, system).forEach((round, numbers) -> medians.put(round, Ratio.median(numbers)));
-        return medians;
+    private double median(Row row, String system) {
+        return Ratio.median(values.getOrDefault(row, List.of()).stream()
+                .filter(value -> value.system().equals(system)).map(Value::number).toList());
     }
 
     private static String number(double value) {

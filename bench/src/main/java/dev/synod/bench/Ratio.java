@@ -2,19 +2,21 @@ package dev.synod.bench;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
 /**
- * Compares two systems round by round: 2 means that the first is twice as fast, or has half the cost.
+ * Compares the medians of two systems: 2 means that the first is twice as fast, or has half the cost. The
+ * range is that of single rounds.
  */
 record Ratio(double median, double least, double most) {
     /** The ratio without any common round, or with a round that would divide by zero. */
     static final Ratio NONE = new Ratio(Double.NaN, Double.NaN, Double.NaN);
 
     /**
-     * Compares values of the same rounds. A round is left out if one of the values is missing.
+     * Compares the values of all rounds. The range leaves out a round in which one of them is missing.
      *
      * @param moreIsBetter whether greater values are better
      */
@@ -26,11 +28,12 @@ record Ratio(double median, double least, double most) {
                 ratios.add(moreIsBetter ? our / their : their / our);
             }
         });
-        if (!ratios.stream().allMatch(Double::isFinite)) {
+        if (ratios.isEmpty() || !ratios.stream().allMatch(Double::isFinite)) {
             return NONE;
         }
-        return new Ratio(median(ratios), ratios.stream().reduce(Double::min).orElse(Double.NaN),
-                ratios.stream().reduce(Double::max).orElse(Double.NaN));
+        double quotient = median(ours.values()) / median(theirs.values());
+        return new Ratio(moreIsBetter ? quotient : 1 / quotient, Collections.min(ratios),
+                Collections.max(ratios));
     }
 
     /** The middle value, or the mean of the two; NaN of nothing. */
@@ -53,8 +56,8 @@ record Ratio(double median, double least, double most) {
         return text(median) + (least < most ? String.format(Locale.ROOT, " (%.2f–%.2f)", least, most) : "");
     }
 
-    /** {@code 1.93×}, or a dash for NaN. */
+    /** {@code 1.93×}, or a dash unless it is finite. */
     static String text(double ratio) {
-        return Double.isNaN(ratio) ? "–" : String.format(Locale.ROOT, "%.2f×", ratio);
+        return !Double.isFinite(ratio) ? "–" : String.format(Locale.ROOT, "%.2f×", ratio);
     }
 }

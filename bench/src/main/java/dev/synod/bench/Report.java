@@ -265,7 +265,7 @@ record Report(Machine machine, Map<String, String> systems, Options options, Fig
                         .formatted(options.rounds(), options.longSeconds())
                 : "Rounds: %d, with loads of %d s, and of %d s at a fixed rate."
                         .formatted(options.rounds(), options.seconds(), options.longSeconds()));
-        sentences.add("Figures and ratios are the medians of the rounds.");
+        sentences.add("Figures are the medians of the rounds.");
         if (!Double.isNaN(othersPercent())) {
             sentences.add("Other processes, idle members among them, took %.0f %% of the processors%s."
                     .formatted(othersPercent(), disturbed() ? ": too much for figures to rely on" : ""));

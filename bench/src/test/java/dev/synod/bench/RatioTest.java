@@ -16,9 +16,9 @@ final class RatioTest {
 
     @Test
     void halfTheTimeIsTwiceAsGood() {
-        Ratio ratio = Ratio.of(Map.of(0, 1.0, 1, 2.0, 2, 2.0), Map.of(0, 2.0, 1, 3.0, 2, 6.0), false);
-        assertThat(ratio).isEqualTo(new Ratio(2, 1.5, 3));
-        assertThat(ratio).hasToString("2.00× (1.50–3.00)");
+        Ratio ratio = Ratio.of(Map.of(0, 1.0, 1, 2.0, 2, 2.0), Map.of(0, 5.0, 1, 3.0, 2, 4.0), false);
+        assertThat(ratio).isEqualTo(new Ratio(2, 1.5, 5));
+        assertThat(ratio).hasToString("2.00× (1.50–5.00)");
     }
 
     @Test
@@ -32,8 +32,8 @@ final class RatioTest {
     }
 
     @Test
-    void aRoundWithAMissingValueIsNotCompared() {
-        assertThat(Ratio.of(Map.of(0, 100.0, 1, 8.0), Map.of(1, 4.0), true)).isEqualTo(new Ratio(2, 2, 2));
+    void aRoundWithAMissingValueCountsOnlyInTheMedian() {
+        assertThat(Ratio.of(Map.of(0, 16.0, 1, 8.0), Map.of(1, 4.0), true)).isEqualTo(new Ratio(3, 2, 2));
         assertThat(Ratio.of(Map.of(0, 1.0), Map.of(1, 1.0), true)).hasToString("–");
     }
 }

@@ -100,7 +100,7 @@ final class ReportTest {
         figures.add(Scenario.WRITE_1, Quantity.P50, Report.OTHER_BUILD, 0.5);
         Report.Table table = report().tables().getFirst();
         assertThat(table.header()).endsWith("against the better peer", "against the other build");
-        assertThat(table.rows().getFirst()).endsWith("2.00×", "0.50×");
+        assertThat(table.rows().getFirst()).endsWith("2.00×", "0.33×");
     }
 
     @Test
