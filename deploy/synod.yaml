@@ -432,6 +432,8 @@ spec:
               value: "false"
             - name: SYNOD_WEBHOOK_CONFIGURATION
               value: synod-inject-synod-system
+            - name: SYNOD_WEBHOOK_LISTEN
+              value: 0.0.0.0:9443
           ports:
             - name: probes
               containerPort: 8080
@@ -442,7 +444,7 @@ spec:
               path: /healthz/live
               port: probes
             periodSeconds: 1
-            failureThreshold: 60
+            failureThreshold: 300
           livenessProbe:
             httpGet:
               path: /healthz/live

@@ -67,6 +67,8 @@ rbac:
 webhook:
   # -- Install the webhook that gives an agent to pods with the label synod.dev/inject: true, false or auto. With auto, it is installed if watch.namespaces is empty and rbac.create is true.
   enabled: auto
+  # -- Port of the webhook in the operator's pods, from 1024, and not 8080. The firewall of a private GKE cluster admits 10250.
+  port: 9443
 
 certManager:
   # -- Let the operator request certificates from cert-manager, for clusters with spec.tls.provider: CertManager.

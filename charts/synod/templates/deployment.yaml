@@ -1,5 +1,6 @@
-{{- /* "helm upgrade --reuse-values" keeps the values of a release that did not have this one. */ -}}
+{{- /* "helm upgrade --reuse-values" keeps the values of a release that did not have these. */ -}}
 {{- $fixedUser := ne (toString .Values.fixedUser) "false" -}}
+{{- $webhookPort := (.Values.webhook).port | default 9443 -}}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -78,20 +79,22 @@ spec:
             {{- if include "synod.webhook.enabled" . }}
             - name: SYNOD_WEBHOOK_CONFIGURATION
               value: {{ include "synod.webhook" . }}
+            - name: SYNOD_WEBHOOK_LISTEN
+              value: 0.0.0.0:{{ $webhookPort }}
             {{- end }}
           ports:
             - name: probes
               containerPort: 8080
             {{- if include "synod.webhook.enabled" . }}
             - name: webhook
-              containerPort: 9443
+              containerPort: {{ $webhookPort }}
             {{- end }}
           startupProbe:
             httpGet:
               path: /healthz/live
               port: probes
             periodSeconds: 1
-            failureThreshold: 60
+            failureThreshold: 300
           livenessProbe:
             httpGet:
               path: /healthz/live

@@ -221,4 +221,11 @@ final class OperatorPodTest {
         assertThat(pod.getImagePullSecrets()).singleElement()
                 .satisfies(secret -> assertThat(secret.getName()).isEqualTo("pull"));
     }
+
+    @Test
+    void theWebhookListensAtThePortOfTheValues() {
+        Rendered rendered = Chart.rendered("--set", "webhook.port=10250");
+        assertThat(rendered.setting("SYNOD_WEBHOOK_LISTEN")).endsWith(":10250");
+        assertThat(rendered.text()).contains("containerPort: 10250").doesNotContain("9443");
+    }
 }

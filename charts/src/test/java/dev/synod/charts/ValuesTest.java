@@ -30,6 +30,7 @@ final class ValuesTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             replicas=0                        | /replicas
+            webhook.port=8080                 | /webhook/port
             replicas=two                      | /replicas
             logLevel=trace                    | /logLevel
             image.pullPolicy=Sometimes        | /image/pullPolicy
