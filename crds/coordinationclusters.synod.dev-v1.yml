@@ -720,7 +720,8 @@ spec:
                     maxProperties: 32
                     type: "object"
                   priorityClassName:
-                    description: "Priority class of the pods."
+                    description: "Priority class of the pods. If not set, members\
+                      \ without spec.template get that of the chart."
                     maxLength: 253
                     minLength: 1
                     type: "string"

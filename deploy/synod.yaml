@@ -9,6 +9,24 @@ metadata:
   labels:
     pod-security.kubernetes.io/enforce: restricted
 ---
+apiVersion: scheduling.k8s.io/v1
+kind: PriorityClass
+metadata:
+  name: synod-synod-system
+  annotations:
+    # Clusters outlast the operator, and Kubernetes refuses a pod whose class is missing.
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+  labels:
+    app.kubernetes.io/name: synod
+    app.kubernetes.io/instance: synod
+    app.kubernetes.io/component: operator
+    app.kubernetes.io/version: "0.7.0-SNAPSHOT"
+    app.kubernetes.io/part-of: synod
+    app.kubernetes.io/managed-by: kubectl
+value: 1000000000 # the highest below the classes of the system
+description: The operator and the members of Synod, on which applications depend.
+---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -151,7 +169,7 @@ rules:
     verbs: [get, list, watch, create, patch, delete]
   - apiGroups: [""]
     resources: [pods]
-    verbs: [get, list, watch, patch, delete]
+    verbs: [get, list, watch, create, patch, delete]
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
     verbs: [get, list, create, patch, delete]
@@ -397,6 +415,7 @@ spec:
       automountServiceAccountToken: true
       # Otherwise, variables of a Service called synod-operator-something would be read as settings.
       enableServiceLinks: false
+      priorityClassName: synod-synod-system
       securityContext:
         runAsNonRoot: true
         runAsUser: 65532
@@ -430,6 +449,8 @@ spec:
               value: info
             - name: SYNOD_PULL_WITHOUT_REGISTRY
               value: "false"
+            - name: SYNOD_PRIORITY_CLASS
+              value: "synod-synod-system"
             - name: SYNOD_WEBHOOK_CONFIGURATION
               value: synod-inject-synod-system
             - name: SYNOD_WEBHOOK_LISTEN

@@ -70,6 +70,12 @@ webhook:
   # -- Port of the webhook in the operator's pods, from 1024, and not 8080. The firewall of a private GKE cluster admits 10250.
   port: 9443
 
+priorityClass:
+  # -- Create a PriorityClass that applications cannot outrank: true, false or auto. With auto, it is created if name and watch.namespaces are empty and rbac.create is true. It is kept when the chart is uninstalled.
+  create: auto
+  # -- Priority class of the operator, and of members without spec.template. If empty, the one that the chart creates, or none.
+  name: ""
+
 certManager:
   # -- Let the operator request certificates from cert-manager, for clusters with spec.tls.provider: CertManager.
   enabled: false
@@ -137,7 +143,7 @@ service:
 podLabels: {}
 # -- Annotations of the operator's pods.
 podAnnotations: {}
-# -- Priority class of the operator's pods.
+# -- Another priority class for the operator's pods only.
 priorityClassName: ""
 # -- Labels that a node for the operator must have.
 nodeSelector: {}

@@ -88,3 +88,20 @@ digests of the previous release.
 {{- end }}
 {{- join "," $pairs }}
 {{- end }}
+
+{{/* Not empty if the PriorityClass is created. A release with limited permissions may not be allowed to do that. */}}
+{{- define "synod.priorityClass.create" -}}
+{{- $asked := toString (.Values.priorityClass).create }}
+{{- $usual := and .Values.rbac.create (not .Values.watch.namespaces) (not (.Values.priorityClass).name) }}
+{{- if or (eq $asked "true") (and (ne $asked "false") $usual) }}true{{ end }}
+{{- end }}
+
+{{/* Its name; empty if there is none. Releases in different namespaces may have the same name. */}}
+{{- define "synod.priorityClass" -}}
+{{- if (.Values.priorityClass).name }}
+{{- .Values.priorityClass.name }}
+{{- else if include "synod.priorityClass.create" . }}
+{{- /* Kubernetes reserves this prefix. */}}
+{{- include "synod.fullname" . | trimPrefix "system-" }}-{{ .Release.Namespace }}
+{{- end }}
+{{- end }}

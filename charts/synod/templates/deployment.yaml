@@ -32,7 +32,7 @@ spec:
         - name: {{ . }}
         {{- end }}
       {{- end }}
-      {{- with .Values.priorityClassName }}
+      {{- with .Values.priorityClassName | default (include "synod.priorityClass" .) }}
       priorityClassName: {{ . }}
       {{- end }}
       securityContext:
@@ -71,6 +71,10 @@ spec:
             {{- if not (has .Values.image.pullPolicy (list "Always" "IfNotPresent")) }}
             - name: SYNOD_PULL_WITHOUT_REGISTRY
               value: "false"
+            {{- end }}
+            {{- with include "synod.priorityClass" . }}
+            - name: SYNOD_PRIORITY_CLASS
+              value: {{ . | quote }}
             {{- end }}
             {{- if not $fixedUser }}
             - name: SYNOD_OPERATOR_FIXED_USER

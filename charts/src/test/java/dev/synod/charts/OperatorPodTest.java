@@ -228,4 +228,23 @@ final class OperatorPodTest {
         assertThat(rendered.setting("SYNOD_WEBHOOK_LISTEN")).endsWith(":10250");
         assertThat(rendered.text()).contains("containerPort: 10250").doesNotContain("9443");
     }
+
+    @Test
+    void eachReleaseHasItsOwnPriorityClassWhichOutlastsIt() {
+        Rendered rendered = Chart.rendered();
+        var created = rendered.ofKind("PriorityClass").getFirst().getMetadata();
+        assertThat(created.getAnnotations()).containsEntry("helm.sh/resource-policy", "keep");
+        assertThat(created.getName()).isEqualTo(rendered.pod().getPriorityClassName())
+                .isEqualTo(rendered.setting("SYNOD_PRIORITY_CLASS"))
+                .isNotEqualTo(Chart.rendered("--namespace", "other").pod().getPriorityClassName());
+    }
+
+    @Test
+    void aLimitedReleaseAndOneWithAnExistingPriorityClassCreateNone() {
+        assertThat(Chart.rendered("--set", "watch.namespaces={a},crds.create=false").text())
+                .doesNotContainIgnoringCase("priority");
+        Rendered existing = Chart.rendered("--set", "priorityClass.name=platform");
+        assertThat(existing.ofKind("PriorityClass")).isEmpty();
+        assertThat(existing.setting("SYNOD_PRIORITY_CLASS")).isEqualTo("platform");
+    }
 }

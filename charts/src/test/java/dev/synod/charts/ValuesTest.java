@@ -60,6 +60,7 @@ final class ValuesTest {
     @Test
     void valuesOfThePreviousReleaseAreEnough() {
         assertThat(Chart.rendered("--set", "webhook=null,podMonitor.agents=null,certManager=null",
+                "--set", "priorityClass=null",
                 "--set", "prometheusRule=null,grafanaDashboard=null,rbac.readNodes=null").text())
                 .isEqualTo(Chart.rendered().text());
     }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param affinity null for the default
  * @param tolerations the taints that the pods tolerate
  * @param topologySpreadConstraints null for the default
- * @param priorityClassName null for none
+ * @param priorityClassName null for the default
  * @param spread null if nothing is required. The definition has no default for it, because earlier operators
  *     refuse a cluster with a field that they do not know
  */
@@ -35,8 +35,9 @@ public record Scheduling(
                 Topology spread constraints, as in a pod. If not set, the pods of this cluster prefer \
                 different zones.""") @Size(
                 max = 16) @Nullable List<TopologySpreadConstraint> topologySpreadConstraints,
-        @JsonPropertyDescription("Priority class of the pods.") @Size(min = 1,
-                max = 253) @Nullable String priorityClassName,
+        @JsonPropertyDescription("""
+                Priority class of the pods. If not set, members without spec.template get that of the \
+                chart.""") @Size(min = 1, max = 253) @Nullable String priorityClassName,
         @JsonPropertyDescription("""
                 Whether the voters must run on different nodes or in different zones. A change restarts the \
                 voters one by one, but moves no volume.""") @Nullable Spread spread) {

@@ -26,12 +26,13 @@ import org.slf4j.event.Level;
  * @param logLevel the lowest level that is logged
  * @param fixedUser whether the pods that the operator creates name a user id and a group id
  * @param pulling which images of the sidecar the nodes may pull
+ * @param priorityClass the default class of members without an application; empty for none
  * @param webhook the settings of the webhook; null if it is not served
  */
 record OperatorConfig(
         String namespace, String pod, Map<String, String> podLabels, Set<String> watched, String sidecarImage,
         String lease, InetSocketAddress listen, Level logLevel, boolean fixedUser, Pulling pulling,
-        Webhook.@Nullable Settings webhook) {
+        String priorityClass, Webhook.@Nullable Settings webhook) {
     static final String NAMESPACE = "SYNOD_OPERATOR_NAMESPACE";
     static final String POD = "SYNOD_OPERATOR_POD";
     static final String POD_LABELS = "SYNOD_OPERATOR_POD_LABELS";
@@ -45,6 +46,7 @@ record OperatorConfig(
     static final String WEBHOOK = "SYNOD_WEBHOOK_CONFIGURATION";
     static final String WEBHOOK_LISTEN = "SYNOD_WEBHOOK_LISTEN";
     static final String PULL = "SYNOD_PULL_WITHOUT_REGISTRY";
+    static final String PRIORITY_CLASS = "SYNOD_PRIORITY_CLASS";
 
     private static final String PREFIX = "SYNOD_OPERATOR_";
     private static final Set<String> KNOWN =
@@ -85,11 +87,11 @@ record OperatorConfig(
                 matching(PULL, value(environment, PULL, "true"), BOOLEAN, "true or false").equals("true")
                         ? Pulling.ANY_IMAGE
                         : Pulling.NOT_WITHOUT_REGISTRY,
-                webhook(environment));
+                value(environment, PRIORITY_CLASS, ""), webhook(environment));
     }
 
     OperatorSettings settings() {
-        return new OperatorSettings(sidecarImage, namespace, podLabels, fixedUser, pulling);
+        return new OperatorSettings(sidecarImage, namespace, podLabels, fixedUser, pulling, priorityClass);
     }
 
     private static Webhook.@Nullable Settings webhook(Map<String, String> environment) {

@@ -7,10 +7,13 @@ import dev.synod.crd.CoordinationClusterSpec;
 import dev.synod.crd.Labels;
 import dev.synod.operator.plan.Mebibytes;
 import dev.synod.operator.plan.PodSet;
+import dev.synod.operator.plan.Slot;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
@@ -78,6 +81,18 @@ public record DesiredObjects(
     /** Returns the same with the default memory limit of operators before release 0.4.0. */
     public DesiredObjects withoutHeadroom() {
         return new DesiredObjects(names, owner, spec, image, restart, noted, settings, agents, false);
+    }
+
+    /** Returns the same without the priority class of the operator. */
+    public DesiredObjects withoutDefaultPriority() {
+        return new DesiredObjects(names, owner, spec, image, restart, noted, settings.withPriorityClass(""),
+                agents, headroom);
+    }
+
+    /** Whether members get that class. An application in their pods must not outrank others by it. */
+    public boolean hasDefaultPriority() {
+        return !settings.priorityClass().isEmpty() && spec.template() == null
+                && spec.scheduling().priorityClassName() == null;
     }
 
     /** Size of the state in the spec, rounded up to whole mebibytes. */
@@ -159,6 +174,14 @@ public record DesiredObjects(
      */
     public StatefulSet set(PodSet set, int replicas, String claimSize) {
         return MemberSet.of(this, set, replicas, claimSize);
+    }
+
+    /** A pod as the set of voters would create it, but with a name that no pod has. */
+    public Pod samplePod() {
+        var template = set(PodSet.VOTERS, 1, spec.storage().size()).getSpec().getTemplate();
+        return new PodBuilder().withNewMetadataLike(template.getMetadata()).withNamespace(names.namespace())
+                .withGenerateName(names.cluster() + "-").endMetadata().withNewSpecLike(template.getSpec())
+                .addToVolumes(JobPod.claim(Names.VOLUME, names.claim(Slot.voter(0)))).endSpec().build();
     }
 
     /**

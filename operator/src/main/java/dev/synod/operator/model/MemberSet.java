@@ -49,6 +49,9 @@ final class MemberSet {
         PodMetadata.add(desired.spec().pods(), template.getMetadata());
         MemberPod.addHttpEndpoint(desired, template.getSpec());
         Spreading.makeRevocable(desired, set, template);
+        if (desired.hasDefaultPriority()) {
+            template.getSpec().setPriorityClassName(desired.settings().priorityClass());
+        }
         return template;
     }
 

@@ -27,11 +27,17 @@ final class ApiReader {
     private final KubernetesClient client;
     private final InstantSource clock;
     private final EventReader events;
+    private final PriorityCheck priority;
 
     ApiReader(KubernetesClient client, InstantSource clock) {
         this.client = client;
         this.clock = clock;
         this.events = new EventReader(client);
+        this.priority = new PriorityCheck(client);
+    }
+
+    PriorityCheck priority() {
+        return priority;
     }
 
     ObservedObjects read(Names names) {

@@ -382,6 +382,8 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
         AgentNamespace.warning(cluster.getSpec().sidecar(), status.agentNamespace())
                 .ifPresent(warning -> events.warning(cluster, "NamespacesDiffer", "Check", warning));
         Names names = Names.of(cluster);
+        tools.reader().priority().warning(names)
+                .ifPresent(warning -> events.warning(cluster, "PriorityClassRefused", "Check", warning));
         IneffectiveSettings.spreadWithoutSelector(names, cluster.getSpec())
                 .ifPresent(warning -> events.warning(cluster, "SpreadSelectsNoPod", "Check", warning));
         IneffectiveSettings.bypassedRules(cluster.getSpec())

@@ -51,7 +51,11 @@ record Reading(
         try {
             objects = reader.read(assumed.names());
             objects.owned().forEach(object -> Ownership.check(assumed, object));
-            return checked(cluster, objects, recorded(cluster, assumed, objects.record()));
+            Reading read = checked(cluster, objects, recorded(cluster, assumed, objects.record()));
+            return read.mayChange()
+                    ? new Reading(reader.priority().admissible(read.desiredObjects, objects), objects, true,
+                            read.goal, null)
+                    : read;
         } catch (RuntimeException e) {
             return new Reading(assumed, objects, false, null, e);
         }

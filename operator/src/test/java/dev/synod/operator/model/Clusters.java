@@ -55,7 +55,12 @@ public final class Clusters {
 
     /** For a cluster named orders in the namespace shop. */
     public static DesiredObjects desired(String spec) {
-        return DesiredObjects.of(cluster(spec), Optional.empty(), SETTINGS);
+        return desired(spec, SETTINGS);
+    }
+
+    /** The same for an operator with other settings. */
+    public static DesiredObjects desired(String spec, OperatorSettings settings) {
+        return DesiredObjects.of(cluster(spec), Optional.empty(), settings);
     }
 
     /** Issues the certificate of a holder. */

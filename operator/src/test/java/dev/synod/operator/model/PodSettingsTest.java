@@ -103,7 +103,7 @@ final class PodSettingsTest {
                     String spec = "image: '%s'".formatted(image);
                     DesiredObjects desired = DesiredObjects.of(Clusters.cluster(spec), Optional.empty(),
                             new OperatorSettings("other", "synod-system", Map.of(), true,
-                                    Pulling.NOT_WITHOUT_REGISTRY));
+                                    Pulling.NOT_WITHOUT_REGISTRY, ""));
                     assertThat(List.of(member(desired), recovery(desired))).as(image)
                             .extracting(pod -> pod.getSpec().getContainers().getFirst().getImagePullPolicy())
                             .containsOnly(policy);
