@@ -91,7 +91,7 @@ final class Admission {
             }
             return;
         }
-        pod.admit(agents.find(request.path("namespace").asText(), name.get()))
+        admit(pod, request.path("namespace").asText(), name.get())
                 .ifPresent(warning -> response.putArray("warnings").add(warning));
         if (isPod) {
             pod.defaultPullPolicy(pulling::policy);
@@ -101,6 +101,18 @@ final class Admission {
                         object.get(part));
             }
             response.put("patchType", "JSONPatch").put("patch", JSON.writeValueAsBytes(patch));
+        }
+    }
+
+    /** Velero creates pods before custom resources, and a pod that is refused does not get its data back. */
+    private Optional<String> admit(AgentPod pod, String namespace, String source) throws InjectionException {
+        try {
+            return pod.admit(agents.find(namespace, source));
+        } catch (InjectionException.SourceNotReady e) {
+            if (!pod.keepAgentOf(source)) {
+                throw e;
+            }
+            return Optional.of("the pod keeps its agent, which cannot work yet: " + e.getMessage());
         }
     }
 }

@@ -57,7 +57,7 @@ public final class AgentLookup {
             throw new InjectionException("the operator of Synod cannot read the binding or cluster %s: %s"
                     .formatted(name, e.getMessage()));
         }
-        throw new InjectionException("""
+        throw new InjectionException.SourceNotReady("""
                 the label %s is '%s', but namespace %s has no CoordinationBinding and no CoordinationCluster \
                 with this name; create one, or correct the label""".formatted(AgentPod.INJECT, name,
                 namespace));
@@ -81,7 +81,7 @@ public final class AgentLookup {
                 () -> new CoordinationBindingStatus(null, List.of(), null));
         CoordinationBindingStatus.Agent granted = status.agent();
         if (granted == null) {
-            throw new InjectionException(
+            throw new InjectionException.SourceNotReady(
                     "CoordinationBinding %s is not ready: %s".formatted(name, status.problem()));
         }
         CoordinationBindingSpec.Agent asked = binding.getSpec().agent();
@@ -106,7 +106,7 @@ public final class AgentLookup {
         // A cluster that was never created has an image too, but the pod would wait for its Secret.
         String image = status == null || status.clusterId() == null ? null : status.image();
         if (image == null) {
-            throw new InjectionException("""
+            throw new InjectionException.SourceNotReady("""
                     CoordinationCluster %s is not set up yet; if this does not change, its conditions give \
                     the reason""".formatted(names.cluster()));
         }

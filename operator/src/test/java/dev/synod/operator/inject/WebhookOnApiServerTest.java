@@ -345,6 +345,29 @@ final class WebhookOnApiServerTest {
     }
 
     @Test
+    void aRestoredPodIsAdmittedBeforeItsClusterOrBindingAndGainsNothing() {
+        Pod saved = Serialization.unmarshal(tried(pod("team").replace("name: p,",
+                "name: p, annotations: {synod.dev/election: web},")).out(), Pod.class);
+        for (String source : List.of("missing", "unseen", "refused")) {
+            ApiServer.Answer answer = restored(saved, source, source);
+            assertThat(answer.err()).contains("Warning: the pod keeps its agent");
+            Pod admitted = Serialization.unmarshal(answer.out(), Pod.class);
+            assertThat(admitted.getSpec()).isEqualTo(saved.getSpec());
+            assertThat(admitted.getMetadata().getLabels()).doesNotContainKey("synod.dev/leader");
+        }
+        assertThat(restored(saved, "missing", "team").err()).contains("denied the request");
+        assertThat(restored(saved, "both", "both").err()).contains("denied the request", "ambiguous");
+        saved.getSpec().setHostNetwork(true);
+        assertThat(restored(saved, "missing", "missing").err()).contains("denied the request", "hostNetwork");
+    }
+
+    private static ApiServer.Answer restored(Pod saved, String inject, String agentOf) {
+        saved.getMetadata().getLabels().putAll(Map.of("synod.dev/inject", inject,
+                "synod.dev/agent-of", agentOf, "synod.dev/leader", "true"));
+        return tried(Serialization.asJson(saved));
+    }
+
+    @Test
     void aPodIsRefusedWithOneSentence() {
         Map.of(pod("order"), "is 'order', but namespace " + NAMESPACE + " has no CoordinationBinding",
                 pod(""), "is '', but namespace",

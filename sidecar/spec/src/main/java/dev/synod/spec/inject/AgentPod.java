@@ -88,6 +88,23 @@ public final class AgentPod {
         return warning;
     }
 
+    /**
+     * Accepts the agent that the pod already has for this cluster or binding, as after a restore. Nothing is
+     * added, so a forged agent gains nothing: without {@link #INJECT}, no webhook would see the same pod.
+     *
+     * @return false if the pod has no such agent
+     */
+    public boolean keepAgentOf(String source) throws InjectionException {
+        if (!hasAgent() || !label(AGENT_OF).equals(Optional.of(source))) {
+            return false;
+        }
+        check(Fields.object(pod, "spec"));
+        if (label(LeaderInjection.CANDIDATE).isPresent()) {
+            Fields.object(pod, "metadata", "labels").remove(LeaderInjection.LEADER);
+        }
+        return true;
+    }
+
     /** Gives the agent the pull policy that the function returns for its image, unless it has a policy. */
     public void defaultPullPolicy(UnaryOperator<String> ofImage) {
         Map<String, Object> sidecar = Fields.object(
