@@ -1,11 +1,14 @@
 package dev.synod.operator.act;
 
+import dev.synod.crd.CoordinationCluster;
+import dev.synod.crd.CoordinationClusterStatus;
 import dev.synod.crd.Labels;
 import dev.synod.operator.model.BootstrapRecord;
 import dev.synod.operator.model.Names;
 import dev.synod.operator.model.SidecarContainer;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** Chooses the image of new agents, so that a wrong {@code spec.image} does not stop the pods of teams. */
@@ -28,15 +31,34 @@ public final class AgentImage {
         String image = record.image();
         // The record of a new cluster has the default image, even if its members never ran that one.
         return image.equals(desired) || record.levels().byImage().containsKey(image)
-                || isInUse(client, names, image) ? image : desired;
+                || !podsWith(client, names, image).isEmpty() ? image : desired;
     }
 
-    private static boolean isInUse(KubernetesClient client, Names names, String image) {
+    /** The version that the members with this image report; empty if none does. */
+    public static String version(KubernetesClient client, CoordinationCluster cluster, String image) {
+        CoordinationClusterStatus status = cluster.getStatus();
+        if (status == null) {
+            return "";
+        }
+        List<String> versions = versions(status.members().stream());
+        if (!image.equals(status.image()) || versions.size() > 1) { // during a rollout
+            List<String> pods = podsWith(client, Names.of(cluster), image);
+            versions = versions(status.members().stream().filter(member -> pods.contains(member.name())));
+        }
+        return versions.size() == 1 ? versions.getFirst() : "";
+    }
+
+    private static List<String> versions(Stream<CoordinationClusterStatus.Member> members) {
+        return members.flatMap(member -> Stream.ofNullable(member.version())).distinct().toList();
+    }
+
+    private static List<String> podsWith(KubernetesClient client, Names names, String image) {
         return client.pods().inNamespace(names.namespace()).withLabel(Labels.CLUSTER, names.cluster()).list()
                 .getItems().stream()
-                .flatMap(pod -> Stream.concat(pod.getSpec().getInitContainers().stream(),
-                        pod.getSpec().getContainers().stream()))
-                .anyMatch(container -> container.getName().equals(SidecarContainer.NAME)
-                        && image.equals(container.getImage()));
+                .filter(pod -> Stream.concat(pod.getSpec().getInitContainers().stream(),
+                        pod.getSpec().getContainers().stream())
+                        .anyMatch(container -> container.getName().equals(SidecarContainer.NAME)
+                                && image.equals(container.getImage())))
+                .map(pod -> pod.getMetadata().getName()).toList();
     }
 }

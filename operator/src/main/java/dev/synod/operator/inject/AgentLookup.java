@@ -21,10 +21,12 @@ import java.util.Objects;
  * Finds the agent that a label asks for. It reads from the API server and not from a cache, because a pod
  * often follows its binding at once.
  *
- * <p>It reads only the namespace that the review names. But the webhook does not authenticate its callers, so
- * everybody who reaches its port can name any watched namespace. They learn whether a binding or cluster with
- * a name exists there, why it is not ready, and the settings of its agents, but never the content of a
- * Secret. The chart value {@code networkPolicy.webhookFrom} restricts who reaches the port.
+ * <p>It reads only the namespace that the review names, and the cluster of a ready binding there.
+ *
+ * <p>The webhook does not authenticate its callers, so everybody who reaches its port can name any watched
+ * namespace. They learn whether a binding or cluster with a name exists there, why it is not ready, and the
+ * settings of its agents, but never the content of a Secret. The chart value {@code
+ * networkPolicy.webhookFrom} restricts who reaches the port.
  */
 public final class AgentLookup {
     private final KubernetesClient client;
@@ -46,11 +48,12 @@ public final class AgentLookup {
                     if (cluster != null) {
                         checkSame(binding.getSpec().cluster(), Names.of(cluster));
                     }
-                    return of(binding);
+                    return withVersion(of(binding), binding.getSpec().cluster());
                 }
                 if (cluster != null) {
                     Agent agent = of(cluster);
-                    return agent.withImage(AgentImage.of(client, Names.of(cluster), agent.image()));
+                    String image = AgentImage.of(client, Names.of(cluster), agent.image());
+                    return agent.withImage(image).withVersion(AgentImage.version(client, cluster, image));
                 }
             }
         } catch (KubernetesClientException e) {
@@ -61,6 +64,12 @@ public final class AgentLookup {
                 the label %s is '%s', but namespace %s has no CoordinationBinding and no CoordinationCluster \
                 with this name; create one, or correct the label""".formatted(AgentPod.INJECT, name,
                 namespace));
+    }
+
+    private Agent withVersion(Agent agent, CoordinationBindingSpec.Cluster bound) {
+        var cluster = client.resources(CoordinationCluster.class).inNamespace(bound.namespace())
+                .withName(bound.name()).get();
+        return agent.withVersion(cluster == null ? "" : AgentImage.version(client, cluster, agent.image()));
     }
 
     /** Otherwise a new binding would move new pods to another cluster, and two pods could hold one lock. */

@@ -294,6 +294,23 @@ final class WebhookOnApiServerTest {
     }
 
     @Test
+    void theMembersAndNotTheTagShowTheReleaseOfAnAgent() {
+        Map.of("old", List.of("sidecar:latest", "0.5.0"), "new", List.of("sidecar:0.5.9", "0.6.0"))
+                .forEach((name, it) -> create("CoordinationCluster", name, "{}",
+                        Map.of("clusterId", UUID.randomUUID(), "image", it.getFirst(), "members",
+                                List.of(Map.of("name", name + "-0", "role", "Voter", "health", "Healthy",
+                                        "version", it.getLast())))));
+        create("CoordinationBinding", "to-old", "{cluster: {namespace: " + NAMESPACE + ", name: old}}",
+                Map.of("agent", Map.of("name", "team", "image", "sidecar:latest", "members", "old:7401",
+                        "synodNamespace", "a", "ports", Map.of("api", 7400, "http", 7404, "probes", 7403))));
+        String job = "name: p, annotations: {synod.dev/jobs: a schedule=@daily port=80 path=/ signal=none},";
+        assertThat(tried(pod("new").replace("name: p,", job)).err()).isEmpty();
+        for (String source : List.of("old", "to-old")) {
+            assertThat(tried(pod(source).replace("name: p,", job)).err()).contains("upgrade the cluster");
+        }
+    }
+
+    @Test
     void stalledConnectionsDoNotDelayAPod() throws Exception {
         SSLContext tls = trustingTheWebhook();
         List<Socket> stalled = new ArrayList<>();

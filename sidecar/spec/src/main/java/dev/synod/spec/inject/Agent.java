@@ -14,9 +14,27 @@ import java.util.stream.IntStream;
  * @param synodNamespace the Synod namespace of the containers; empty for that in the ConfigMap of the source
  * @param resources quantities that replace the defaults; annotations of the pod replace these
  * @param arguments additional flags of the sidecar, each as {@code --name=value}
+ * @param version the version that members with this image report; empty if it is unknown
  */
 public record Agent(Source source, String image, Ports ports, String synodNamespace, Resources resources,
-        List<String> arguments) {
+        List<String> arguments, String version) {
+    /** An agent whose version is unknown. */
+    public Agent(Source source, String image, Ports ports, String synodNamespace, Resources resources,
+            List<String> arguments) {
+        this(source, image, ports, synodNamespace, resources, arguments, "");
+    }
+
+    /** Returns the same with a known version. */
+    public Agent withVersion(String reported) {
+        return new Agent(source, image, ports, synodNamespace, resources, arguments, reported);
+    }
+
+    /** The tag counts only if no member reports a version, as for {@code synodctl inject}. */
+    boolean isOfRelease(String minor) {
+        String known = version.isEmpty() ? image.replaceAll("@.*|^[^@]*:v?", "") : version;
+        return known.startsWith(minor + ".");
+    }
+
     /** Returns the same with another image. */
     public Agent withImage(String other) {
         return new Agent(source, other, ports, synodNamespace, resources, arguments);

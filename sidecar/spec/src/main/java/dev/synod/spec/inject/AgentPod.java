@@ -164,7 +164,7 @@ public final class AgentPod {
                 "secret", Fields.of("secretName", agent.source().secret())));
         Fields.createdObject(Fields.createdObject(pod, "metadata"), "labels")
                 .put(AGENT_OF, agent.source().name());
-        var jobs = new JobsAnnotation(pod, sidecar, agent.ports(), isRepeated);
+        var jobs = new JobsAnnotation(pod, sidecar, agent, isRepeated);
         describePod(sidecar, annotations, isRepeated);
         jobs.erase();
         new LeaderInjection(pod, sidecar, agent.ports()).write(hasNamespace(sidecar, agent));

@@ -29,19 +29,20 @@ final class JobsAnnotation {
     private final Map<String, Object> agent;
     private final Agent.Ports ports;
     private final boolean isRepeated;
+    private final boolean hasOldAgent;
 
     /**
      * @param agent the container, with all its other fields
      * @param isRepeated whether other webhooks may have changed the result of an earlier call
      */
-    JobsAnnotation(Map<String, Object> pod, Map<String, Object> agent, Agent.Ports ports,
-            boolean isRepeated) {
+    JobsAnnotation(Map<String, Object> pod, Map<String, Object> agent, Agent settings, boolean isRepeated) {
         this.isRepeated = isRepeated;
         this.annotations = Fields.object(pod, "metadata", "annotations");
         this.spec = Fields.object(pod, "spec");
         this.applications = Fields.list(spec, "containers");
         this.agent = agent;
-        this.ports = ports;
+        this.ports = settings.ports();
+        this.hasOldAgent = settings.isOfRelease("0.5");
     }
 
     /** Removes what an earlier {@link #write} has added. */
@@ -140,13 +141,8 @@ final class JobsAnnotation {
         }
     }
 
-    /** Admission cannot ask an image for its release. */
-    private boolean hasOldAgent() {
-        return Fields.text(agent, "image").matches(".*:v?0\\.5\\.[^/]*");
-    }
-
     private void check(HttpJob job) throws InjectionException {
-        if (hasOldAgent() && job.line().matches("(?s).* (signal|method|header|replica)=.*")) {
+        if (hasOldAgent && job.line().matches("(?s).* (signal|method|header|replica)=.*")) {
             throw new InjectionException(
                     """
                             the job %s has signal, method, header or replica, with which an agent of \
@@ -199,7 +195,7 @@ final class JobsAnnotation {
         }
         for (Object container : applications) {
             // A mesh may have redirected the hook of the earlier call.
-            if (!FinishHook.add(container, !hasOldAgent()) && !isRepeated) {
+            if (!FinishHook.add(container, !hasOldAgent) && !isRepeated) {
                 warnings.add("""
                         the container %s keeps its own preStop hook, so it gets TERM during a run; \
                         finish-within works only if it then completes its requests"""
