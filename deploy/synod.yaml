@@ -195,7 +195,8 @@ rules:
     resources: [events]
     verbs: [get, list, create, patch]
 ---
-# The zones of the members' nodes. Releases in different namespaces may have the same name.
+# The zones of the members' nodes, and whether the node of a volume exists.
+# Releases in different namespaces may have the same name.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -210,6 +211,9 @@ metadata:
 rules:
   - apiGroups: [""]
     resources: [nodes]
+    verbs: [get, list]
+  - apiGroups: [""]
+    resources: [persistentvolumes]
     verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1

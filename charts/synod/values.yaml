@@ -61,7 +61,7 @@ rbac:
   create: true
   # -- Add permissions for CoordinationClusters to the roles view, edit and admin of Kubernetes.
   aggregate: true
-  # -- Let the operator read the zones of nodes, for the condition FaultTolerant: true, false or auto. With auto, it may if watch.namespaces is empty.
+  # -- Let the operator read nodes and PersistentVolumes, for the condition FaultTolerant and to replace members whose node was deleted: true, false or auto. With auto, it may if watch.namespaces is empty.
   readNodes: auto
 
 webhook:

@@ -1195,6 +1195,12 @@ spec:
                     - "Adopt"
                     - "Refuse"
                     type: "string"
+                  replaceLostAfter:
+                    description: "If the Node of a local volume has been deleted for\
+                      \ this long, 1m to 168h, the operator deletes the claim and\
+                      \ replaces the member. If not set, it does that only on request."
+                    maxLength: 20
+                    type: "string"
                   retention:
                     default: "Retain"
                     description: "What happens to the volumes when the cluster is\
@@ -1248,6 +1254,16 @@ spec:
                   rule: "has(self.storageClassName) == has(oldSelf.storageClassName)\
                     \ && (!has(self.storageClassName) || self.storageClassName ==\
                     \ oldSelf.storageClassName)"
+                - fieldPath: ".replaceLostAfter"
+                  message: "spec.storage.replaceLostAfter must be 1m to 168h, written\
+                    \ as 10m or 1h30m"
+                  messageExpression: "\"spec.storage.replaceLostAfter must be 1m to\
+                    \ 168h, written as 10m or 1h30m (\" + 'given: ' + self.replaceLostAfter\
+                    \ + \")\""
+                  reason: "FieldValueInvalid"
+                  rule: "!has(self.replaceLostAfter) || self.replaceLostAfter.matches('^(0|(([0-9]+([.][0-9]*)?|[.][0-9]+)(ns|us|ms|s|m|h))+)$')\
+                    \ && duration(self.replaceLostAfter) >= duration('1m') && duration(self.replaceLostAfter)\
+                    \ <= duration('168h')"
               template:
                 description: "Pod template of the application. Its containers run\
                   \ in the pods of voters and observers, beside the sidecar. If not\
@@ -1827,6 +1843,9 @@ spec:
                       type: "string"
                     id:
                       description: "UUID of the member, which is stored on its volume."
+                      type: "string"
+                    lostNode:
+                      description: "Node of the member's local volume, if it was deleted."
                       type: "string"
                     message:
                       description: "Problem of the member or its pod, and what to\

@@ -56,7 +56,8 @@ subjects:
 {{- $readNodes := toString .Values.rbac.readNodes }}
 {{- if or (eq $readNodes "true") (and (ne $readNodes "false") (not .Values.watch.namespaces)) }}
 ---
-# The zones of the members' nodes. Releases in different namespaces may have the same name.
+# The zones of the members' nodes, and whether the node of a volume exists.
+# Releases in different namespaces may have the same name.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -66,6 +67,9 @@ metadata:
 rules:
   - apiGroups: [""]
     resources: [nodes]
+    verbs: [get, list]
+  - apiGroups: [""]
+    resources: [persistentvolumes]
     verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -122,7 +122,8 @@ final class RightsTest {
     void aListOfNamespacesGetsTheRightToReadNodesOnRequest() {
         Rendered rendered = Chart.rendered("--set", "watch.namespaces={shop},rbac.readNodes=true");
         assertThat(table(rendered).lines().filter(line -> line.contains("all namespaces")))
-                .containsExactly("  all namespaces: nodes: get");
+                .containsExactly("  all namespaces: nodes: get, list",
+                        "  all namespaces: persistentvolumes: get");
     }
 
     @Test

@@ -190,6 +190,7 @@ public record CoordinationClusterStatus(
      * @param message problem of the member; null if there is none
      * @param node the node of the pod; null if it has none
      * @param zone the zone of that node; null if it is not known
+     * @param lostNode the deleted node that had its local volume; null if there is none
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Member(
@@ -203,7 +204,15 @@ public record CoordinationClusterStatus(
             @JsonPropertyDescription("""
                     Problem of the member or its pod, and what to do.""") @Nullable String message,
             @JsonPropertyDescription("Node of the pod.") @Nullable String node,
-            @JsonPropertyDescription("Zone of that node, if the operator knows it.") @Nullable String zone) {}
+            @JsonPropertyDescription("Zone of that node, if the operator knows it.") @Nullable String zone,
+            @JsonPropertyDescription("""
+                    Node of the member's local volume, if it was deleted.""") @Nullable String lostNode) {
+        /** Without a lost node. */
+        public Member(String name, @Nullable String id, Role role, Health health, @Nullable String version,
+                @Nullable String message, @Nullable String node, @Nullable String zone) {
+            this(name, id, role, health, version, message, node, zone, null);
+        }
+    }
 
     /** Role of a member in the configuration. The names are those in the API. */
     public enum Role {

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param encryptionKeySecret null if Synod does not encrypt the volumes
  * @param retention what happens to the volumes of a deleted cluster
  * @param existing what happens if volumes exist before the cluster is created
+ * @param replaceLostAfter null if only a person replaces a member whose node was deleted
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @ValidationRule(
@@ -42,6 +43,13 @@ import org.jspecify.annotations.Nullable;
         messageExpression = """
                 'was: ' + (has(oldSelf.storageClassName) ? oldSelf.storageClassName : 'not set') \
                 + ', given: ' + (has(self.storageClassName) ? self.storageClassName : 'not set')""")
+@ValidationRule(
+        value = "!has(self.replaceLostAfter) || self.replaceLostAfter.matches('" + Tuning.SPAN + """
+                ') && duration(self.replaceLostAfter) >= duration('1m') \
+                && duration(self.replaceLostAfter) <= duration('168h')""",
+        fieldPath = ".replaceLostAfter", reason = "FieldValueInvalid",
+        message = "spec.storage.replaceLostAfter must be 1m to 168h, written as 10m or 1h30m",
+        messageExpression = "'given: ' + self.replaceLostAfter")
 public record Storage(
         @JsonPropertyDescription("""
                 Size of each volume, 256Mi to 1Ti. It can be raised if the storage class allows it, but \
@@ -61,18 +69,30 @@ public record Storage(
         @JsonPropertyDescription("""
                 What to do if volumes of an earlier cluster with the same name exist when this cluster is \
                 created: Refuse reports an error, Adopt continues the cluster on these volumes. A change \
-                has no effect on a cluster that runs.""") @Default("Refuse") Existing existing) {
+                has no effect on a cluster that runs.""") @Default("Refuse") Existing existing,
+        @JsonPropertyDescription("""
+                If the Node of a local volume has been deleted for this long, 1m to 168h, the operator \
+                deletes the claim and replaces the member. If not set, it does that only on \
+                request.""") @Size(max = 20) @Nullable String replaceLostAfter) {
     /** The defaults for a spec without this part. */
     public static final Storage DEFAULT = new Storage(null, null, null, null, null);
 
+    /** Without {@code replaceLostAfter}. */
     public Storage(@Nullable String size, @Nullable String storageClassName,
             @Nullable String encryptionKeySecret, @Nullable Retention retention,
             @Nullable Existing existing) {
+        this(size, storageClassName, encryptionKeySecret, retention, existing, null);
+    }
+
+    public Storage(@Nullable String size, @Nullable String storageClassName,
+            @Nullable String encryptionKeySecret, @Nullable Retention retention,
+            @Nullable Existing existing, @Nullable String replaceLostAfter) {
         this.size = size == null ? "1Gi" : size;
         this.storageClassName = storageClassName;
         this.encryptionKeySecret = encryptionKeySecret;
         this.retention = retention == null ? Retention.Retain : retention;
         this.existing = existing == null ? Existing.Refuse : existing;
+        this.replaceLostAfter = replaceLostAfter;
     }
 
     /** What happens to the volumes of a deleted cluster. The names are those in the API. */

@@ -79,7 +79,7 @@ final class CrdSchemaTest {
             if (ofSpec && schema.getDefault() == null
                     && !path.matches("spec.(sidecar.resources|pods|bootstrap.restore.source).*")) {
                 assertThat(path).isIn("spec.image", "spec.template", "spec.storage.storageClassName",
-                        "spec.storage.encryptionKeySecret",
+                        "spec.storage.encryptionKeySecret", "spec.storage.replaceLostAfter",
                         "spec.sidecar.ports.zookeeper", "spec.tuning.polling",
                         "spec.tuning.optimizingCompiler",
                         "spec.scheduling.affinity", "spec.scheduling.topologySpreadConstraints",

@@ -63,7 +63,7 @@ public final class RuleCases {
     public static Stream<Case> all() {
         return Stream.of(members(), names(), templates(), volumes(), fixedAtCreation(), ports(), timeouts(),
                 resources(), stateSizes(), upgrades(), firstRevisions(), access(),
-                zooKeeperAccess(), pods(), agents(), backups())
+                zooKeeperAccess(), pods(), lostNodes(), agents(), backups())
                 .flatMap(cases -> cases);
     }
 
@@ -284,6 +284,15 @@ public final class RuleCases {
                         after -> refused("the level is raised after at most a week",
                                 "upgrade: {after: '" + after + "'}", "spec.upgrade.after", after,
                                 "0s to 168h")));
+    }
+
+    private static Stream<Case> lostNodes() {
+        String rule = "a lost member is replaced after a minute to a week";
+        return Stream.concat(
+                Stream.of("1m", "168h").map(it -> allowed(rule, "storage: {replaceLostAfter: " + it + "}")),
+                Stream.of("59s", "169h", "1d").map(it -> refused(rule,
+                        "storage: {replaceLostAfter: " + it + "}", "spec.storage.replaceLostAfter", it,
+                        "1m to 168h")));
     }
 
     private static Stream<Case> firstRevisions() {

@@ -93,6 +93,10 @@ public final class Steps {
             case Action.TransferLeadership it -> members.transferLeadership(target, it.to());
             case Action.DeletePod it -> deletions.pod(names, it.slot(), it.uid());
             case Action.DeleteClaim it -> deletions.claim(names, it.slot(), it.uid());
+            case Action.AbandonVolume it -> {
+                deletions.claim(names, it.slot(), it.claimUid());
+                deletions.pod(names, it.slot(), it.podUid());
+            }
             case Action.RecreateSet it -> deletions.setWithoutItsPods(existing(now, it.set()));
             case Action.ResizeClaim it -> patches.claimSize(names, it.slot(),
                     Objects.requireNonNull(now.observed().claims().get(it.slot())).uid(),

@@ -10,6 +10,7 @@ import dev.synod.operator.model.DesiredObjects;
 import dev.synod.operator.plan.Desired;
 import dev.synod.operator.plan.FirstRevision;
 import dev.synod.operator.plan.PodSet;
+import dev.synod.spec.schema.Durations;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.math.RoundingMode;
 import java.util.Map;
@@ -46,7 +47,9 @@ public final class DesiredReader {
                         ? OptionalLong.empty()
                         : OptionalLong.of(
                                 Objects.requireNonNullElse(cluster.getMetadata().getGeneration(), 1L)),
-                spec.hibernate());
+                spec.hibernate(),
+                Optional.ofNullable(spec.storage().replaceLostAfter()).flatMap(Durations::parse)
+                        .orElse(null));
     }
 
     private static FirstRevision firstRevision(@Nullable String asked) {

@@ -17,7 +17,9 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.events.v1.Event;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -37,13 +39,15 @@ import org.jspecify.annotations.Nullable;
  * @param recoveryPods pods of such a Job, also of a deleted one
  * @param events the events of the object that {@link #unexplained} names
  * @param at when the objects were read
+ * @param lostNodes the deleted nodes of local volumes, by the UID of the claim
  */
 public record ObservedObjects(
         @Nullable ConfigMap bootstrap, @Nullable StatefulSet voters, @Nullable StatefulSet observers,
         List<Pod> pods, List<PersistentVolumeClaim> claims, @Nullable Job recoveryJob,
-        List<Pod> recoveryPods, List<Event> events, Instant at) {
+        List<Pod> recoveryPods, List<Event> events, Instant at, Map<String, Observed.LostNode> lostNodes) {
     public ObservedObjects {
         events = List.copyOf(events);
+        lostNodes = new HashMap<>(lostNodes);
         pods = List.copyOf(pods);
         claims = List.copyOf(claims);
         recoveryPods = List.copyOf(recoveryPods);
@@ -53,13 +57,19 @@ public record ObservedObjects(
     public ObservedObjects(@Nullable ConfigMap bootstrap, @Nullable StatefulSet voters,
             @Nullable StatefulSet observers, List<Pod> pods, List<PersistentVolumeClaim> claims,
             @Nullable Job recoveryJob, List<Pod> recoveryPods, Instant at) {
-        this(bootstrap, voters, observers, pods, claims, recoveryJob, recoveryPods, List.of(), at);
+        this(bootstrap, voters, observers, pods, claims, recoveryJob, recoveryPods, List.of(), at, Map.of());
     }
 
     /** Returns the same with events. */
     public ObservedObjects with(List<Event> reported) {
         return new ObservedObjects(bootstrap, voters, observers, pods, claims, recoveryJob, recoveryPods,
-                reported, at);
+                reported, at, lostNodes);
+    }
+
+    /** Returns the same with lost nodes. */
+    public ObservedObjects withLost(Map<String, Observed.LostNode> nodes) {
+        return new ObservedObjects(bootstrap, voters, observers, pods, claims, recoveryJob, recoveryPods,
+                events, at, nodes);
     }
 
     /**
@@ -137,12 +147,14 @@ public record ObservedObjects(
         ObjectReader reader = new ObjectReader(names);
         PodProblems problems = new PodProblems(names, this, silent);
         Optional<BootstrapRecord> record = record();
+        SortedMap<Slot, Observed.Claim> placed = reader.claims(claims, pods, at);
+        placed.replaceAll((slot, claim) -> claim.with(lostNodes.get(claim.uid())));
         return new Observed(record.map(BootstrapRecord::latch).orElse(null),
                 record.map(BootstrapRecord::image).orElse(null),
                 record.map(BootstrapRecord::provisionedBytes).orElse(0L),
                 voters == null ? null : ObjectReader.replicas(voters),
                 observers == null ? null : ObjectReader.replicas(observers),
-                reader.pods(pods, this::set), reader.claims(claims, pods, at), members, confirmed,
+                reader.pods(pods, this::set), placed, members, confirmed,
                 recoveryJob == null ? null : ObjectReader.recoveryJob(recoveryJob, recoveryPods),
                 problems.attempts(), problems.texts(), at);
     }

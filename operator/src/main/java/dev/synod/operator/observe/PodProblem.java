@@ -17,6 +17,10 @@ enum PodProblem {
             """
             restore that node or zone, free resources there, or relax spec.scheduling; if it is lost and the \
             cluster is available or new, replace the member by deleting its claim and its pod"""),
+    NODE_GONE("the node with the pod's volume was deleted",
+            """
+            restore it; or add a node, and use kubectl synod replace or spec.storage.replaceLostAfter, which \
+            wait until all other members are healthy"""),
     EARLIER_RULE("running pods still have an earlier anti-affinity, which keeps the pod off their nodes",
             """
             add a node; or delete one of these pods, but not its claim, which stops the service until it is \

@@ -157,6 +157,10 @@ final class PodProblems {
     }
 
     private Optional<String> unscheduled(Pod pod, @Nullable PersistentVolumeClaim claim) {
+        Observed.LostNode lost = claim == null ? null : objects.lostNodes().get(claim.getMetadata().getUid());
+        if (lost != null) {
+            return Optional.of(PodProblem.NODE_GONE.text(lost.name()));
+        }
         PodCondition scheduled = condition(pod, "PodScheduled");
         String message = scheduled == null || scheduled.getMessage() == null
                 ? ""

@@ -73,6 +73,12 @@ public sealed interface Action {
     /** Deletes a claim. Kubernetes deletes it and its volume when no pod uses it. */
     record DeleteClaim(Slot slot, String uid) implements Action {}
 
+    /**
+     * Deletes a claim and its pod, which has no node. Such a pod does not keep its claim, so the next pass
+     * could not continue. If only the claim is deleted, the set creates another one for the pod, but later.
+     */
+    record AbandonVolume(Slot slot, String claimUid, String podUid) implements Action {}
+
     /** Requests a larger volume. */
     record ResizeClaim(Slot slot, long bytes) implements Action {}
 

@@ -1,5 +1,6 @@
 package dev.synod.operator.plan;
 
+import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -23,11 +24,13 @@ import org.jspecify.annotations.Nullable;
  * @param firstRevision the revision at which a new cluster starts
  * @param restore the generation of the spec if a new cluster starts from a backup, and else empty
  * @param hibernate whether all pods are to be stopped
+ * @param replaceLostAfter how long the node of a local volume may be gone; null for no limit
  */
 public record Desired(
         int voters, int observers, long volumeBytes, long stateBytes, boolean adopt, String voterHash,
         String observerHash, String appImages, String image, boolean paused, @Nullable UUID replace,
-        @Nullable UUID recoverFrom, FirstRevision firstRevision, OptionalLong restore, boolean hibernate) {
+        @Nullable UUID recoverFrom, FirstRevision firstRevision, OptionalLong restore, boolean hibernate,
+        @Nullable Duration replaceLostAfter) {
     /**
      * Space for the log, for its preallocated files and for the file system itself, independent of the state.
      */
@@ -41,7 +44,7 @@ public record Desired(
             String voterHash, String observerHash, String appImages, String image, boolean paused,
             @Nullable UUID replace, @Nullable UUID recoverFrom, FirstRevision firstRevision) {
         this(voters, observers, volumeBytes, stateBytes, adopt, voterHash, observerHash, appImages, image,
-                paused, replace, recoverFrom, firstRevision, OptionalLong.empty(), false);
+                paused, replace, recoverFrom, firstRevision, OptionalLong.empty(), false, null);
     }
 
     /**
@@ -55,13 +58,14 @@ public record Desired(
     /** Returns the same with volumes that keep their size. */
     public Desired withoutGrowth() {
         return new Desired(voters, observers, 0, stateBytes, adopt, voterHash, observerHash, appImages, image,
-                paused, replace, recoverFrom, firstRevision, restore, hibernate);
+                paused, replace, recoverFrom, firstRevision, restore, hibernate, replaceLostAfter);
     }
 
     /** Returns the same without the pause. */
     public Desired resumed() {
         return new Desired(voters, observers, volumeBytes, stateBytes, adopt, voterHash, observerHash,
-                appImages, image, false, replace, recoverFrom, firstRevision, restore, hibernate);
+                appImages, image, false, replace, recoverFrom, firstRevision, restore, hibernate,
+                replaceLostAfter);
     }
 
     /** Hash of the desired pods of a set. */

@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -153,8 +154,33 @@ public record Observed(
      * @param restartToGrow whether its file system grows only when the pod restarts, which has not happened
      *     yet
      * @param terminating whether it is deleted as soon as no pod uses it
+     * @param lostNode null unless its volume is local, and its node no longer exists
      */
-    public record Claim(String uid, long bytes, boolean restartToGrow, boolean terminating) {}
+    public record Claim(String uid, long bytes, boolean restartToGrow, boolean terminating,
+            @Nullable LostNode lostNode) {
+        /** Without a lost node. */
+        public Claim(String uid, long bytes, boolean restartToGrow, boolean terminating) {
+            this(uid, bytes, restartToGrow, terminating, null);
+        }
+
+        /** Returns the same with or without a lost node. */
+        public Claim with(@Nullable LostNode node) {
+            return new Claim(uid, bytes, restartToGrow, terminating, node);
+        }
+    }
+
+    /**
+     * A node that was deleted from Kubernetes.
+     *
+     * @param name its name
+     * @param since since when every pass of this operator has missed it
+     */
+    public record LostNode(String name, Instant since) {}
+
+    /** The deleted node that had the volume of a place. */
+    public Optional<LostNode> lostNode(@Nullable Slot slot) {
+        return Optional.ofNullable(slot == null ? null : claims.get(slot)).map(Claim::lostNode);
+    }
 
     /** The StatefulSet of a set of pods; null if there is none. */
     @Nullable

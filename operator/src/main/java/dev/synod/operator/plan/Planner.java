@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  *   recovery, more memory or larger volumes: {@link NoQuorum}.
  *   <li>Claims grow while a member's volume is full, because that member accepts no commands and all other
  *   steps would wait for it.
+ *   <li>Volumes whose node was deleted: {@link LostVolumes}.
  *   <li>Members whose volume is lost, damaged or to be replaced: {@link Replacement}.
  *   <li>Voters whose pods have a higher number than an unused one, as after a recovery: {@link VoterPacking}.
  *   <li>Voters: {@link VoterScaling}. The membership changes before the pods, and new members catch up before
@@ -36,8 +37,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Planner {
     private static final List<Rule> RULES =
-            List.of(new Replacement(), new VoterPacking(), new VoterScaling(), new Hibernation(),
-                    new ObserverScaling(), new VolumeGrowth(), new StateMemory(), new Roll());
+            List.of(new LostVolumes(), new Replacement(), new VoterPacking(), new VoterScaling(),
+                    new Hibernation(), new ObserverScaling(), new VolumeGrowth(), new StateMemory(),
+                    new Roll());
 
     private Planner() {}
 

@@ -41,6 +41,8 @@ public enum Reason {
     ScalingObservers,
     /** A member lost its volume. */
     VolumeLost,
+    /** The node with a member's volume was deleted. */
+    NodeGone,
     /** A member's volume is damaged. */
     MemberFaulty,
     /** A person requested the replacement of a member. */

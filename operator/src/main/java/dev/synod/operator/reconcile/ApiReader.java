@@ -28,12 +28,18 @@ final class ApiReader {
     private final InstantSource clock;
     private final EventReader events;
     private final PriorityCheck priority;
+    private final LostNodes lostNodes;
 
     ApiReader(KubernetesClient client, InstantSource clock) {
         this.client = client;
         this.clock = clock;
         this.events = new EventReader(client);
         this.priority = new PriorityCheck(client);
+        this.lostNodes = new LostNodes(client);
+    }
+
+    LostNodes lostNodes() {
+        return lostNodes;
     }
 
     PriorityCheck priority() {
@@ -56,7 +62,8 @@ final class ApiReader {
                                 .list()
                                 .getItems(),
                 at);
-        return seen.unexplained(names).map(uid -> seen.with(events.about(namespace, uid, at))).orElse(seen);
+        return seen.unexplained(names).map(uid -> seen.with(events.about(namespace, uid, at))).orElse(seen)
+                .withLost(lostNodes.of(names, seen));
     }
 
     /** The StatefulSet of a set of pods; null if there is none. */

@@ -25,6 +25,7 @@ import dev.synod.operator.observe.ObservedObjects;
 import dev.synod.operator.observe.PodReadiness;
 import dev.synod.operator.observe.SpecCheck;
 import dev.synod.operator.plan.Decision;
+import dev.synod.operator.status.FaultTolerance;
 import dev.synod.operator.status.PassResult;
 import dev.synod.operator.status.StatusBuilder;
 import dev.synod.operator.status.Waiting;
@@ -384,6 +385,12 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
         Names names = Names.of(cluster);
         tools.reader().priority().warning(names)
                 .ifPresent(warning -> events.warning(cluster, "PriorityClassRefused", "Check", warning));
+        if (cluster.getSpec().storage().replaceLostAfter() != null) {
+            tools.reader().lostNodes().warning(names)
+                    .ifPresent(warning -> events.warning(cluster, "NodesUnreadable", "Check", warning));
+            FaultTolerance.sharedNode(status.members())
+                    .ifPresent(warning -> events.warning(cluster, "VotersShareNode", "Check", warning));
+        }
         IneffectiveSettings.spreadWithoutSelector(names, cluster.getSpec())
                 .ifPresent(warning -> events.warning(cluster, "SpreadSelectsNoPod", "Check", warning));
         IneffectiveSettings.bypassedRules(cluster.getSpec())

@@ -93,6 +93,7 @@ final class Recheck {
         return switch (action) {
             case Action.DeletePod it -> it.slot();
             case Action.DeleteClaim it -> it.slot();
+            case Action.AbandonVolume it -> it.slot();
             default -> null;
         };
     }

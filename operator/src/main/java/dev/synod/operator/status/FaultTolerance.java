@@ -1,8 +1,10 @@
 package dev.synod.operator.status;
 
 import dev.synod.crd.CoordinationClusterStatus.Member;
+import dev.synod.crd.CoordinationClusterStatus.Role;
 import dev.synod.crd.CoordinationClusterStatus.Truth;
 import dev.synod.operator.observe.Location;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -11,7 +13,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the condition that says whether the voters are placed so that a node or a zone may fail. */
-final class FaultTolerance {
+public final class FaultTolerance {
     static final String TYPE = "FaultTolerant";
 
     private static final String ADVICE = "see \"Nodes and zones\" in docs/operate/pods.md";
@@ -30,6 +32,22 @@ final class FaultTolerance {
         return majority(voters, total, Member::node, "NodeHasMajority", "on the node")
                 .or(() -> majority(voters, total, Member::zone, "ZoneHasMajority", "in the zone"))
                 .orElseGet(() -> withoutMajority(voters, total, locations));
+    }
+
+    /** Names two voters on one node. Their local volumes keep them there, also when another node is free. */
+    public static Optional<String> sharedNode(List<Member> members) {
+        Map<String, String> byNode = new HashMap<>();
+        for (Member member : members) {
+            String other = member.role() == Role.Voter && member.node() != null
+                    ? byNode.put(member.node(), member.name())
+                    : null;
+            if (other != null) {
+                return Optional.of("""
+                        the voters %s and %s share the node %s; when another node is free, run kubectl synod \
+                        replace %2$s""".formatted(other, member.name(), member.node()));
+            }
+        }
+        return Optional.empty();
     }
 
     private static Optional<Fact> majority(List<Member> voters, int total,

@@ -136,7 +136,7 @@ public final class StatusBuilder {
         Fact stalled = overdue.orElse(stalled(outcome, degraded, progressing.isTrue() && !applicationFails));
         List<CoordinationClusterStatus.Member> members = observed.isEmpty()
                 ? before.map(CoordinationClusterStatus::members).orElse(List.of())
-                : members(reports, problems);
+                : members(reports, observed.get());
         boolean isApplied = ready.isTrue() && outcome instanceof PassResult.Decided || wasEnforced();
         List<Condition> conditions = new ArrayList<>(List.of(
                 condition("Ready", ready),
@@ -451,8 +451,7 @@ public final class StatusBuilder {
      * One entry for each place, because the list is a map by name. It describes the current member, and
      * mentions a missing voter to which the place belonged.
      */
-    private List<CoordinationClusterStatus.Member> members(List<MemberReport> reports,
-            SortedMap<Slot, String> problems) {
+    private List<CoordinationClusterStatus.Member> members(List<MemberReport> reports, Observed observed) {
         Map<Slot, MemberReport> there = new TreeMap<>();
         Map<Slot, List<String>> words = new TreeMap<>();
         for (MemberReport report : reports) {
@@ -464,7 +463,7 @@ public final class StatusBuilder {
                 words.computeIfAbsent(report.slot(), slot -> new ArrayList<>()).add(word);
             }
         }
-        problems.forEach(
+        observed.problems().forEach(
                 (slot, problem) -> words.computeIfAbsent(slot, it -> new ArrayList<>()).add(problem));
         return there.values().stream().map(report -> {
             String name = desired.names().pod(report.slot());
@@ -474,7 +473,8 @@ public final class StatusBuilder {
                     report.id() == null ? null : report.id().toString(), role(report.seat(), name),
                     health(report.state()), report.version().isEmpty() ? null : report.version(),
                     said == null ? null : PodNames.in(String.join("; ", said), desired.names()),
-                    at == null ? null : at.node(), at == null ? null : at.zone());
+                    at == null ? null : at.node(), at == null ? null : at.zone(),
+                    observed.lostNode(report.slot()).map(Observed.LostNode::name).orElse(null));
         }).toList();
     }
 

@@ -67,6 +67,7 @@ final class FailedStepsTest {
                 new Action.CreateSet(PodSet.OBSERVERS, 2), new Action.Scale(PodSet.VOTERS, 5),
                 new Action.RecreateSet(PodSet.VOTERS), new Action.DeletePod(Slot.voter(1), "pod-1"),
                 new Action.DeleteClaim(Slot.voter(1), "claim-1"),
+                new Action.AbandonVolume(Slot.voter(1), "claim-1", "pod-1"),
                 new Action.ResizeClaim(Slot.voter(1), 2L << 30), new Action.PinImage(),
                 new Action.ProvideMemory(64 << 20),
                 new Action.PatchAppImages(Slot.voter(1)),

@@ -42,7 +42,7 @@ final class PodProblemsTest {
         StatefulSet set =
                 Serialization.unmarshal("metadata: {uid: set}\nspec: {replicas: 1}", StatefulSet.class);
         return new ObservedObjects(null, set, null, pods, claims, null, List.of(), events,
-                Instant.parse("2026-11-23T12:00:00Z"));
+                Instant.parse("2026-11-23T12:00:00Z"), Map.of());
     }
 
     private String problem() {

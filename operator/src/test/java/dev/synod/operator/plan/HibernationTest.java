@@ -120,6 +120,6 @@ final class HibernationTest {
 
     private static Desired desired(int voters, int observers, boolean hibernate) {
         return new Desired(voters, observers, Scene.SIZE, Scene.STATE, false, "v0", "o0", "a0", "v0", false,
-                null, null, FirstRevision.DEFAULT, OptionalLong.empty(), hibernate);
+                null, null, FirstRevision.DEFAULT, OptionalLong.empty(), hibernate, null);
     }
 }

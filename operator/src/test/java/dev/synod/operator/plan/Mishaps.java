@@ -160,7 +160,7 @@ final class Mishaps {
         String used = noted.isTooOld(image.name()) ? world.image : image.name();
         world.desired = new Desired(voters, observers, Scene.SIZE, Scene.STATE, adopt, used + spread, used,
                 "a", used, false, null, null, FirstRevision.DEFAULT,
-                fromBackup ? OptionalLong.of(1) : OptionalLong.empty(), hibernate);
+                fromBackup ? OptionalLong.of(1) : OptionalLong.empty(), hibernate, null);
         Upgrade upgrade = new Upgrade(noted, Optional.of(used).filter(it -> !it.equals(world.image)),
                 Optional.of(image.name()).filter(it -> !it.equals(used)), OptionalInt.empty(), Duration.ZERO,
                 Optional.empty());

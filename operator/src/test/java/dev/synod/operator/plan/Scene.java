@@ -48,6 +48,7 @@ final class Scene {
     boolean established = true;
     boolean quorum = true;
     boolean hibernate;
+    @Nullable Duration replaceLostAfter;
     FirstRevision firstRevision = FirstRevision.DEFAULT;
     @Nullable UUID leader = id(Slot.voter(0));
 
@@ -162,6 +163,13 @@ final class Scene {
         pods.put(slot, new Pod("pod of " + slot, "new", "a", SidecarState.RUNNING, true, false,
                 NOON.minusSeconds(secondsAgo)));
         return this;
+    }
+
+    /** The node of its local volume was deleted this long ago. */
+    Scene losesNode(Slot slot, int minutesAgo) {
+        claims.put(slot, new Claim("claim of " + slot, SIZE, false, false,
+                new Observed.LostNode("n1", NOON.minusSeconds(60L * minutesAgo))));
+        return pod(slot, "h", false, false);
     }
 
     /** Its claim is deleted as soon as its pod ends. */
@@ -308,7 +316,7 @@ final class Scene {
     Desired desired() {
         return new Desired(wantedVoters, wantedObservers, size, stateBytes, adopt, hash, hash, images, image,
                 paused,
-                replace, recoverFrom, firstRevision, OptionalLong.empty(), hibernate);
+                replace, recoverFrom, firstRevision, OptionalLong.empty(), hibernate, replaceLostAfter);
     }
 
     Action action() {

@@ -322,6 +322,7 @@ final class World {
             case Action.Scale(PodSet set, int replicas) -> scale(set, replicas);
             case Action.DeletePod(Slot slot, String uid) -> deletePod(slot, uid);
             case Action.DeleteClaim(Slot slot, String uid) -> deleteClaim(slot, uid);
+            case Action.AbandonVolume it -> throw new AssertionError("no node was deleted: " + it);
             case Action.ResizeClaim(Slot slot, long bytes) -> {
                 StoredClaim claim = Objects.requireNonNull(claims.get(slot));
                 assertThat(bytes).isGreaterThan(claim.bytes);

@@ -109,7 +109,8 @@ final class RecheckTest {
     void noPodIsStoppedAndNoClaimDeletedAfterAUserHasDeletedAClaim() {
         api.has(CLAIMS + 2, claim(2).editMetadata().withDeletionTimestamp("2026-11-23T12:00:00Z")
                 .endMetadata().build());
-        List<Action> stopping = List.of(DELETE_POD, DELETE_CLAIM, new Action.Scale(PodSet.VOTERS, 0));
+        List<Action> stopping = List.of(DELETE_POD, DELETE_CLAIM, new Action.Scale(PodSet.VOTERS, 0),
+                new Action.AbandonVolume(Slot.voter(1), "claim-1", "pod-1"));
         assertThat(stopping).allSatisfy(action -> assertThat(changed(action)).contains("synod-orders-2"));
         api.has(CLAIMS + 2, null);
         assertThat(stopping).allSatisfy(action -> assertThat(changed(action)).contains("synod-orders-2"));

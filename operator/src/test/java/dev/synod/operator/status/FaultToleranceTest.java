@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -41,5 +42,15 @@ final class FaultToleranceTest {
         }
         Fact fact = FaultTolerance.of(members, members.size(), locations);
         assertThat(fact.truth() + " " + fact.reason()).isEqualTo(expected);
+    }
+
+    @Test
+    void twoVotersOnOneNodeAreNamed() {
+        var voter = new Member("a", null, Role.Voter, Health.Healthy, null, null, "n1", null);
+        for (Role role : Role.values()) {
+            var other = new Member("b", null, role, Health.Healthy, null, null, "n1", null);
+            assertThat(FaultTolerance.sharedNode(List.of(voter, other)).orElse("")
+                    .contains("a and b share the node n1")).isEqualTo(role == Role.Voter);
+        }
     }
 }

@@ -232,10 +232,11 @@ public abstract class RequestCommand implements Callable<Integer> {
             }
             // Such a request would stay, and delete the volume when nobody expects it.
             Json member = Json.find(cluster.members(), pod, "name");
-            if (member.text("health").equals("Unreachable")) {
+            if (member.text("health").equals("Unreachable") && member.text("lostNode").isEmpty()) {
                 throw refusal("""
                         the member in %s does not respond, so the operator cannot replace it; if its node \
-                        is lost, see docs/operate/replace-a-member.md""".formatted(pod));
+                        is lost, delete the Node and try again in two minutes, or see \
+                        docs/operate/replace-a-member.md""".formatted(pod));
             }
             if (isVoter(member) && cluster.members().stream().filter(Replace::isVoter).count() == 1) {
                 throw refusal("""
@@ -252,7 +253,19 @@ public abstract class RequestCommand implements Callable<Integer> {
             String id = idIn(cluster);
             return cluster.isReady() && !id.isEmpty() && !id.equals(replaced)
                     ? "%s has the new member %s, and the cluster is ready".formatted(pod, id)
+                            + sharedNode(cluster)
                     : null;
+        }
+
+        private String sharedNode(Cluster cluster) {
+            Json member = Json.find(cluster.members(), pod, "name");
+            String node = member.text("node");
+            boolean isShared = isVoter(member) && !node.isEmpty() && cluster.members().stream()
+                    .filter(other -> isVoter(other) && other.text("node").equals(node)).count() > 1;
+            return isShared
+                    ? ". It shares the node %s with another voter; replace it again when a node is free"
+                            .formatted(node)
+                    : "";
         }
 
         private static boolean isVoter(Json member) {

@@ -905,6 +905,9 @@ spec:
                     - "Adopt"
                     - "Refuse"
                     type: "string"
+                  replaceLostAfter:
+                    maxLength: 20
+                    type: "string"
                   retention:
                     default: "Retain"
                     enum:
@@ -951,6 +954,16 @@ spec:
                   rule: "has(self.storageClassName) == has(oldSelf.storageClassName)\
                     \ && (!has(self.storageClassName) || self.storageClassName ==\
                     \ oldSelf.storageClassName)"
+                - fieldPath: ".replaceLostAfter"
+                  message: "spec.storage.replaceLostAfter must be 1m to 168h, written\
+                    \ as 10m or 1h30m"
+                  messageExpression: "\"spec.storage.replaceLostAfter must be 1m to\
+                    \ 168h, written as 10m or 1h30m (\" + 'given: ' + self.replaceLostAfter\
+                    \ + \")\""
+                  reason: "FieldValueInvalid"
+                  rule: "!has(self.replaceLostAfter) || self.replaceLostAfter.matches('^(0|(([0-9]+([.][0-9]*)?|[.][0-9]+)(ns|us|ms|s|m|h))+)$')\
+                    \ && duration(self.replaceLostAfter) >= duration('1m') && duration(self.replaceLostAfter)\
+                    \ <= duration('168h')"
               template:
                 properties:
                   metadata:

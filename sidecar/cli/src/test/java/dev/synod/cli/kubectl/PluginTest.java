@@ -421,6 +421,14 @@ final class PluginTest {
     }
 
     @Test
+    void aMemberWhoseNodeWasDeletedIsReplacedAndASharedNodeIsReported() throws IOException {
+        write("cluster", CLUSTER.replace("'Behind'", "'Unreachable', lostNode: 'n2'"));
+        write("cluster.next", CLUSTER.replace("id: 'b'", "id: 'new'").replaceAll(",\\s*node: '[^']*'", "")
+                .replace("'Voter'", "'Voter', node: 'n1'"));
+        assertThat(run("replace", "orders-1").out()).contains("the new member new", "shares the node n1");
+    }
+
+    @Test
     void aRequestThatCannotWorkIsNotMade() throws IOException {
         String annotated = CLUSTER.replace("generation: 1}", "generation: 1, annotations: {%s}}");
         assertThat(run("replace", "orders-7").err()).contains("are in: orders-0, orders-1, orders-2");
