@@ -77,6 +77,7 @@ public final class LeaderLabels implements AutoCloseable {
         private CandidatePod pod;
         private Answer answer = Answer.NONE;
         private @Nullable CompletableFuture<Answer> open;
+        private boolean isUnlisted;
         private long dueNanos;
         private long warnNanos;
         private long handOverNanos;
@@ -100,7 +101,7 @@ public final class LeaderLabels implements AutoCloseable {
         }
 
         void ask(long nowNanos) {
-            open = questions.ask(pod);
+            open = isUnlisted ? questions.unlistAndAsk(pod) : questions.ask(pod);
             dueNanos = nowNanos + ASK_AGAIN.toNanos();
         }
 
@@ -214,6 +215,7 @@ public final class LeaderLabels implements AutoCloseable {
             });
         }
         for (Asked each : pods) {
+            each.isUnlisted = rule.isUnlisted(each.pod);
             each.handOverIfLasting(rule.shouldHandOver(each.pod), nowNanos);
             each.warnIfLasting(rule.problem(each.pod).orElse(null), nowNanos);
         }

@@ -18,6 +18,7 @@ import java.util.Optional;
  *   got it, and the Service never lacks an endpoint.
  *   <li>A leader that is not ready is asked to hand over if a standby is ready.
  *   <li>A standby that is not ready gets a mark while another pod is ready, and then lets others lead first.
+ *   <li>A deleted pod keeps its route open until it is notified that it has no label, or that no pod is left.
  * </ol>
  *
  * <p>It does not read the election. Clients choose their own names there, so a name does not identify a pod.
@@ -46,8 +47,14 @@ final class LeaderRule {
 
     /** Whether to ask a pod again. Standbys are not asked while a ready pod leads. */
     boolean asks(CandidatePod pod) {
-        return !pod.address().isEmpty()
-                && (leader.filter(CandidatePod::ready).isEmpty() || answers.get(pod) == Answer.LEADING);
+        return !pod.address().isEmpty() && (leader.filter(CandidatePod::ready).isEmpty()
+                || answers.get(pod) == Answer.LEADING || isUnlisted(pod));
+    }
+
+    /** Whether to notify a pod that its route may close. A deleted pod cannot see its own labels change. */
+    boolean isUnlisted(CandidatePod pod) {
+        return pod.terminating() && pod.has(Feature.ROUTE) && answerOf(pod) != Answer.LEADING
+                && (!pod.labelled() || answers.keySet().stream().allMatch(CandidatePod::terminating));
     }
 
     /** The changes, in the order in which they must be made. */

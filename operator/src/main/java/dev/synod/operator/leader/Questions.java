@@ -8,12 +8,14 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,16 +38,26 @@ final class Questions implements AutoCloseable {
 
     /** Does not block. The result never fails. */
     CompletableFuture<Answer> ask(CandidatePod pod) {
+        return send(pod, "GET", "/v1/leading", response -> read(pod, response));
+    }
+
+    /** The same after the notice that the Service no longer needs the pod, which earlier agents refuse. */
+    CompletableFuture<Answer> unlistAndAsk(CandidatePod pod) {
+        return send(pod, "POST", "/v1/unlisted/" + pod.uid(), _ -> Answer.NONE).thenCompose(_ -> ask(pod));
+    }
+
+    private CompletableFuture<Answer> send(CandidatePod pod, String method, String path,
+            Function<HttpResponse<byte[]>, Answer> reader) {
         CompletableFuture<HttpResponse<byte[]>> sent;
         try {
-            URI uri = new URI("http", null, pod.address(), pod.port(), "/v1/leading", null, null);
-            sent = http.sendAsync(HttpRequest.newBuilder(uri).build(),
+            URI uri = new URI("http", null, pod.address(), pod.port(), path, null, null);
+            sent = http.sendAsync(HttpRequest.newBuilder(uri).method(method, BodyPublishers.noBody()).build(),
                     BodyHandlers.limiting(BodyHandlers.ofByteArray(), ANSWER_BYTES_MAX));
         } catch (URISyntaxException | IllegalArgumentException e) {
             return CompletableFuture.completedFuture(silent(pod, e));
         }
         // The timeout of a request would not cover the body.
-        return sent.thenApply(response -> read(pod, response))
+        return sent.thenApply(reader)
                 .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> {
                     sent.cancel(true);

@@ -283,4 +283,30 @@ final class LeaderLabelsOnApiServerTest {
         api.kubectlSucceeds(policy, "delete", "-f", "-");
         awaitLabelled(billing, "b");
     }
+
+    @Test
+    void aDeletedPodWithARouteIsNotifiedAfterTheLabelHasMoved() throws IOException {
+        PlayedAgent leaving = pod(billing, "a", Says.NO);
+        PlayedAgent next = pod(billing, "b", Says.NO);
+        AtomicInteger notices = new AtomicInteger();
+        leaving.server.createContext("/v1/unlisted/" + leaving.uid, exchange -> {
+            notices.incrementAndGet();
+            exchange.sendResponseHeaders(200, -1);
+            exchange.close();
+        });
+        var pod = client.pods().inNamespace(billing).withName("a");
+        pod.edit(it -> it.edit().editMetadata().addToLabels("synod.dev/leader", "true")
+                .addToAnnotations("synod.dev/leader-route", "true").endMetadata().build());
+        // Kubernetes would end a deleted pod without a node at once.
+        api.kubectlSucceeds("apiVersion: v1\nkind: Binding\nmetadata: {name: a}\ntarget: {name: none}",
+                "-n", billing, "create", "-f", "-");
+        pod.delete();
+        started.add(() -> pod.withGracePeriod(0).delete());
+        startOperator(() -> true);
+        leaving.awaitQuestions();
+        assertThat(notices).hasValue(0);
+        next.says = Says.YES;
+        await().atMost(SOON).until(() -> notices.get() > 0);
+        assertThat(labelled(billing)).containsExactly("b");
+    }
 }

@@ -15,14 +15,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class LeaderRuleTest {
     private static final CandidatePod.Group GROUP = new CandidatePod.Group("billing", "shared", "", "web");
 
-    /** A star marks the label, > a route, ? a pod that is not ready, and ! the annotation for that. */
+    /** A star marks the label, > a route, - a deleted pod, ? an unready one, and ! its annotation. */
     private static Map<CandidatePod, Answer> group(String text) {
         Map<CandidatePod, Answer> answers = new LinkedHashMap<>();
         for (String word : text.split(" ", -1)) {
             String name = Character.toString('a' + answers.size());
             boolean labelled = word.contains("*");
             answers.put(new CandidatePod(GROUP, name, name, "1", "pod", 7_403, labelled,
-                    labelled ? CandidatePod.COST_OF_LEADER : "", !word.contains("?"), false,
+                    labelled ? CandidatePod.COST_OF_LEADER : "", !word.contains("?"), word.contains("-"),
                     word.contains(">") ? EnumSet.allOf(CandidatePod.Feature.class) : Set.of(),
                     word.contains("!")),
                     Answer.valueOf(word.replaceAll("\\W", "")));
@@ -47,6 +47,7 @@ final class LeaderRuleTest {
             UNHEALTHY*> STANDBY>,       '',    a b
             STANDBY*> LEADING>,         +b -a, b
             LEADING*? STANDBY,          '',    a b
+            STANDBY>- LEADING*>,        '',    a b
             """)
     void labelsFollowTheAnswersAndSilenceAloneChangesNothing(String text, String changes, String asked) {
         Map<CandidatePod, Answer> group = group(text);
@@ -102,5 +103,19 @@ final class LeaderRuleTest {
     void aStandbyIsMarkedOnlyWhileItIsNotReadyAndAnotherPodIs(String text, String changed) {
         assertThat(new LeaderRule(group(text)).wronglyMarked().stream().map(CandidatePod::name)
                 .collect(Collectors.joining(" "))).isEqualTo(changed);
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            STANDBY>- LEADING*>,  true
+            STANDBY*>- LEADING>,  false
+            STANDBY*>- STANDBY>-, true
+            LEADING>- STANDBY*>,  false
+            STANDBY> LEADING*>,   false
+            STANDBY- LEADING*,    false
+            """)
+    void theRouteOfADeletedPodMayCloseWithoutTheLabelOrWithoutOtherPods(String text, boolean mayClose) {
+        Map<CandidatePod, Answer> group = group(text);
+        assertThat(new LeaderRule(group).isUnlisted(group.keySet().iterator().next())).isEqualTo(mayClose);
     }
 }

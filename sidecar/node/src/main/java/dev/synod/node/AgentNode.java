@@ -101,7 +101,8 @@ public final class AgentNode implements Running {
         var leading = new LeadingRoute(settings, campaign, served.probeRoutes());
         var probes = new Probes(runtime.probes().next(), runtime.loop(),
                 () -> ports.areOpen() && firstStart.isOver(agent.wasAnswered()),
-                () -> ports.areOpen() && agent.connected() && !draining.get(), metrics, leading);
+                () -> ports.areOpen() && agent.connected() && !draining.get(), metrics,
+                campaign == null ? leading : campaign.withNotice(leading));
         PodJobs jobs = settings.text(Setting.JOBS).isEmpty() ? null : runtime.own(ports.jobs(agent, leading));
         if (jobs != null) {
             probes.resignBy(() -> jobs

@@ -25,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -243,6 +244,31 @@ final class LeaderGateTest {
         assertThat(askOverHttp(passedOn, "GET /name HTTP/1.1\n")).isEqualTo("b");
         assertThat(hook.get()).isTrue();
         assertThat(a.application.lines).hasSize(2);
+    }
+
+    @Test
+    void theRouteOfAPodWithTheLabelStaysOpenUntilItsNoticeOrUntilNoPodLeads() throws Exception {
+        startCluster(1, Map.of());
+        Path files = Files.createDirectory(folder.resolve("pod"));
+        for (String name : List.of("candidate", "handover", "leader")) {
+            Files.writeString(files.resolve(name), "true");
+        }
+        Map<Setting, String> labelled = new HashMap<>(ROUTE);
+        labelled.putAll(Map.of(Setting.POD_FILES, files.toString(), Setting.POD_GRACE, "3600s"));
+        Pod a = leader(labelled);
+        Pod b = successor(0, labelled);
+        Thread leaving = Thread.startVirtualThread(a.agent::drain);
+        awaitState(b, "leading");
+        pod("c", 0, ROUTE).agent.drain(); // a route without the label begins later, and closes first
+        try (Socket late = connect(a.route())) {
+            assertThat(ask(late, "hello")).isEqualTo("b");
+        }
+        assertThat(Kubelet.probe(a.agent, "POST /v1/unlisted/uid-b")).isFalse();
+        URI notice = URI.create("http://127.0.0.1:" + a.agent.ports().ofProbes() + "/v1/unlisted/uid-a");
+        await().until(() -> http.send(HttpRequest.newBuilder(notice).POST(HttpRequest.BodyPublishers.noBody())
+                .build(), BodyHandlers.discarding()).statusCode() == 200);
+        assertThat(leaving.join(Cluster.PATIENCE)).isTrue();
+        assertThat(Thread.startVirtualThread(b.agent::drain).join(Cluster.PATIENCE)).isTrue();
     }
 
     private static String askOverHttp(Socket socket, String lines) throws IOException {

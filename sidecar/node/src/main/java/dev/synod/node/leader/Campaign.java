@@ -4,10 +4,13 @@ import com.google.protobuf.util.Durations;
 import dev.synod.agent.CampaignRules;
 import dev.synod.agent.CampaignRules.Permit;
 import dev.synod.agent.CampaignRules.Status;
+import dev.synod.agent.Departure;
 import dev.synod.coordination.v1.HoldRequest;
 import dev.synod.coordination.v1.HoldResponse;
 import dev.synod.member.Moment;
 import dev.synod.node.core.StartException;
+import dev.synod.node.probe.ProbeAnswer;
+import dev.synod.node.probe.Probes;
 import dev.synod.node.rpc.LocalClient;
 import dev.synod.node.rpc.LocalHold;
 import dev.synod.node.rpc.ServedApi;
@@ -43,8 +46,8 @@ public final class Campaign implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Campaign.class);
     /** How long a stopping pod waits until the cluster has confirmed its resignation. */
     private static final Duration RESIGN_TIME_MAX = Duration.ofSeconds(3);
-    /** How long the route of a stopping pod takes connections at least, until kube-proxy sends no more. */
-    private static final Duration ENDPOINT_TIME = Duration.ofSeconds(3);
+    /** What the agent needs of the grace period after its route has drained. */
+    private static final Duration EXIT_TIME = Duration.ofSeconds(2);
     private static final long PING_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
     private static final int PINGS_PER_TTL = 10;
 
@@ -53,6 +56,7 @@ public final class Campaign implements AutoCloseable {
     private final ScheduledExecutorService loop;
     private final EventLoopGroup checks;
     private final CampaignRules candidate;
+    private final Departure departure;
     private final ServerSockets sockets;
     private final GatePorts ports;
     private final @Nullable LeaderWatch watch;
@@ -86,6 +90,8 @@ public final class Campaign implements AutoCloseable {
         this.loop = loop;
         this.checks = checks;
         this.candidate = new CampaignRules(settings.duration(Setting.LEADER_TTL).toNanos());
+        this.departure = new Departure(settings.duration(Setting.POD_GRACE)
+                .minus(LeaderSettings.drain(settings).multipliedBy(2)).minus(EXIT_TIME).toNanos());
         this.sockets = new ServerSockets(ListeningSockets::read, LeaderSettings.application(settings));
         this.ports = new GatePorts(settings, addresses, new ForGate(), registry);
         this.watch = settings.flag(Setting.LEADER_ROUTE)
@@ -135,9 +141,9 @@ public final class Campaign implements AutoCloseable {
     public CompletableFuture<Boolean> resign() {
         after(0, () -> {
             candidate.resign();
+            departure.begin(System.nanoTime());
             advance();
         });
-        unlisted.completeOnTimeout(true, watch == null ? 0 : ENDPOINT_TIME.toNanos(), TimeUnit.NANOSECONDS);
         return resigned.copy().completeOnTimeout(false,
                 LeaderSettings.drain(settings).plus(RESIGN_TIME_MAX).toNanos(), TimeUnit.NANOSECONDS);
     }
@@ -150,7 +156,20 @@ public final class Campaign implements AutoCloseable {
 
     /** The longest time of {@link #stop}. */
     public Duration stopTimeMax() {
-        return LeaderSettings.drain(settings).multipliedBy(3).plus(RESIGN_TIME_MAX);
+        return LeaderSettings.drain(settings).multipliedBy(3).plus(RESIGN_TIME_MAX)
+                .plus(settings.duration(Setting.POD_GRACE));
+    }
+
+    /** Adds the operator's notice that the Service no longer needs this pod to the probe port. */
+    public Probes.Routes withNotice(Probes.Routes others) {
+        String notice = "/v1/unlisted/" + settings.text(Setting.POD_UID);
+        return (method, uri) -> {
+            if (!method.equals("POST") || !uri.equals(notice)) {
+                return others.answer(method, uri);
+            }
+            after(0, () -> departure.unlisted(System.nanoTime()));
+            return CompletableFuture.completedFuture(new ProbeAnswer(200, "text/plain", new byte[0]));
+        };
     }
 
     /** Closes the gate and the route without resigning. */
@@ -278,6 +297,7 @@ public final class Campaign implements AutoCloseable {
             LOG.info("the annotation synod.dev/handover has changed, so this pod hands over if it leads");
             candidate.handOver();
         }
+        departure.labelled(files.isLeader(), System.nanoTime());
         pod = files;
     }
 
@@ -340,11 +360,15 @@ public final class Campaign implements AutoCloseable {
         if (watch != null) {
             watch.advance(stream == null ? 0 : stream.session(), grantedToken, candidate.isDraining());
         }
+        if (watch == null || departure.advance(watch.hasLeader(), ports.routeClients(), System.nanoTime())) {
+            unlisted.complete(true);
+        }
     }
 
     private void report(Status status) {
         if (status == Status.LEADING && !wasLeading) {
             lastLoss = "";
+            departure.elected(System.nanoTime());
             LOG.info("this pod leads {}, and its gate is open", settings.text(Setting.ELECTION));
             ports.loop().execute(ports.loop()::lookSoon); // clients of the route may be waiting
         } else if (status != Status.LEADING && wasLeading) {

@@ -14,6 +14,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,7 @@ public final class GatePorts {
     private final TcpGate gate;
     private final InetAddress pod;
     private final Map<Setting, InetSocketAddress> bound = new EnumMap<>(Setting.class);
+    private final AtomicLong routeClients = new AtomicLong();
     private @Nullable Route route;
     private String key = "";
 
@@ -70,7 +72,10 @@ public final class GatePorts {
                 route = opened;
                 loop.add(opened);
                 opened.bindTo(registry);
-                listen(addresses, Setting.LISTEN_ROUTE, application.size(), opened::accept);
+                listen(addresses, Setting.LISTEN_ROUTE, application.size(), (client, port) -> {
+                    routeClients.incrementAndGet();
+                    opened.accept(client, port);
+                });
                 listen(addresses, Setting.LISTEN_LINK, 1, (client, port) -> gate.acceptLink(client, link));
             }
         } catch (StartException e) {
@@ -98,6 +103,11 @@ public final class GatePorts {
     /** For each setting, the address of its first port. */
     Map<Setting, InetSocketAddress> bound() {
         return bound;
+    }
+
+    /** The number of connections that the route has ever accepted. Any thread may call it. */
+    long routeClients() {
+        return routeClients.get();
     }
 
     GateLoop loop() {

@@ -72,6 +72,10 @@ final class LeaderWatch implements LocalStream.Receiver<ObserveElectionResponse>
         return wasAnswered;
     }
 
+    boolean hasLeader() {
+        return leader.getFencingToken() != 0;
+    }
+
     @Override
     public void message(ObserveElectionResponse message) {
         wasAnswered = true;

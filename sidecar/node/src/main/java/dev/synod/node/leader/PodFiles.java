@@ -12,16 +12,21 @@ import org.jspecify.annotations.Nullable;
  * @param isCandidate whether it has the label {@code synod.dev/candidate}, which a debug copy lacks
  * @param handover the annotation {@code synod.dev/handover}; each new value asks a leader to hand over
  * @param isReady whether it lacks the annotation {@code synod.dev/not-ready}
+ * @param isLeader whether it has the label {@code synod.dev/leader}
  */
-record PodFiles(boolean isCandidate, String handover, boolean isReady) {
+record PodFiles(boolean isCandidate, String handover, boolean isReady, boolean isLeader) {
     /** @param folder null for an agent without these files, which always campaigns */
     static PodFiles read(@Nullable Path folder) throws IOException {
         if (folder == null) {
-            return new PodFiles(true, "", true);
+            return new PodFiles(true, "", true, false);
         }
-        Path notReady = folder.resolve("not-ready"); // manifests of release 0.5.0 lack it
         return new PodFiles(!Files.readString(folder.resolve("candidate")).isBlank(),
                 Files.readString(folder.resolve("handover")),
-                !Files.exists(notReady) || Files.readString(notReady).isBlank());
+                !isSet(folder.resolve("not-ready")), isSet(folder.resolve("leader")));
+    }
+
+    /** Manifests of earlier releases lack these files. */
+    private static boolean isSet(Path file) throws IOException {
+        return Files.exists(file) && !Files.readString(file).isBlank();
     }
 }

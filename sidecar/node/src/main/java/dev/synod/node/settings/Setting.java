@@ -70,9 +70,10 @@ public enum Setting {
             none if empty"""),
     ELECTION_NAMESPACE(new Kind.Text(), null, "namespace of --election; `default` if empty"),
     POD_FILES(new Kind.File(), null, """
-            folder in which the downward API shows the label synod.dev/candidate as `candidate`, and the \
-            annotations synod.dev/handover and synod.dev/not-ready as `handover` and `not-ready`; the \
-            agent campaigns only with that label"""),
+            folder in which the downward API shows the labels `candidate` and `leader` and the annotations \
+            `handover` and `not-ready` of synod.dev; the agent campaigns only with the first"""),
+    POD_GRACE(new Kind.Span(0, 3_600_000), "0s",
+            "grace period of this pod, within which a stopping route waits for the leader's label to move"),
     LEADER_PORT(new Kind.PortList(LeaderPorts.COUNT_MAX), null, """
             ports of the application at --pod-address. The agent campaigns in --election, and its gate \
             forwards to these ports while it leads; if empty, the application campaigns itself"""),

@@ -26,7 +26,7 @@ public final class LeaderInjection {
     public static final String PORT = "synod.dev/leader-port";
     /** The annotation that gives the agent a route, if it is {@code true}. */
     public static final String ROUTE = "synod.dev/leader-route";
-    /** The volume in which the agent sees {@link #CANDIDATE}, {@link #HANDOVER} and {@link #NOT_READY}. */
+    /** The volume in which the agent sees both labels, {@link #HANDOVER} and {@link #NOT_READY}. */
     public static final String VOLUME = "synod-pod";
 
     private static final String CHECK = "synod.dev/leader-check";
@@ -39,6 +39,8 @@ public final class LeaderInjection {
     private static final String PREFIX = "synod.dev/";
 
     private static final String POD_FILES = "SYNOD_POD_FILES";
+    private static final String POD_GRACE = "SYNOD_POD_GRACE";
+    private static final long GRACE_SECONDS_MAX = 3_600;
     private static final String FOLDER = "/etc/synod/pod";
     private static final String POD_UID = "SYNOD_POD_UID";
     private static final String POD_ADDRESS = "SYNOD_POD_ADDRESS";
@@ -124,13 +126,15 @@ public final class LeaderInjection {
     private void addGate() throws InjectionException {
         setVariable(POD_ADDRESS, "status.podIP");
         addResignHook(agent, ports, PORT);
-        // A variable, which agents of earlier releases ignore.
+        // Variables, which agents of earlier releases ignore.
+        Fields.put(Fields.createdList(agent, "env"), Fields.of("name", POD_GRACE,
+                "value", Math.min(JobsAnnotation.graceSeconds(spec), GRACE_SECONDS_MAX) + "s"));
         Fields.put(Fields.createdList(agent, "env"), Fields.of("name", POD_FILES, "value", FOLDER));
         Fields.put(Fields.createdList(agent, "volumeMounts"),
                 Fields.of("name", VOLUME, "mountPath", FOLDER, "readOnly", true));
         Fields.put(Fields.createdList(spec, "volumes"),
                 Fields.of("name", VOLUME, "downwardAPI", Fields.of("items",
-                        List.of(file("candidate", "labels", CANDIDATE),
+                        List.of(file("candidate", "labels", CANDIDATE), file("leader", "labels", LEADER),
                                 file("handover", "annotations", HANDOVER),
                                 file("not-ready", "annotations", NOT_READY)))));
         for (Map.Entry<String, Integer> own : ownPorts().entrySet()) {
@@ -198,7 +202,8 @@ public final class LeaderInjection {
         Fields.list(agent, "args").removeIf(it -> ANNOTATIONS.stream().anyMatch(
                 name -> String.valueOf(it).startsWith(flag(name))
                         && (has(name) || !name.equals(CONNECTIONS))));
-        Fields.list(agent, "env").removeIf(it -> Fields.text(it, "name").equals(POD_UID));
+        Fields.list(agent, "env")
+                .removeIf(it -> List.of(POD_UID, POD_GRACE).contains(Fields.text(it, "name")));
         if (removeResignHook(agent)) {
             Fields.list(agent, "env").removeIf(it -> Fields.text(it, "name").equals(POD_ADDRESS));
         }
