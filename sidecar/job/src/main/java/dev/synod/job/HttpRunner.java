@@ -11,7 +11,8 @@ import java.util.function.Consumer;
  * <ol>
  *   <li>It asks also while the application does not answer, so that the job exists and can become overdue.
  *   <li>It checks the application and the leadership before each run. If that fails, it gives the run back
- *   with the reason. It asks again when a check has passed, or to repeat the reason.
+ *   with the reason. It asks again when a check has passed, or if the record lacks the reason. Otherwise
+ *   its holds would record missed times, and the job would not stay overdue.
  *   <li>It signals a run by closing its connection. The application cannot say when its work has ended, so
  *   the lock is kept for one more TTL.
  *   <li>With {@code signal=none}, closing would only hide that the work continues. So it keeps the connection
@@ -28,8 +29,8 @@ public final class HttpRunner {
     private static final long SECOND_NANOS = 1_000_000_000;
     /** The time for a run to stop before its guarantee ends. */
     private static final long MARGIN_NANOS = TTL_NANOS / 20;
-    /** A run of another pod removes the reason from the record, and the reason may change. */
-    private static final long REFUSE_AGAIN_NANOS = JobRecord.REFRESH_SECONDS * SECOND_NANOS;
+    /** How often a pod that refuses looks whether the run of another one has removed its reason. */
+    private static final long LOOK_NANOS = JobRecord.REFRESH_SECONDS * SECOND_NANOS;
 
     private enum Phase {
         IDLE,
@@ -59,14 +60,15 @@ public final class HttpRunner {
     private Report interruption = Report.of(Outcome.LOST);
     /** Why this pod takes no run; empty if its last check has passed. */
     private String obstacle = "";
-    private long refuseAgainNanos;
+    /** Whether the record probably lacks that reason. */
+    private boolean isUnreported;
+    private long lookedNanos;
 
     /** Creates a runner that does nothing until {@link #tick}. */
     public HttpRunner(HttpJob job, RunnerHost host) {
         this.job = job;
         this.host = host;
         this.untilNanos = host.nowNanos();
-        this.refuseAgainNanos = untilNanos;
     }
 
     /** Whether the application has a request that it has not answered. */
@@ -206,15 +208,21 @@ public final class HttpRunner {
         phase = Phase.CHECKING;
         role(role -> {
             if (role != Role.LEADER) {
-                refuseAgainNanos = host.nowNanos();
+                isUnreported = true;
                 idle(SECOND_NANOS); // the server of a standby gets no requests
                 return;
             }
             check(problem -> {
                 obstacle = problem;
-                if (problem.isEmpty() || host.nowNanos() - refuseAgainNanos >= 0) {
+                if (problem.isEmpty() || isUnreported) {
                     hold();
                     advance();
+                } else if (host.nowNanos() - lookedNanos >= LOOK_NANOS) {
+                    lookedNanos = host.nowNanos();
+                    host.read(record -> {
+                        isUnreported = record.exists() && record.refusal().isEmpty();
+                        idle(SECOND_NANOS);
+                    });
                 } else {
                     idle(SECOND_NANOS);
                 }
@@ -244,7 +252,8 @@ public final class HttpRunner {
             host.warn("this pod takes no run of the job %s for now: %s".formatted(job.name(), why));
         }
         obstacle = why;
-        refuseAgainNanos = host.nowNanos() + (isStandby ? 0 : REFUSE_AGAIN_NANOS);
+        isUnreported = isStandby;
+        lookedNanos = host.nowNanos();
         drop(new Report(Outcome.NOT_STARTED, why, isStandby));
     }
 

@@ -166,9 +166,10 @@ final class HttpFaults {
             if (isChecked) {
                 restart(agents.getLast());
             }
-            endAfter(isChecked ? 20_000 : 0, () -> {
+            boolean isLong = pods.random().chance(0.3);
+            endAfter(!isChecked ? 0 : isLong ? 150_000 : 20_000, () -> {
                 if (isChecked && !pods.outside().isHealed()) {
-                    oracle.hasRefused(leader);
+                    oracle.hasRefused(leader, isLong);
                 }
                 leader.isReady = true;
             });

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>job-outcome: a run is stored with the answer of its handler, unless the cluster has ended its
  *   session, or its agent has ended.
  *   <li>job-forced: a forced stop closes every request within half a minute in which nothing fails.
- *   <li>job-reason: the record has the reason of the pod that should run the job.
+ *   <li>job-reason: the record has the reason of the pod that should run the job, and becomes overdue.
  *   <li>job-stuck: runs continue, although a person forces a stop only when the job is overdue.
  * </ul>
  */
@@ -151,9 +151,10 @@ final class HttpOracle {
         }
     }
 
-    /** This pod should have taken runs for a long time, and has failed its checks. */
-    void hasRefused(HttpAgent agent) {
-        if (!record.refusal().startsWith(agent + "/")) {
+    /** This pod should have taken runs for some time, and has failed its checks. */
+    void hasRefused(HttpAgent agent, boolean isOverdue) {
+        JobRecord.State state = record.state(agent.stream().trueMillis() / 1_000);
+        if (!record.refusal().startsWith(agent + "/") || isOverdue && state != JobRecord.State.OVERDUE) {
             throw new Violation("job-reason", agent + " is not ready, but the record is " + record);
         }
     }
