@@ -285,9 +285,13 @@ public record JobRecord(JobSettings.Stored settings, String writer, long mark, l
                 && nowSeconds * 1_000 > runs.getFirst().startedMillis() + settings.timeLimitMillis();
     }
 
-    private long dueSeconds() {
+    private long dueSeconds(long nowSeconds) {
         Trigger trigger = requests.trigger();
         long due = trigger == null || isRunning() ? next : Math.min(next, trigger.seconds());
+        long repeatMillis = repeatMillis(nowSeconds);
+        if (trigger != null && Plan.waitsForRetry(trigger, runs, repeatMillis)) {
+            due = Math.clamp(repeatMillis / 1_000, due, next);
+        }
         return Math.max(due, requests.resumed());
     }
 
@@ -297,7 +301,8 @@ public record JobRecord(JobSettings.Stored settings, String writer, long mark, l
             return isOverLimit(nowSeconds) ? settings.timeLimitError() + ", and has not ended" : "";
         }
         long repeatMillis = repeatMillis(nowSeconds);
-        long due = repeatMillis == 0 ? dueSeconds() : Math.min(dueSeconds(), repeatMillis / 1_000);
+        long due =
+                Math.min(dueSeconds(nowSeconds), repeatMillis == 0 ? Long.MAX_VALUE : repeatMillis / 1_000);
         if (requests.isPaused() || nowSeconds <= due + START_SECONDS) {
             return "";
         }
@@ -318,7 +323,7 @@ public record JobRecord(JobSettings.Stored settings, String writer, long mark, l
         if (isAhead(nowSeconds)) {
             return State.AHEAD;
         }
-        if (nowSeconds > dueSeconds() + OVERDUE_SECONDS || isOverLimit(nowSeconds)) {
+        if (nowSeconds > dueSeconds(nowSeconds) + OVERDUE_SECONDS || isOverLimit(nowSeconds)) {
             return State.OVERDUE;
         }
         Outcome last = runs.stream().filter(run -> run.attempt() > 0).map(Run::outcome)

@@ -90,9 +90,15 @@ final class Plan {
             Run last = runs.getFirst();
             Details so = last.details();
             start(last.planned(), last.attempt() + 1, Details.of(so.trigger(), so.losses(), so.failures()));
-        } else if (trigger != null) {
+        } else if (trigger != null && !waitsForRetry(trigger, runs, repeatMillis)) {
             start(trigger);
         }
+    }
+
+    /** Only the newest run is repeated, so a run for another past time would cancel that. */
+    static boolean waitsForRetry(Trigger trigger, List<Run> runs, long repeatMillis) {
+        return trigger.isForPastTime() && repeatMillis != 0
+                && runs.getFirst().planned() != trigger.pastTime();
     }
 
     /** They count only if they passed before this client came. After that, its schedule has replaced them. */

@@ -56,6 +56,20 @@ final class PastTimeTest {
     }
 
     @Test
+    void itWaitsForTheRetryOfAnotherTime() throws InvalidJobException {
+        Replica replica = job.add(Replicas.settings(HOURLY, 60, 1).with(JobSettings.NO_TIME_LIMIT, 1)).hold();
+        job.pass(3_600);
+        triggerFor(YESTERDAY);
+        replica.drop(FAILED);
+        job.settle();
+
+        replica.loop();
+        job.pass(60);
+
+        assertThat(job.started()).containsExactly(3_600L, 3_600L, YESTERDAY);
+    }
+
+    @Test
     void itsRetriesAndAttemptsHaveItsTime() throws InvalidJobException {
         JobSettings settings = Replicas.settings(HOURLY, 60, 2).with(JobSettings.NO_TIME_LIMIT, 1);
         triggerFor(YESTERDAY);
