@@ -7,7 +7,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -185,10 +184,13 @@ public final class AgentPod {
                 : PodProbe.text(Fields.list(pod.get("spec"), "containers"));
         if (!probes.isEmpty() && (annotations.hasJobs() || annotations.asksForGate())) {
             Fields.put(variables, Fields.of("name", PodProbe.VARIABLE, "value", probes));
+        } else {
+            variables.removeIf(it -> Fields.text(it, "name").equals(PodProbe.VARIABLE));
+        }
+        if (annotations.hasJobs() || !probes.isEmpty() && annotations.asksForGate()) {
             Fields.put(variables, Fields.variable(PROBED_ADDRESS, "status.podIP"));
         } else {
-            variables.removeIf(
-                    it -> Set.of(PodProbe.VARIABLE, PROBED_ADDRESS).contains(Fields.text(it, "name")));
+            variables.removeIf(it -> Fields.text(it, "name").equals(PROBED_ADDRESS));
         }
     }
 
