@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Once three quarters of a limit are used, a namespace that already has an equal share or more cannot
  *   grow. A single namespace may use all the space. For values, that begins at 66 % of the state, so the
  *   alert {@code SynodStateNearlyFull} must fire below that.
- *   <li>A job that exists is not limited by a share, and may use half of the reserve. A run replaces its
- *   record and releases its lock, so it needs hardly any lasting space.
+ *   <li>A job that exists may use half of the reserve, because a run needs hardly any lasting space. Its
+ *   record and its queue grow only while its namespace is within the share for locks.
  * </ol>
  */
 final class Admission {
@@ -140,9 +140,11 @@ final class Admission {
     private boolean fitsAsJob(Growth growth, Bytes command) {
         StateMachine state = context.state();
         long memory = state.memoryBytes() + memoryUnderWay + growth.memoryBytes();
-        return command.length() <= JOB_COMMAND_BYTES_MAX
-                && state.bytes() + bytesUnderWay + command.length() <= forJobs(state.bytesMax())
-                && memory <= forJobs(Limits.memoryMax(state.bytesMax())) && state.continuesJob(command);
+        long bytes = state.bytes() + bytesUnderWay + command.length();
+        double used = Math.max((double) bytes / forJobs(state.bytesMax()),
+                (double) memory / forJobs(Limits.memoryMax(state.bytesMax())));
+        return command.length() <= JOB_COMMAND_BYTES_MAX && used <= 1 && state.continuesJob(command,
+                reasonAgainstNamespace(growth, (long) (memory / used), LOCK_SHARES_MAX) == null);
     }
 
     private static long forJobs(long whole) {
@@ -172,8 +174,9 @@ final class Admission {
         // The memory that the state will take when it reaches the nearer of its two limits.
         double used = Math.max((double) bytes / bytesMax, (double) memory / memoryMax);
         boolean nearlyFull = used >= 1 - 1.0 / SHARED_PART;
+        int sharesMax = growth.kind() == Growth.Kind.KEEPS_ALIVE ? LOCK_SHARES_MAX : Integer.MAX_VALUE;
         return nearlyFull && !growth.namespace().isEmpty()
-                ? reasonAgainstNamespace(growth, (long) (memory / used))
+                ? reasonAgainstNamespace(growth, (long) (memory / used), sharesMax)
                 : null;
     }
 
@@ -188,12 +191,11 @@ final class Admission {
                 size of the state""".formatted(state.memoryBytes(), memoryMax);
     }
 
-    private @Nullable String reasonAgainstNamespace(Growth growth, long max) {
+    private @Nullable String reasonAgainstNamespace(Growth growth, long max, int sharesMax) {
         StateMachine state = context.state();
         long own = state.memoryBytesOf(growth.namespace());
         int namespaces = state.namespaces() + (own == 0 ? 1 : 0);
-        boolean isLock = growth.kind() == Growth.Kind.KEEPS_ALIVE;
-        long share = max / (isLock ? Math.min(namespaces, LOCK_SHARES_MAX) : namespaces);
+        long share = max / Math.min(namespaces, sharesMax);
         if (namespaces == 1 || own + growth.memoryBytes() <= share) {
             return null;
         }

@@ -156,6 +156,8 @@ final class AdmissionTest {
     void aJobThatExistsContinuesWhenOtherNamespacesHaveFilledTheState() {
         write("shop/_synod-job/report", 1_000);
         write("shop/colour", 1_000);
+        write("small/_synod-job/report", 1_000);
+        write("small/colour", LARGE / 2);
         for (int i = 0; i < 3; i++) {
             write("shop/" + i, LARGE);
         }
@@ -163,10 +165,25 @@ final class AdmissionTest {
 
         long session = node.open(10_000);
         assertThat(node.reply(lock(session, "shop/report"))).isInstanceOf(Reply.Granted.class);
-        assertThat(write("shop/_synod-job/report", 8_000)).isInstanceOf(Reply.Committed.class);
+        assertThat(List.of(write("shop/_synod-job/report", 1_000), write("small/_synod-job/report", 8_000)))
+                .hasOnlyElementsOfType(Reply.Committed.class);
+        assertThat(node.reply(lock(node.open(10_000), "shop/report"))).isNotInstanceOf(Reply.Refused.class);
+        assertThat(node.reply(lock(node.open(10_000), "shop/report"))).isInstanceOf(Reply.Refused.class);
         assertThat(List.of(node.reply(lock(session, "shop/new")), write("shop/_synod-job/new", 1_000),
-                write("shop/colour", 1_000), write("shop/_synod-job/report", 20_000)))
+                write("shop/colour", 1_000), write("shop/_synod-job/report", 1_001),
+                write("small/_synod-job/report", 20_000)))
                 .hasOnlyElementsOfType(Reply.Refused.class);
+    }
+
+    @Test
+    void growingRecordsOfJobsDoNotTakeTheSpaceOfOtherTeams() {
+        write("shop/colour", 1);
+        for (int bytes : List.of(1, 16_000)) {
+            for (int i = 0; i < 1_000; i++) {
+                write("greedy/_synod-job/" + i, bytes);
+            }
+        }
+        assertThat(write("shop/colour", LARGE)).isInstanceOf(Reply.Committed.class);
     }
 
     @Test

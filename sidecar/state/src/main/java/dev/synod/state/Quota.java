@@ -20,6 +20,9 @@ final class Quota {
     /** In a namespace, the record of a job has this prefix before the name of its lock. */
     private static final String JOB_PREFIX = "/_synod-job/";
 
+    /** A job needs only the replica that runs it, and a successor. */
+    private static final int JOB_CLAIMS_FEW = 2;
+
     private final Ledger ledger;
     private final Locks locks;
     private final Elections elections;
@@ -98,6 +101,18 @@ final class Quota {
         };
         return key.startsWith(JOB_PREFIX, key.indexOf('/'))
                 && !values.first(KeyRange.of(key), 1, 0).isEmpty();
+    }
+
+    /** Whether a command that continues a job enlarges its record, or joins a long queue for its lock. */
+    boolean enlargesJob(Command command) {
+        if (command instanceof Command.AcquireLock claim) {
+            LockView lock = locks.view(claim.name());
+            return lock.holders().size() + lock.queue().size() >= JOB_CLAIMS_FEW;
+        }
+        return command instanceof Command.Commit commit
+                && commit.success().getFirst() instanceof Operation.Put put
+                && values.first(KeyRange.of(put.key()), 1, Integer.MAX_VALUE).getFirst().value()
+                        .length() < put.value().length();
     }
 
     /** The key if a commit writes one value, and nothing else; otherwise empty. */

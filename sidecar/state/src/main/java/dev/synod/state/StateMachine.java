@@ -222,8 +222,9 @@ public final class StateMachine {
     }
 
     /** Whether a command only claims the lock of a job that exists, or only replaces its record. */
-    public boolean continuesJob(Bytes command) {
-        return CommandCodec.decode(command, storeTypes) instanceof Command c && quota.continuesJob(c);
+    public boolean continuesJob(Bytes command, boolean mayEnlarge) {
+        return CommandCodec.decode(command, storeTypes) instanceof Command c && quota.continuesJob(c)
+                && (mayEnlarge || !quota.enlargesJob(c));
     }
 
     // Reading.
