@@ -7,7 +7,9 @@ package dev.synod.agent;
  *   <li>Every route stays open for three seconds, in which a Service of all pods drops this one.
  *   <li>The pod with the leader's label is the only endpoint of its Service. Its route stays open until the
  *   label is gone, and then until clients have stopped coming, because proxies learn that later.
- *   <li>It does not wait while no pod leads, as when the whole workload is deleted, or beyond its limit.
+ *   <li>It also waits for a successor that is still starting. The operator's notice ends that wait if no pod
+ *   is left: the workload is deleted, or its next pod starts only after this one.
+ *   <li>It never waits beyond its limit.
  * </ol>
  *
  * <p>Not thread-safe.
@@ -16,6 +18,9 @@ public final class Departure {
     private static final long QUIET_NANOS = 3_000_000_000L;
     /** How long a busy Kubernetes may take to show a changed label to the agent, or to the proxies. */
     private static final long LABEL_NANOS = 10_000_000_000L;
+
+    /** How long it waits while no pod leads, because an operator that is down sends no notice. */
+    private static final long SUCCESSOR_NANOS = 30_000_000_000L;
 
     private final long limitNanos;
     private final Time elected = new Time();
@@ -91,8 +96,9 @@ public final class Departure {
         }
         boolean expectsClients = !unlisted.isSet || unlisted.isWithin(QUIET_NANOS, nowNanos)
                 || unlisted.isWithin(LABEL_NANOS, nowNanos) && visited.isWithin(QUIET_NANOS, nowNanos);
-        boolean isNeeded = isEndpoint && expectsClients && led.isWithin(QUIET_NANOS, nowNanos)
-                && begun.isWithin(limitNanos, nowNanos);
+        boolean expectsLeader = led.isWithin(unlisted.isSet ? QUIET_NANOS : SUCCESSOR_NANOS, nowNanos);
+        boolean isNeeded =
+                isEndpoint && expectsClients && expectsLeader && begun.isWithin(limitNanos, nowNanos);
         return begun.isSet && !begun.isWithin(QUIET_NANOS, nowNanos) && !isNeeded;
     }
 }

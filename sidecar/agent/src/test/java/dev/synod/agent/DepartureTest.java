@@ -16,7 +16,9 @@ final class DepartureTest {
             a late proxy,                 -20,     99,          2,      99,           6,             9
             clients that keep coming,     -20,     99,          2,      99,           99,            12
             no operator,                  -20,     99,          99,     99,           0,             22
-            the workload is deleted,      -20,     99,          99,     0,            99,            3
+            the workload is deleted,      -20,     99,          1,      0,            99,            3
+            a successor still starts,     -20,     99,          99,     0,            99,            22
+            no pod has led for long,      -30,     99,          99,     -20,          99,            10
             the label is not visible yet, -1,      -99,         5,      99,           0,             8
             only the agent restarts,      -20,     4,           99,     99,           0,             8
             a notice before the stop,     -20,     99,          -5,     99,           0,             22

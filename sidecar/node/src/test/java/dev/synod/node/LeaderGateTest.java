@@ -247,7 +247,7 @@ final class LeaderGateTest {
     }
 
     @Test
-    void theRouteOfAPodWithTheLabelStaysOpenUntilItsNoticeOrUntilNoPodLeads() throws Exception {
+    void theRouteOfAPodWithTheLabelStaysOpenUntilItsNoticeAlsoBeforeASuccessorStarts() throws Exception {
         startCluster(1, Map.of());
         Path files = Files.createDirectory(folder.resolve("pod"));
         for (String name : List.of("candidate", "handover", "leader")) {
@@ -256,10 +256,11 @@ final class LeaderGateTest {
         Map<Setting, String> labelled = new HashMap<>(ROUTE);
         labelled.putAll(Map.of(Setting.POD_FILES, files.toString(), Setting.POD_GRACE, "3600s"));
         Pod a = leader(labelled);
-        Pod b = successor(0, labelled);
+        Pod other = pod("c", 0, ROUTE);
         Thread leaving = Thread.startVirtualThread(a.agent::drain);
+        other.agent.drain(); // a route without the label closes first
+        Pod b = pod("b", 0, ROUTE);
         awaitState(b, "leading");
-        pod("c", 0, ROUTE).agent.drain(); // a route without the label begins later, and closes first
         try (Socket late = connect(a.route())) {
             assertThat(ask(late, "hello")).isEqualTo("b");
         }
@@ -268,7 +269,6 @@ final class LeaderGateTest {
         await().until(() -> http.send(HttpRequest.newBuilder(notice).POST(HttpRequest.BodyPublishers.noBody())
                 .build(), BodyHandlers.discarding()).statusCode() == 200);
         assertThat(leaving.join(Cluster.PATIENCE)).isTrue();
-        assertThat(Thread.startVirtualThread(b.agent::drain).join(Cluster.PATIENCE)).isTrue();
     }
 
     private static String askOverHttp(Socket socket, String lines) throws IOException {
