@@ -2,6 +2,10 @@
 # Written by  charts/check --regenerate  and held equal by charts/check.
 #
 #   kubectl apply --server-side -f crds/ -f deploy/synod.yaml
+#
+# Members cannot be created without the PriorityClass. This removes everything else:
+#
+#   kubectl delete -f deploy/synod.yaml -l 'app.kubernetes.io/managed-by!=Helm'
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -16,6 +20,8 @@ metadata:
   annotations:
     # Clusters outlast the operator, and Kubernetes refuses a pod whose class is missing.
     helm.sh/resource-policy: keep
+    meta.helm.sh/release-name: synod
+    meta.helm.sh/release-namespace: synod-system
     argocd.argoproj.io/sync-options: Prune=false,Delete=false
   labels:
     app.kubernetes.io/name: synod
@@ -23,7 +29,7 @@ metadata:
     app.kubernetes.io/component: operator
     app.kubernetes.io/version: "0.7.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
-    app.kubernetes.io/managed-by: kubectl
+    app.kubernetes.io/managed-by: Helm
 value: 1000000000 # the highest below the classes of the system
 description: The operator and the members of Synod, on which applications depend.
 ---

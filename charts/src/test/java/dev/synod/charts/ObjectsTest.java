@@ -99,11 +99,24 @@ final class ObjectsTest {
                 .replace("app.kubernetes.io/managed-by: Helm", "app.kubernetes.io/managed-by: kubectl")
                 .replaceAll("(?m)^# Source: .*\\n", "")
                 .replaceAll("\n+---\n", "\n---\n").stripTrailing() + "\n"; // Helm 4 adds empty lines
+        // The PriorityClass comes first. It outlasts the other objects, so Helm must be able to adopt it.
+        plain = plain.replaceFirst("managed-by: kubectl", "managed-by: Helm").replaceFirst("policy: keep\n",
+                """
+                        policy: keep
+                            meta.helm.sh/release-name: synod
+                            meta.helm.sh/release-namespace: synod-system
+                        """);
+        assertThat(Rendered.of(plain).ofKind("PriorityClass").getFirst().getMetadata().getLabels())
+                .containsValue("Helm");
         Chart.assertGenerated("deploy/synod.yaml", """
                 # The operator, for all namespaces, as charts/synod renders it with its defaults.
                 # Written by  charts/check --regenerate  and held equal by charts/check.
                 #
                 #   kubectl apply --server-side -f crds/ -f deploy/synod.yaml
+                #
+                # Members cannot be created without the PriorityClass. This removes everything else:
+                #
+                #   kubectl delete -f deploy/synod.yaml -l 'app.kubernetes.io/managed-by!=Helm'
                 apiVersion: v1
                 kind: Namespace
                 metadata:

@@ -85,7 +85,7 @@ final class RightsTest {
         for (String page : List.of("charts/synod/templates/NOTES.txt", "docs/operate/install.md",
                 "docs/operate/rbac.md")) {
             assertThat(Chart.text(page)).as(page).contains("may read and change every Secret",
-                    "--set 'watch.namespaces={shop,stock}'");
+                    "--set 'watch.namespaces={shop,stock}'", "--set priorityClass.create=true");
         }
     }
 

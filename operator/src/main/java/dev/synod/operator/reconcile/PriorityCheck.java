@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -23,11 +24,13 @@ import java.util.stream.Stream;
  */
 final class PriorityCheck {
     private static final Duration TRIED_AGAIN = Duration.ofMinutes(5);
+    /** In a rollout, the StatefulSet may have just taken the last place in a quota for the class. */
+    private static final Duration SETTLED = Duration.ofSeconds(30);
 
     private final KubernetesClient client;
     private final Map<Names, Refusal> refusals = new ConcurrentHashMap<>();
 
-    private record Refusal(String message, Instant at) {}
+    private record Refusal(String message, Instant at, boolean counts) {}
 
     PriorityCheck(KubernetesClient client) {
         this.client = client;
@@ -45,28 +48,44 @@ final class PriorityCheck {
                 .equals(voters.getSpec().getTemplate().getSpec().getPriorityClassName());
         // A quota that has room for exactly the members would refuse one more pod.
         if (isInUse && !lacksPods(objects)) {
+            refusals.remove(desired.names());
             return desired;
         }
         DesiredObjects plain = desired.withoutDefaultPriority();
         if (refusals.containsKey(desired.names()) && !lacksPods(objects)) {
             return plain;
         }
-        Optional<String> refusal = tried(desired.samplePod());
-        // If a pod is also refused without the class, removing the class would not help.
-        if (refusal.isEmpty() || isInUse && tried(plain.samplePod()).isPresent()) {
-            refusals.remove(desired.names());
-            return desired;
+        try {
+            return isRefused(desired, isInUse, objects.at()) ? plain : desired;
+        } catch (KubernetesClientException e) {
+            return isInUse || voters == null ? desired : plain; // a later pass tries again
         }
-        refusals.putIfAbsent(desired.names(), new Refusal("""
-                new members do not get the priority class %s, so applications can preempt them. Allow it, or \
-                set spec.scheduling.priorityClassName. A dry run failed: %s"""
-                .formatted(desired.settings().priorityClass(), refusal.get()), objects.at()));
-        return plain;
+    }
+
+    private boolean isRefused(DesiredObjects desired, boolean isInUse, Instant now) {
+        Optional<String> refusal = tried(desired.samplePod());
+        boolean refusesAll = refusal.isPresent()
+                && tried(desired.withoutDefaultPriority().samplePod()).isPresent();
+        if (refusal.isEmpty() || isInUse && refusesAll) {
+            refusals.remove(desired.names());
+            return false;
+        }
+        Refusal earlier = refusals.get(desired.names());
+        Instant since = earlier == null ? now : earlier.at();
+        boolean counts = !isInUse || now.isAfter(since.plus(SETTLED));
+        String message = """
+                new members do not get the priority class %s, so applications can preempt them. %s, or set \
+                spec.scheduling.priorityClassName. A dry run failed: %s""".formatted(
+                desired.settings().priorityClass(),
+                refusesAll ? "Allow the operator one more pod, so that it can test the class" : "Allow it",
+                refusal.get());
+        refusals.put(desired.names(), new Refusal(message, since, counts));
+        return counts;
     }
 
     /** Why the members of a cluster do not get the class. */
     Optional<String> warning(Names names) {
-        return Optional.ofNullable(refusals.get(names)).map(Refusal::message);
+        return Optional.ofNullable(refusals.get(names)).filter(Refusal::counts).map(Refusal::message);
     }
 
     private static boolean lacksPods(ObservedObjects objects) {
@@ -80,6 +99,10 @@ final class PriorityCheck {
             client.resource(pod).dryRun().create();
             return Optional.empty();
         } catch (KubernetesClientException e) {
+            // Admission webhooks refuse with 400 by default.
+            if (!ExpectedFailures.isRefusal(e) && e.getCode() != HttpURLConnection.HTTP_BAD_REQUEST) {
+                throw e;
+            }
             return Optional.of(ExpectedFailures.message(e));
         }
     }

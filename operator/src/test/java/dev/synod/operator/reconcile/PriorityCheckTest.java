@@ -32,6 +32,7 @@ final class PriorityCheckTest {
         var objects = new ObservedObjects(null, applied.set(PodSet.VOTERS, 3, "1Gi"), null,
                 Collections.nCopies(pods, new Pod()), List.of(), null, List.of(),
                 Instant.ofEpochSecond(60L * minute));
+        api.stored().keySet().forEach(path -> api.has(path, null)); // the mock also stores dry runs
         return check.admissible(desired, objects).hasDefaultPriority();
     }
 
@@ -47,7 +48,7 @@ final class PriorityCheckTest {
 
     @Test
     void aRefusedClassIsReportedAndTriedAgainLater() {
-        api.answers("POST", 403);
+        refuseOnlyTheClass();
         assertThat(getsClass(desired.withoutDefaultPriority(), 3, 0)).isFalse();
         assertThat(getsClass(desired.withoutDefaultPriority(), 3, 1)).isFalse();
         assertThat(check.warning(desired.names())).isPresent();
@@ -57,9 +58,32 @@ final class PriorityCheckTest {
 
     @Test
     void theClassIsRemovedOnlyIfThatLetsAMissingPodBeCreated() {
-        api.answers("POST", 403, 403, 403);
+        api.answers("POST", 403, 403);
         assertThat(getsClass(desired, 3, 0)).isTrue();
         assertThat(getsClass(desired, 2, 0)).as("every pod is refused").isTrue();
-        assertThat(getsClass(desired, 2, 0)).isFalse();
+        for (int minute = 1; minute <= 2; minute++) {
+            assertThat(getsClass(desired, 3, minute)).isTrue();
+            refuseOnlyTheClass();
+            assertThat(getsClass(desired, 2, minute)).as("a rollout").isTrue();
+            assertThat(check.warning(desired.names())).isEmpty();
+        }
+        refuseOnlyTheClass();
+        assertThat(getsClass(desired, 2, 3)).isFalse();
+    }
+
+    private void refuseOnlyTheClass() {
+        api.answers("POST", 403);
+    }
+
+    @Test
+    void aFailingApiServerChangesNothingAndAFullQuotaIsNotBlamedOnTheClass() {
+        api.answers("POST", 408, 408);
+        assertThat(getsClass(desired, 2, 0)).isTrue();
+        assertThat(getsClass(desired.withoutDefaultPriority(), 3, 1)).isFalse();
+        assertThat(check.warning(desired.names())).isEmpty();
+
+        api.answers("POST", 403, 403);
+        assertThat(getsClass(desired.withoutDefaultPriority(), 3, 1)).isFalse();
+        assertThat(check.warning(desired.names()).orElseThrow()).contains("one more pod");
     }
 }
