@@ -8,7 +8,10 @@ import dev.synod.operator.model.Names;
 import dev.synod.operator.model.SidecarContainer;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Chooses the image of new agents, so that a wrong {@code spec.image} does not stop the pods of teams. */
@@ -34,8 +37,17 @@ public final class AgentImage {
                 || !podsWith(client, names, image).isEmpty() ? image : desired;
     }
 
-    /** The version that the members with this image report; empty if none does. */
-    public static String version(KubernetesClient client, CoordinationCluster cluster, String image) {
+    /** The version that the members with this image report; empty if none does, or a request fails. */
+    public static String version(KubernetesClient client, Supplier<CoordinationCluster> cluster,
+            String image) {
+        try {
+            return Optional.ofNullable(cluster.get()).map(it -> reported(client, it, image)).orElse("");
+        } catch (KubernetesClientException e) {
+            return ""; // the tag of the image decides
+        }
+    }
+
+    private static String reported(KubernetesClient client, CoordinationCluster cluster, String image) {
         CoordinationClusterStatus status = cluster.getStatus();
         if (status == null) {
             return "";

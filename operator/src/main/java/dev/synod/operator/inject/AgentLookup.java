@@ -53,7 +53,8 @@ public final class AgentLookup {
                 if (cluster != null) {
                     Agent agent = of(cluster);
                     String image = AgentImage.of(client, Names.of(cluster), agent.image());
-                    return agent.withImage(image).withVersion(AgentImage.version(client, cluster, image));
+                    return agent.withImage(image)
+                            .withVersion(AgentImage.version(client, () -> cluster, image));
                 }
             }
         } catch (KubernetesClientException e) {
@@ -68,8 +69,8 @@ public final class AgentLookup {
 
     private Agent withVersion(Agent agent, CoordinationBindingSpec.Cluster bound) {
         var cluster = client.resources(CoordinationCluster.class).inNamespace(bound.namespace())
-                .withName(bound.name()).get();
-        return agent.withVersion(cluster == null ? "" : AgentImage.version(client, cluster, agent.image()));
+                .withName(bound.name());
+        return agent.withVersion(AgentImage.version(client, cluster::get, agent.image()));
     }
 
     /** Otherwise a new binding would move new pods to another cluster, and two pods could hold one lock. */

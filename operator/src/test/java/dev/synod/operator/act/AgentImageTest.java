@@ -20,8 +20,10 @@ final class AgentImageTest {
             api.has("/api/v1/namespaces/shop/pods/orders-1", new PodBuilder().withNewMetadata()
                     .withName("orders-1").endMetadata().withNewSpec().addNewContainer().withName("synod")
                     .withImage("previous").endContainer().endSpec().build());
-            assertThat(AgentImage.version(api.client, cluster, "previous")).isEqualTo("0.5.0");
-            assertThat(AgentImage.version(api.client, cluster, "unused")).isEmpty();
+            assertThat(AgentImage.version(api.client, () -> cluster, "previous")).isEqualTo("0.5.0");
+            assertThat(AgentImage.version(api.client, () -> cluster, "unused")).isEmpty();
+            api.answers("GET", 403);
+            assertThat(AgentImage.version(api.client, () -> cluster, "previous")).isEmpty();
         }
     }
 }
