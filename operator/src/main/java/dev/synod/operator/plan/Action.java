@@ -74,8 +74,8 @@ public sealed interface Action {
     record DeleteClaim(Slot slot, String uid) implements Action {}
 
     /**
-     * Deletes a claim and its pod, which has no node. Such a pod does not keep its claim, so the next pass
-     * could not continue. If only the claim is deleted, the set creates another one for the pod, but later.
+     * Deletes a claim and its unscheduled pod, so that the set recreates both. It is one action because the
+     * claim disappears at once, and the next pass would see no reason to delete the pod.
      */
     record AbandonVolume(Slot slot, String claimUid, String podUid) implements Action {}
 

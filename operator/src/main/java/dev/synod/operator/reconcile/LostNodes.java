@@ -4,6 +4,7 @@ import dev.synod.operator.model.Names;
 import dev.synod.operator.observe.ObservedObjects;
 import dev.synod.operator.plan.Observed.LostNode;
 import dev.synod.operator.plan.Slot;
+import io.fabric8.kubernetes.api.model.ListOptionsBuilder;
 import io.fabric8.kubernetes.api.model.NodeSelector;
 import io.fabric8.kubernetes.api.model.NodeSelectorRequirement;
 import io.fabric8.kubernetes.api.model.NodeSelectorTerm;
@@ -35,6 +36,7 @@ final class LostNodes {
 
     private final KubernetesClient client;
     private final Map<Names, Look> looks = new ConcurrentHashMap<>();
+    private volatile boolean hasRights;
 
     private record Look(Instant at, Map<String, LostNode> lost, @Nullable String failure) {}
 
@@ -58,17 +60,35 @@ final class LostNodes {
                 }
             }
         } catch (KubernetesClientException e) {
-            failure = """
-                    spec.storage.replaceLostAfter has no effect while the operator cannot read nodes and \
-                    volumes; check rbac.readNodes in its chart: %s""".formatted(ExpectedFailures.message(e));
+            failure = explained(e);
         }
         looks.put(names, new Look(objects.at(), lost, failure));
         return lost;
     }
 
-    /** Why the last search for this cluster failed. */
+    /** Why the last search for this cluster failed, or why the first one will. */
     Optional<String> warning(Names names) {
-        return Optional.ofNullable(looks.get(names)).map(Look::failure);
+        return Optional.ofNullable(looks.get(names)).map(Look::failure).or(this::missingRight);
+    }
+
+    private Optional<String> missingRight() {
+        try {
+            if (!hasRights) {
+                client.nodes().list(new ListOptionsBuilder().withLimit(1L).build());
+                client.persistentVolumes().withName("any").get();
+                hasRights = true;
+            }
+            return Optional.empty();
+        } catch (KubernetesClientException e) {
+            return Optional.of(e).filter(ExpectedFailures::isRefusal).map(LostNodes::explained);
+        }
+    }
+
+    private static String explained(KubernetesClientException failure) {
+        return """
+                spec.storage.replaceLostAfter has no effect while the operator cannot read nodes and \
+                volumes; check rbac.readNodes in its chart: %s"""
+                .formatted(ExpectedFailures.message(failure));
     }
 
     private static boolean isWaitedFor(PersistentVolumeClaim claim, Names names, ObservedObjects objects) {

@@ -109,4 +109,11 @@ final class LostNodesTest {
         podOn("n1");
         assertThat(lostAt(0)).isEmpty();
     }
+
+    @Test
+    void aMissingRightIsReportedBeforeANodeIsLost() {
+        api.answers("GET", 403);
+        assertThat(reader.lostNodes().warning(NAMES).orElseThrow()).contains("rbac.readNodes");
+        assertThat(reader.lostNodes().warning(NAMES)).isEmpty();
+    }
 }

@@ -235,8 +235,8 @@ public abstract class RequestCommand implements Callable<Integer> {
             if (member.text("health").equals("Unreachable") && member.text("lostNode").isEmpty()) {
                 throw refusal("""
                         the member in %s does not respond, so the operator cannot replace it; if its node \
-                        is lost, delete the Node and try again in two minutes, or see \
-                        docs/operate/replace-a-member.md""".formatted(pod));
+                        is lost, delete the Node and try again in two minutes. That needs the chart value \
+                        rbac.readNodes; without it, see docs/operate/replace-a-member.md""".formatted(pod));
             }
             if (isVoter(member) && cluster.members().stream().filter(Replace::isVoter).count() == 1) {
                 throw refusal("""
