@@ -11,13 +11,20 @@ groups:
             coordinationcluster_condition{type="Hibernated", reason=~"Hibernating|Hibernated|Waking"},
             "namespace", "$1", "cluster_namespace", "(.+)"))
       - record: synod:agents_hibernating
-        expr: label_replace(synod:cluster_hibernating, "synod_dev_agent_of", "$1", "synod_dev_cluster", "(.+)")
-      # Clusters that should have members. Without an active operator, the rule keeps its last result.
+        expr: |-
+          label_replace(synod:cluster_hibernating, "synod_dev_agent_of", "$1", "synod_dev_cluster", "(.+)")
+          or group by (namespace, synod_dev_agent_of) (label_replace(
+            coordinationbinding_cluster and on (cluster_namespace, synod_dev_cluster)
+              label_replace(synod:cluster_hibernating, "cluster_namespace", "$1", "namespace", "(.+)"),
+            "namespace", "$1", "pod_namespace", "(.+)"))
+      # Clusters of this release that should have members. Without an active operator, the rule keeps its last result.
       - record: synod:cluster_expected
         expr: |-
-          group by (namespace, cluster_namespace, synod_dev_cluster) (coordinationcluster_available)
-          or (synod:cluster_expected{namespace="synod-system"}
-            unless on () coordination_operator_active{namespace="synod-system", pod=~"synod-operator.+"} == 1)
+          group by (namespace, cluster_namespace, synod_dev_cluster) (
+            coordinationcluster_available{namespace="synod-system", pod=~"synod-operator.+"}
+            or (synod:cluster_expected{namespace="synod-system", operator="synod-operator"}
+              unless on () coordination_operator_active{namespace="synod-system", pod=~"synod-operator.+"} == 1))
+        labels: {operator: "synod-operator"}
       # Each job that the leader names, and a series without a name for the further jobs of a client.
       - record: synod:job_state
         expr: |-
@@ -43,7 +50,8 @@ groups:
       - alert: SynodNoMember
         expr: |-
           max by (namespace, synod_dev_cluster) (label_replace(
-            synod:cluster_expected unless on (cluster_namespace, synod_dev_cluster) coordinationcluster_available == 1,
+            (coordinationcluster_available or synod:cluster_expected)
+            unless on (cluster_namespace, synod_dev_cluster) coordinationcluster_available == 1,
             "namespace", "$1", "cluster_namespace", "(.+)"))
           unless max by (namespace, synod_dev_cluster) (synod_member_voters)
         for: 2m
@@ -189,11 +197,14 @@ groups:
         annotations:
           summary: "Synod refuses the new pods of {{ $labels.namespace }}/{{ $labels.workload }}."
           runbook_url: docs/operate/alerts.md#synodpodsrefused
-      # Only the API server knows that its calls do not arrive.
+      # Only the API server knows that its calls do not arrive. A ReplicaSet pauses for up to 1,000 s.
       - alert: SynodWebhookUnreachable
         expr: |-
           sum by (name) (increase(
             apiserver_admission_webhook_rejection_count{name="inject.synod.dev", error_type="calling_webhook_error"}[5m])) > 2
+          or sum by (name) (increase(
+            apiserver_admission_webhook_rejection_count{name="inject.synod.dev", error_type="calling_webhook_error"}[19m])) > 0
+            and on (name) ALERTS{alertname="SynodWebhookUnreachable", alertstate="firing"}
         for: 1m
         labels: {severity: warning, namespace: "synod-system"}
         annotations:

@@ -19,6 +19,13 @@ healthy:
     - 'synod_agent_connected{LABELLED} 0'
     - 'synod_gate_leading{LABELLED} 0'
     - 'synod_route_timeouts_total{LABELLED} 0+5x40'
+  # The same through a binding.
+  - - 'coordination_operator_active{ACTIVE} 1'
+    - 'coordinationcluster_condition{cluster_namespace="platform", synod_dev_cluster="shared", type="Hibernated", reason="Hibernated"} 1'
+    - 'coordinationbinding_cluster{cluster_namespace="platform", synod_dev_cluster="shared", pod_namespace="shop", synod_dev_agent_of="orders"} 1'
+    - 'up{LABELLED} 1'
+    - 'synod_agent_connected{LABELLED} 0'
+    - 'synod_route_timeouts_total{LABELLED} 0+5x40'
   # A cluster is deleted with its applications.
   - - 'coordination_operator_active{ACTIVE} 1'
     - 'coordinationcluster_available{OPERATOR} 1 stale'
@@ -43,6 +50,8 @@ SynodNoMember:
     - ['coordinationcluster_available{OPERATOR} 1 stale', 'synod_member_voters{MEMBER} 3 stale']
   silent:
     - ['coordinationcluster_available{OPERATOR} 1 stale', 'synod_member_voters{MEMBER} 3']
+    # Only the rules of its own release remember a cluster.
+    - ['coordinationcluster_available{namespace="synod-system", pod="other-operator-0", cluster_namespace="shop", synod_dev_cluster="orders"} 1 stale']
     # The cluster was deleted before the operator failed, or while it was away.
     - ['coordinationcluster_available{OPERATOR} 1 stale', 'coordination_operator_active{ACTIVE} 1 1 stale']
     - ['coordinationcluster_available{OPERATOR} 1 stale', 'coordination_operator_active{ACTIVE} 1 0 1x40']
@@ -134,6 +143,7 @@ SynodAgentNotConnected:
     - ['synod_agent_connected{AGENT} 0']
     # A cluster with the same name hibernates in another namespace.
     - - 'synod_agent_connected{AGENT} 0'
+      - 'coordinationbinding_cluster{OPERATOR, pod_namespace="shop", synod_dev_agent_of="orders"} 1'
       - 'coordinationcluster_condition{cluster_namespace="test", synod_dev_cluster="orders", type="Hibernated", reason="Hibernated"} 1'
   silent:
     - ['synod_agent_connected{AGENT} 1']
@@ -151,7 +161,8 @@ SynodPodsRefused:
     - ['coordination_pods_refused_seconds{ACTIVE, pod_namespace="shop", workload="web"} 82']
 SynodWebhookUnreachable:
   fires:
-    - ['apiserver_admission_webhook_rejection_count{name="inject.synod.dev", error_type="calling_webhook_error"} 12+1x40']
+    # The pauses of a ReplicaSet double from 5 ms to 1,000 s.
+    - ['apiserver_admission_webhook_rejection_count{name="inject.synod.dev", error_type="calling_webhook_error"} _ 14 15 16x2 17x4 18x10 19x16 20x30']
   silent:
     - ['apiserver_admission_webhook_rejection_count{name="inject.synod.dev", error_type="no_error"} 12+1x40']
     - ['apiserver_admission_webhook_rejection_count{name="inject.synod.dev", error_type="calling_webhook_error"} 12 13x40']

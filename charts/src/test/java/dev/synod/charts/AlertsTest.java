@@ -89,6 +89,13 @@ final class AlertsTest {
     }
 
     @Test
+    void theAlertForTheWebhookOutlastsThePausesOfAReplicaSetAndThenEnds() throws IOException {
+        String firing = "count(ALERTS{alertname='SynodWebhookUnreachable', alertstate='firing'})";
+        run(List.of(test(CASES.at("/SynodWebhookUnreachable/fires/0"),
+                List.of(at(21, firing, ""), at(38, firing, ""), at(59, firing)))));
+    }
+
+    @Test
     void eachOutageNamesAlertsThatExist() {
         assertThat(
                 Chart.text("docs/operate/outages.md").lines().filter(line -> line.startsWith("| ")).skip(1))
@@ -132,9 +139,8 @@ final class AlertsTest {
         return series.replace("MEMBER", voter + "'orders-0'").replace("PEER", voter + "'orders-1'")
                 .replace("LABELLED", "CANDIDATE, synod_dev_leader='true'")
                 .replace("CANDIDATE", "AGENT, synod_dev_election='web'")
+                .replace("OPERATOR", "ACTIVE, cluster_namespace='shop', synod_dev_cluster='orders'")
                 .replace("ACTIVE", "namespace='synod-system', pod='synod-operator-0'")
-                .replace("AGENT", "namespace='shop', synod_dev_agent_of='orders', pod='app-0'")
-                .replace("OPERATOR",
-                        "namespace='synod-system', cluster_namespace='shop', synod_dev_cluster='orders'");
+                .replace("AGENT", "namespace='shop', synod_dev_agent_of='orders', pod='app-0'");
     }
 }

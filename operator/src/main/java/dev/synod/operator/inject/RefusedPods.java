@@ -17,11 +17,12 @@ public final class RefusedPods {
     static final Duration FORGET_AFTER = Duration.ofMinutes(17);
     private static final int NAME_LENGTH_MAX = 63;
     private static final String HASH = "pod-template-hash";
+    private static final String NO_OWNER = "(no owner)";
 
     private final InstantSource clock;
     private final LinkedHashMap<Workload, Refusals> refused = new LinkedHashMap<>();
 
-    /** The owner of a pod, or a pod without one. */
+    /** The owner of a pod, or all pods of a namespace without one, because their names rarely repeat. */
     public record Workload(String namespace, String name) {}
 
     private record Refusals(Instant first, Instant last) {}
@@ -38,7 +39,7 @@ public final class RefusedPods {
         forgetOld();
         JsonNode pod = request.at("/object/metadata");
         Workload workload = workloadOf(request.path("namespace").asText(),
-                pod.at("/ownerReferences/0/name").asText(pod.path("name").asText()),
+                pod.at("/ownerReferences/0/name").asText(NO_OWNER),
                 pod.path("labels").path(HASH).asText());
         Refusals earlier = refused.remove(workload);
         if (!isAllowed) {
@@ -54,7 +55,7 @@ public final class RefusedPods {
     public synchronized void exists(ObjectMeta pod) {
         Workload workload = workloadOf(pod.getNamespace(),
                 pod.getOwnerReferences().stream().map(OwnerReference::getName).findFirst()
-                        .orElse(pod.getName()),
+                        .orElse(NO_OWNER),
                 pod.getLabels().getOrDefault(HASH, ""));
         Refusals refusals = refused.get(workload);
         if (refusals != null && Instant.parse(pod.getCreationTimestamp()).isAfter(refusals.first)) {

@@ -57,6 +57,7 @@ public final class AgentSurvey implements AutoCloseable {
     private final List<PodWatch<User>> watches;
     private final Events events;
     private final MultiGauge unserved;
+    private final MultiGauge bound;
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("synod-agent-survey").factory());
 
@@ -99,13 +100,15 @@ public final class AgentSurvey implements AutoCloseable {
         this.unserved = MultiGauge.builder("coordination.pods.unserved")
                 .description("pods that lack their agent, or whose agent lacks its cluster")
                 .register(registry);
+        this.bound = MultiGauge.builder("coordinationbinding.cluster")
+                .description("1 for the cluster of each binding").register(registry);
     }
 
     /** Reports regularly while this operator leads. */
     public void start(BooleanSupplier leads) {
         var _ = thread.scheduleWithFixedDelay(() -> {
             try {
-                unserved.register(leads.getAsBoolean() ? report() : List.of(), true);
+                report(leads.getAsBoolean());
             } catch (KubernetesClientException e) {
                 LOG.debug("clusters or bindings cannot be listed, which their own passes report", e);
             } catch (RuntimeException e) { // an exception from here would end all later rounds
@@ -114,10 +117,16 @@ public final class AgentSurvey implements AutoCloseable {
         }, PAUSE_SECONDS, PAUSE_SECONDS, TimeUnit.SECONDS);
     }
 
-    private List<MultiGauge.Row<?>> report() {
+    void report(boolean leads) {
         List<User> pods =
-                watches.stream().flatMap(watch -> watch.all().stream()).filter(pod -> !pod.hasEnded).toList();
-        Set<String> sources = pods.stream().anyMatch(User::hasAgent) ? sources() : Set.of();
+                watches.stream().flatMap(watch -> watch.all().stream()).filter(pod -> leads && !pod.hasEnded)
+                        .toList();
+        boolean hasAgents = pods.stream().anyMatch(User::hasAgent);
+        List<CoordinationBinding> bindings = hasAgents
+                ? list(CoordinationBinding.class).filter(it -> !isRefused(it.getStatus())).toList()
+                : List.of();
+        bound.register(bindings.stream().<MultiGauge.Row<?>>map(AgentSurvey::rowOf).toList(), true);
+        Set<String> sources = hasAgents ? sources(bindings) : Set.of();
         Map<Tags, Integer> counts = new HashMap<>();
         for (User pod : pods) {
             if (pod.hasAgent && sources.contains(Cache.namespaceKeyFunc(pod.namespace, pod.source))) {
@@ -130,15 +139,22 @@ public final class AgentSurvey implements AutoCloseable {
                         (pod.hasAgent ? NO_CLUSTER : NO_AGENT).formatted(pod.source));
             }
         }
-        return counts.entrySet()
+        unserved.register(counts.entrySet()
                 .stream().<MultiGauge.Row<?>>map(count -> MultiGauge.Row.of(count.getKey(), count.getValue()))
-                .toList();
+                .toList(), true);
+    }
+
+    /** Agents carry only the name of their binding, so alerts need this to know that they hibernate. */
+    private static MultiGauge.Row<?> rowOf(CoordinationBinding binding) {
+        var cluster = binding.getSpec().cluster();
+        return MultiGauge.Row.of(Tags.of("pod.namespace", binding.getMetadata().getNamespace(),
+                "synod.dev.agent.of", binding.getMetadata().getName(),
+                "cluster.namespace", cluster.namespace(), "synod.dev.cluster", cluster.name()), 1);
     }
 
     /** The clusters, and the bindings that have one, as NAMESPACE/NAME. */
-    private Set<String> sources() {
-        return Stream.<HasMetadata>concat(list(CoordinationCluster.class),
-                list(CoordinationBinding.class).filter(binding -> !isRefused(binding.getStatus())))
+    private Set<String> sources(List<CoordinationBinding> bindings) {
+        return Stream.<HasMetadata>concat(list(CoordinationCluster.class), bindings.stream())
                 .map(Cache::metaNamespaceKeyFunc).collect(Collectors.toSet());
     }
 

@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
 public final class ScriptedApi implements AutoCloseable {
     private static final List<String> LISTS =
             List.of("pods", "persistentvolumeclaims", "statefulsets", "jobs", "coordinationclusters",
-                    "nodes");
+                    "coordinationbindings", "nodes");
     /**
      * Its log would contain each request. It is stored here, because the level of a logger is lost when
      * nobody refers to it.

@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -60,5 +61,16 @@ final class RefusedPodsTest {
 
         now = now.plus(RefusedPods.FORGET_AFTER).plusSeconds(1);
         assertThat(refused.durations()).isEmpty();
+    }
+
+    @Test
+    void podsWithoutAnOwnerAreOneWorkload() {
+        for (String name : List.of("name: a", "name: b", "generateName: c")) {
+            now = now.plusSeconds(60);
+            refused.answered(Serialization.unmarshal(
+                    "namespace: shop\nobject: {metadata: {%s}}".formatted(name), ObjectNode.class), false);
+        }
+        assertThat(refused.durations())
+                .isEqualTo(Map.of(new Workload("shop", "(no owner)"), Duration.ofMinutes(2)));
     }
 }
